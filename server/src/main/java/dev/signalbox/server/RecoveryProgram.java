@@ -1,14 +1,14 @@
 package dev.signalbox.server;
 
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.core.auth.Authority;
-import dev.signalbox.core.auth.BackupPlan;
+import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.ops.backup.BackupFile;
@@ -205,7 +205,7 @@ final class RecoveryProgram {
 
   /** A cluster that is restored as a drill must not replace the backups of the real one. */
   private static String pauseBackups(State state) {
-    BackupPlan plan = BackupPlan.of(state.auth());
+    BackupPlan plan = BackupPlan.of(state.settings());
     if (plan.location().isEmpty()) {
       return "";
     }
@@ -213,7 +213,7 @@ final class RecoveryProgram {
         state.apply(
             state.index(),
             state.timeMs(),
-            new Command.ChangeAuth(List.of(plan), List.of(plan.asPaused())));
+            new ChangeSettings(List.of(plan), List.of(plan.asPaused())));
     return "Backups to %s are paused until you run: signalbox backup resume\n"
         .formatted(plan.location());
   }

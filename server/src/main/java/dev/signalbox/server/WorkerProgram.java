@@ -1,9 +1,9 @@
 package dev.signalbox.server;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.cluster.WorkerCredentials;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.StartException;
@@ -98,7 +98,7 @@ final class WorkerProgram {
     credentials.open();
     ServerSession.Self self =
         new ServerSession.Self(
-            new Command.RegisterWorker(
+            new QueueCommand.RegisterWorker(
                 new WorkerId(dataDir.member()),
                 config.worker().slots(),
                 Containers.labels(config.worker())),

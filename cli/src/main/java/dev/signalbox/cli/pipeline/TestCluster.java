@@ -1,5 +1,16 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
@@ -24,11 +35,11 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.DatasetTriggers;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Effect;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -114,26 +125,26 @@ final class TestCluster {
     nowMs = startMs;
 
     for (JobDefinition job : jobs) {
-      apply(new Command.ConfigureQueue(job.spec().queue(), PLENTY));
+      apply(new QueueCommand.ConfigureQueue(job.spec().queue(), PLENTY));
 
       TestNode.pools(job.spec())
-          .forEach(pool -> apply(new Command.SetPool(pool, PoolUse.SLOTS_MAX)));
+          .forEach(pool -> apply(new QueueCommand.SetPool(pool, PoolUse.SLOTS_MAX)));
     }
     variables.forEach(
         (name, value) ->
-            require(new Command.ShareValue(SharedValue.Kind.VARIABLE, name, value, "test")));
+            require(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, name, value, "test")));
     apply(
-        new Command.ConfigureAlerts(
+        new AlertCommand.ConfigureAlerts(
             jobs.stream()
                 .flatMap(job -> job.alerts().to().stream())
                 .distinct()
                 .map(name -> new AlertChannel(name, List.of(), List.of(), false, 0))
                 .toList()));
-    apply(new Command.RegisterWorker(WORKER, PLENTY, labels(jobs)));
+    apply(new QueueCommand.RegisterWorker(WORKER, PLENTY, labels(jobs)));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
-    jobs.stream().flatMap(job -> ScheduleTimes.zoneRules(job.schedule()).stream()).distinct().forEach(zone -> apply(new Command.SetTimeZone(zone)));
-    require(new Command.ChangeJobs(changes, "test"));
+    jobs.stream().flatMap(job -> ScheduleTimes.zoneRules(job.schedule()).stream()).distinct().forEach(zone -> apply(new ScheduleCommand.SetTimeZone(zone)));
+    require(new RegistryCommand.ChangeJobs(changes, "test"));
   }
 
   /** The labels of a worker that takes every task. */
@@ -154,16 +165,16 @@ final class TestCluster {
   /** Runs it until it ends, or until nothing more can happen. */
   Run run(Submission submission) {
     testedJob = submission.spec().name();
-    require(new Command.SubmitRun(submission));
+    require(new RunCommand.SubmitRun(submission));
     return finish();
   }
 
   /** The same for the first run that the given updates start. Those without a time are merged. */
   Run runByUpdates(String job) {
     testedJob = job;
-    require(new Command.PauseJob(job, true));
+    require(new RegistryCommand.PauseJob(job, true));
     announce();
-    require(new Command.PauseJob(job, false));
+    require(new RegistryCommand.PauseJob(job, false));
     return finish();
   }
 
@@ -191,12 +202,12 @@ final class TestCluster {
         .forEach(
             update ->
                 require(
-                    new Command.ChangeDatasets(new DatasetRequest.Announce(update, "test", ""))));
+                    new ChangeDatasets(new DatasetRequest.Announce(update, "test", ""))));
     due.clear();
   }
 
   void setState(StateKey key, Map<String, String> values) {
-    require(new Command.SetTaskState(key, values, "test"));
+    require(new SetTaskState(key, values, "test"));
   }
 
   /** The state of each of the run's tasks that has any, including initial values. */
@@ -265,7 +276,7 @@ final class TestCluster {
     while (!endings.isEmpty() && endings.peek().atMs() <= nowMs) {
       Ending ending = endings.remove();
       if (apply(ending.report()) instanceof Decision.Rejected rejected
-          && ending.report() instanceof Command.AnswerApproval answer
+          && ending.report() instanceof AnswerApproval answer
           && isTested(answer.run())) {
         throw new IllegalArgumentException(
             "\"given\" has no valid answer for task " + answer.task() + ": " + rejected.detail());
@@ -282,16 +293,16 @@ final class TestCluster {
       wanting = state.plans().wanting(PLANS_MAX);
     }
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {
-      apply(new Command.PassTime());
+      apply(new ClusterCommand.PassTime());
     }
     // A wait for a dataset that is ready ends as it is assigned, and so makes further tasks ready.
     boolean assigned;
     do {
       assigned =
-          apply(new Command.FillSlots(List.of(WORKER))) instanceof Decision.Accepted accepted
+          apply(new AttemptCommand.FillSlots(List.of(WORKER))) instanceof Decision.Accepted accepted
               && !accepted.events().isEmpty();
     } while (assigned && state.placeable());
-    starting.forEach(key -> apply(new Command.ReportStarted(key, nowMs)));
+    starting.forEach(key -> apply(new AttemptCommand.ReportStarted(key, nowMs)));
     starting.clear();
   }
 
@@ -300,7 +311,7 @@ final class TestCluster {
         schedules.computeIfAbsent(plan.job(), any -> new ScheduleTimes(plan.schedule()));
     ScheduleTimes.Found found = times.next(plan, nowMs, TICKS_AHEAD);
     apply(
-        new Command.PlanTicks(
+        new ScheduleCommand.PlanTicks(
             plan.job(), plan.knownMs(), sinceStart(found.ticks()), found.untilMs()));
   }
 
@@ -349,7 +360,7 @@ final class TestCluster {
         endings.removeIf(ending -> ending.key().equals(stop.key()));
         end(
             stop.key(),
-            new Command.ReportEnded(stop.key(), new Outcome(stopped(stop), -1, 15, ""), 0, 0),
+            new AttemptCommand.ReportEnded(stop.key(), new Outcome(stopped(stop), -1, 15, ""), 0, 0),
             0);
       }
       case Effect.ForgetAttempt forget -> endings.removeIf(e -> e.key().equals(forget.key()));
@@ -372,14 +383,14 @@ final class TestCluster {
     AttemptState result = end.outcome().state();
     Command report =
         run.taskSpec(task).isApproval() && result != AttemptState.LOST
-            ? new Command.AnswerApproval(
+            ? new AnswerApproval(
                 run.id(),
                 key.task(),
                 result == AttemptState.SUCCEEDED,
                 end.values(),
                 "test",
                 "")
-            : new Command.ReportEnded(key, end.outcome(), 0, 0);
+            : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0);
     end(key, report, end.afterMs());
   }
 

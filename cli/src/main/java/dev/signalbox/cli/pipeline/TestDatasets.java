@@ -1,5 +1,6 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Dataset;
@@ -8,7 +9,7 @@ import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.jobfile.schedule.WindowText;
@@ -63,7 +64,7 @@ final class TestDatasets {
   }
 
   void observe(Event event) {
-    if (event instanceof Event.DatasetsChanged(Dataset dataset, boolean removed)
+    if (event instanceof DatasetsChanged(Dataset dataset, boolean removed)
         && !removed
         && dataset.last().producer().run() > 0) {
       produced(dataset.name());

@@ -1,29 +1,5 @@
 package dev.signalbox.core.auth;
 
-import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.codec.ByteWriter;
-import java.util.function.Function;
-
-/** An immutable entry of the {@link AuthState}. Its kind and key identify it. */
-public interface AuthRecord {
-  /**
-   * A type of record. {@link AuthCodec} lists them.
-   *
-   * @param tag stored, and never reused
-   */
-  record Kind<T extends AuthRecord>(int tag, Class<T> type, Function<ByteReader, T> read) {}
-
-  Kind<?> kind();
-
-  /** Unique within the kind; empty for a kind that has only one record. */
-  default String key() {
-    return "";
-  }
-
-  void write(ByteWriter out);
-
-  /** The wall time after which the next change of any record removes this one. */
-  default long obsoleteMs() {
-    return Long.MAX_VALUE;
-  }
-}
+import dev.signalbox.core.setting.Setting;
+/** A security setting. */
+public interface AuthRecord extends Setting {}

@@ -1,5 +1,7 @@
 package dev.signalbox.core.queue;
 
+import java.util.Set;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
@@ -417,5 +419,35 @@ public final class ReadyQueues {
 
   private Optional<WorkerSlots> holder(Run run, int task) {
     return run.task(task).live().flatMap(attempt -> worker(attempt.worker()));
+  }
+
+  /** Describes the first ready task of the run that no worker could take. */
+  public Optional<String> lacking(Run run) {
+    // Thousands of tasks can have the same requirements.
+    Set<Requirements> seen = new TreeSet<>();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      if (run.task(task).state() == TaskState.READY && seen.add(Requirements.of(run, task))) {
+        Optional<String> worker = lacking(run, task);
+        if (worker.isPresent()) {
+          return Optional.of(
+              "task \"" + run.taskSpec(task).name() + "\" waits for " + worker.get());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  public void apply(QueueEvent event) {
+    switch (event) {
+      case QueueEvent.WorkerRegistered e -> register(e.worker(), e.slots(), e.labels());
+      case QueueEvent.WorkerLost e -> remove(e.worker());
+      case QueueEvent.CapabilitiesChanged e -> configure(e.worker(), e.capabilities());
+      case QueueEvent.PolicyChanged e -> configure(e.policy());
+      case QueueEvent.OutputExpired e -> quotas.stored().expire(e.expiry());
+      case QueueEvent.QueueConfigured e -> configure(e.name(), e.concurrency(), e.own());
+      case QueueEvent.EnginesConfigured e -> configure(e.engines());
+      case QueueEvent.NamespaceWeighed e -> namespaces.weigh(e.name(), e.weight());
+      case QueueEvent.PoolConfigured e -> pools.configure(e.name(), e.slots());
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
@@ -36,7 +37,7 @@ public record Requirements(
   public static Requirements of(Run run, int task) {
     Requirements plain = of(run.taskSpec(task));
     List<Claim> claims = plain.slot ? Claim.of(run, task) : List.of();
-    String namespace = TaskSecrets.namespaceOf(run, task);
+    String namespace = FullName.namespace(TaskDatasets.job(run, task));
     String nested = namespace.equals(Quotas.namespaceOf(run)) ? "" : namespace;
     return (claims.isEmpty() && nested.isEmpty())
         ? plain

@@ -1,5 +1,6 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import java.util.Collections;
 import java.util.List;

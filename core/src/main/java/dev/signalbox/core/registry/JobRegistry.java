@@ -1,5 +1,10 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.run.JobLookup;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Assets;
@@ -26,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * All jobs that the cluster keeps, by name. Immutable, so that readers see all of a change; a
  * change costs what is changed, however many there are.
  */
-public final class JobRegistry {
+public final class JobRegistry implements JobLookup {
   public static final JobRegistry NONE =
       new JobRegistry(
           ByName.empty(),
@@ -355,5 +360,28 @@ public final class JobRegistry {
       before = version.assets();
     }
     return Math.max(0, all - job.latest().bytes(Assets.NONE));
+  }
+
+  /** Whether the run waits because its job is paused. */
+  public boolean holds(Run run) {
+    return run.state() == RunState.QUEUED
+        && run.submission().origin().version() > 0
+        && isPaused(run.spec().name());
+  }
+
+  @Override
+  public Optional<Called> called(String name) {
+    return get(name).map(job -> new Called(job.spec(), job.latest().number(), !job.schedule().isNone()));
+  }
+
+  /** Records the commit of the run's version, if it has one. */
+  public Submission withCommit(Submission run) {
+    return run.origin().version() == 0
+        ? run
+        : get(run.spec().name())
+            .flatMap(job -> job.version(run.origin().version()))
+            .filter(version -> !version.source().isNone())
+            .map(version -> RunMetadata.withCommit(run, version.source().commit()))
+            .orElse(run);
   }
 }

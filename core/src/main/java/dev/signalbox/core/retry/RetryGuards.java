@@ -1,6 +1,6 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;

@@ -56,7 +56,7 @@ public final class Artifacts {
   }
 
   /** Those of the upstream artifacts that the task's {@code artifacts-from} selects. */
-  static List<Artifact> wantedBy(Run run, TaskSpec task, List<Artifact> upstream) {
+  public static List<Artifact> wantedBy(Run run, TaskSpec task, List<Artifact> upstream) {
     List<String> sources = task.files().sources();
     if (sources == null || upstream.isEmpty()) {
       return upstream;
@@ -126,7 +126,7 @@ public final class Artifacts {
   }
 
   /** The names of a task's outputs that a later task could use as a file name. */
-  static List<String> outputNames(Run run, int task) {
+  public static List<String> outputNames(Run run, int task) {
     TaskSpec producer = run.taskSpec(task);
     if (!hasOwnDirectory(producer)) {
       return List.of();

@@ -29,7 +29,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     if (!succeeds || !hasTimedOut(reported)) {
       return bounded(reported);
     }
-    Outcome success = spec.action() instanceof Action.Approval approval ? Approvals.byDefault(approval, spec.timeoutMs(), context.level()) : Outcome.exited(0);
+    Outcome success = spec.action() instanceof Action.Approval approval ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.level()) : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }
 

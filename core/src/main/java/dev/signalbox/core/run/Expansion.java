@@ -22,8 +22,6 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.registry.JobVersion;
-import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;
@@ -236,10 +234,10 @@ final class Expansion {
         context
             .level()
             .wording("job " + name + " is not registered", "the cluster keeps no job " + name);
-    RegisteredJob registered =
+    JobLookup.Called registered =
         context
             .jobs()
-            .get(call.name())
+            .called(call.name())
             .orElseThrow(() -> new ExpansionFailure(missing + "; apply it, or correct the name"));
     if (depth(one) >= Action.NestedJob.DEPTH_MAX) {
       throw new ExpansionFailure(
@@ -252,9 +250,8 @@ final class Expansion {
             : 0;
     reserve(reserved);
     Values params = params(registered, call, inputs);
-    JobVersion version = registered.latest();
     List<TaskSpec> made = new ArrayList<>(registered.spec().tasks().size());
-    long size = version.assets().bytes() + TaskSize.ofTexts(params.encoded().values());
+    long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
       made.add(within(one, task));
       size += TaskSize.of(made.getLast());
@@ -266,7 +263,7 @@ final class Expansion {
     accept(made);
     reserve(size - reserved);
     return one.withAction(
-            new Action.NestedJob(call.name(), params, version.number(), version.assets()))
+            new Action.NestedJob(call.name(), params, registered.version(), registered.spec().assets()))
         .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
   }
@@ -283,13 +280,13 @@ final class Expansion {
 
   /** All parameters of the nested job, checked like those of a run. */
   private Values params(
-      RegisteredJob registered, Action.NestedJob call, Resolver inputs)
+      JobLookup.Called registered, Action.NestedJob call, Resolver inputs)
       throws ExpansionFailure {
     JobSpec job = registered.spec();
     try {
       Submission alone =
           Submission.of(job).withParams(inputs.texts(call.params()));
-      if (!registered.schedule().isNone() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
+      if (registered.scheduled() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
         alone = alone.withWindowOf(inputs.values().texts());
       }
       String problem = JobParameters.problem(job, alone.params()).orElse("");

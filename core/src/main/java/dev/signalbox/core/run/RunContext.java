@@ -5,7 +5,6 @@ import java.util.List;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.validation.Variables;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,7 +16,7 @@ import java.util.function.Function;
  * @param variables looks up a variable by its full name
  */
 public record RunContext(
-    JobRegistry jobs, Function<String, Optional<String>> variables, FeatureLevel level) {
+    JobLookup jobs, Function<String, Optional<String>> variables, FeatureLevel level) {
   /** The variables that a run of this submission gets. */
   public Variables variablesOf(Submission submission) {
     return Variables.of(submission.spec(), submission.effectiveParams(), variables, level);
@@ -30,8 +29,8 @@ public record RunContext(
         run.nestedJobOf(task)
             .flatMap(
                 nested ->
-                    jobs.get(nested.name())
-                        .filter(job -> !level.has(Feature.TYPED_VALUES) || job.latest().number() == nested.version()))
+                    jobs.called(nested.name())
+                        .filter(job -> !level.has(Feature.TYPED_VALUES) || job.version() == nested.version()))
             .map(job -> job.spec().parameters())
             .orElse(List.of());
     return new Inputs(run, level).resolver(task, declared);

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import java.time.Instant;
-import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.job.JobSpec;
 import java.util.List;
 import java.util.Map;
@@ -89,20 +88,9 @@ public final class RunMetadata {
         : run;
   }
 
-  /** Records the commit of the run's version, if it has one. */
-  public static Submission withCommit(Submission run, JobRegistry jobs) {
-    return run.origin().version() == 0
-        ? run
-        : jobs.get(run.spec().name())
-            .flatMap(job -> job.version(run.origin().version()))
-            .filter(version -> !version.source().isNone())
-            .map(version -> with(run, details -> details.commit = version.source().commit()))
-            .orElse(run);
-  }
-
-  /** For a retry of the same version, which may no longer be registered. */
-  public static Submission withCommitOf(Run earlier, Submission retry) {
-    return with(retry, details -> details.commit = of(earlier).commit());
+  /** Records the commit that the run's version is from. */
+  public static Submission withCommit(Submission run, String commit) {
+    return with(run, details -> details.commit = commit);
   }
 
   /** See {@link RunDetails#appends}. */

@@ -1,5 +1,8 @@
 package dev.signalbox.core.run;
 
+import java.util.OptionalLong;
+import dev.signalbox.core.text.Times;
+import java.time.ZoneOffset;
 import java.util.TreeMap;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.value.Values;
@@ -53,6 +56,11 @@ public record Submission(JobSpec spec, Values values,
   /** A manual submission with nothing but a job. */
   public static Submission of(JobSpec spec) {
     return new Submission(spec, Map.of(), 0, 0, Cause.MANUAL, "");
+  }
+
+  /** The scheduled time that the run is for. */
+  public OptionalLong tickMs() {
+    return Times.parse(params().getOrDefault("tick", ""), ZoneOffset.UTC);
   }
 
   public Submission withRequestId(String id) {

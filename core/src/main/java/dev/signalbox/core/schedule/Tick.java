@@ -1,12 +1,9 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.text.Times;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -46,11 +43,6 @@ public record Tick(
     params.put("window_end", text(toMs, toOffset));
     params.put("window_date", local(fromMs, fromOffset).toLocalDate().toString());
     return params;
-  }
-
-  /** The scheduled time in a run's parameters. */
-  public static OptionalLong timeMsOf(Map<String, String> params) {
-    return Times.parse(params.getOrDefault("tick", ""), ZoneOffset.UTC);
   }
 
   /** When it is due, as its run's parameter {@code tick} has it. */

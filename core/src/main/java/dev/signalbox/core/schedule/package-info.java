@@ -1,7 +1,3 @@
-/**
- * Scheduled times (ticks), their data intervals, and backfills. Tracks which ticks are due, were
- * missed, or wait for the previous tick's run or for other jobs. Must not know cron syntax or runs:
- * callers supply the times.
- */
+/** Scheduled times (ticks), their data intervals, and backfills. Decides which ticks are due, were missed, or wait for other runs, and starts their runs. Must not know cron syntax: the leader supplies the times. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.schedule;

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.run.Run;
@@ -45,24 +46,24 @@ final class LiveRuns {
     byNumber.put(run.id().value(), run);
     count++;
     quotas.runAdded(run);
-    bytes += Weight.of(run);
+    bytes += RunSize.of(run);
   }
 
   /** The run is like this after an event, and goes if it has ended. */
   void change(Run before, Run after, RunEvent event) {
     if (event instanceof RunEvent.TasksMade || event instanceof RunEvent.ChildrenChanged) {
-      bytes += Weight.of(after) - Weight.of(before);
+      bytes += RunSize.of(after) - RunSize.of(before);
     } else if (event instanceof RunEvent.AttemptAssigned) {
-      bytes += Weight.ATTEMPT_BYTES;
+      bytes += RunSize.ATTEMPT_BYTES;
     } else if (event instanceof RunEvent.AttemptEnded ended) {
-      bytes += Weight.texts(ended.outcome().values().encoded());
+      bytes += RunSize.texts(ended.outcome().values().encoded());
       quotas.taskChanged(before, after, ended.task());
     }
     if (after.state().terminal()) {
       byNumber.remove(after.id().value());
       count--;
       quotas.runEnded(after, level.get());
-      bytes -= Weight.of(after);
+      bytes -= RunSize.of(after);
     } else {
       byNumber.put(after.id().value(), after);
     }

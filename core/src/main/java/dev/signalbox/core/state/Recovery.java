@@ -1,6 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.auth.ArchiveOwner;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
@@ -34,15 +40,15 @@ public final class Recovery {
    */
   public static List<Run> restart(State state, Recorded recorded) {
     state.evolve(
-        new Event.AuthChanged(
+        new SettingsChanged(
             List.copyOf(state.auth().all(NodeIdentity.KIND).toList()), List.of()));
     state
-        .auth()
+        .settings()
         .get(ArchiveOwner.KIND, ArchiveOwner.OWN)
         .ifPresent(
             own ->
                 state.evolve(
-                    new Event.AuthChanged(
+                    new SettingsChanged(
                         List.of(own), List.of(new ArchiveOwner(own.id(), true)))));
     return restart(state, recorded, List.of());
   }
@@ -54,14 +60,14 @@ public final class Recovery {
         state,
         recorded,
         state.runs().values().stream()
-            .<Command>map(run -> new Command.CancelRun(run.id(), StopCause.AT_ONCE, why))
+            .<Command>map(run -> new RunCommand.CancelRun(run.id(), StopCause.AT_ONCE, why))
             .toList());
   }
 
   private static List<Run> restart(State state, Recorded recorded, List<Command> first) {
     List<Command> commands = new ArrayList<>(first);
-    state.workers().forEach(worker -> commands.add(new Command.LoseWorker(worker.id(), 0.5, true)));
-    commands.add(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    state.workers().forEach(worker -> commands.add(new AttemptCommand.LoseWorker(worker.id(), 0.5, true)));
+    commands.add(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     long index = Math.max(state.index(), recorded.index()) + SKIPPED_ENTRIES;
     List<Run> ended = new ArrayList<>();
     for (Command command : commands) {

@@ -1,8 +1,13 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.alert.Alerts;
-import dev.signalbox.core.auth.AuthCodec;
-import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
@@ -53,10 +58,10 @@ final class SnapshotHead {
         .get(SERVERS_DOWN)
         .ifPresent(
             ids ->
-                state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
+                state.evolve(new AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
     fields
         .get(AUTH)
-        .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));
+        .ifPresent(all -> state.evolve(new SettingsChanged(List.of(), Entry.SETTINGS.read(all))));
     fields.get(RESULTS).ifPresent(state.results()::read);
     fields.get(FORWARDED).ifPresent(state.forwarded()::read);
     fields.get(POOLS).ifPresent(state.lines().pools()::read);
@@ -91,9 +96,9 @@ final class SnapshotHead {
     if (!down.isEmpty()) {
       fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
     }
-    List<AuthRecord> auth = state.auth().all();
+    List<Setting> auth = state.settings().all();
     if (!auth.isEmpty()) {
-      fields.put(AUTH, value -> AuthCodec.write(auth, value));
+      fields.put(AUTH, value -> SettingCodec.write(auth, value));
     }
     if (!state.results().isEmpty()) {
       fields.put(RESULTS, state.results()::write);
@@ -162,17 +167,17 @@ final class SnapshotHead {
     return out.toByteArray();
   }
 
-  static List<Event.QueueConfigured> read(ByteReader in, State state) {
+  static List<QueueEvent.QueueConfigured> read(ByteReader in, State state) {
     state.counters(in.varint(), in.varint(), in.varint(), in.varint());
-    List<Event.QueueConfigured> queues = new ArrayList<>();
+    List<QueueEvent.QueueConfigured> queues = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      queues.add(new Event.QueueConfigured(in.string(), in.count(Integer.MAX_VALUE), false));
+      queues.add(new QueueEvent.QueueConfigured(in.string(), in.count(Integer.MAX_VALUE), false));
     }
     try {
       for (int count = in.count(in.remaining()); count > 0; count--) {
         WorkerId worker = new WorkerId(in.string());
         int slots = in.count(Integer.MAX_VALUE);
-        state.evolve(new Event.WorkerRegistered(worker, slots, Command.RegisterWorker.SERVER));
+        state.evolve(new QueueEvent.WorkerRegistered(worker, slots, QueueCommand.RegisterWorker.SERVER));
       }
       if (in.remaining() > 0) {
         state.restoreAhead(in.zigzag());
@@ -180,7 +185,7 @@ final class SnapshotHead {
       for (int count = in.remaining() == 0 ? 0 : in.count(in.remaining()); count > 0; count--) {
         WorkerSlots worker =
             state.worker(new WorkerId(in.string())).orElseThrow(SnapshotHead::noWorker);
-        state.evolve(new Event.WorkerRegistered(worker.id(), worker.slots(), in.strings()));
+        state.evolve(new QueueEvent.WorkerRegistered(worker.id(), worker.slots(), in.strings()));
       }
     } catch (IllegalArgumentException e) {
       throw new MalformedException("a worker that cannot be", e);
@@ -194,7 +199,7 @@ final class SnapshotHead {
       state.lines().configure(DefaultEngines.read(in));
     }
     return queues.stream()
-        .map(q -> new Event.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))
+        .map(q -> new QueueEvent.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))
         .toList();
   }
 
@@ -204,6 +209,6 @@ final class SnapshotHead {
 
   /** Others are part of a server, and have what all of those have. */
   private static boolean isLabelled(WorkerSlots worker) {
-    return !worker.offers(worker.slots(), Command.RegisterWorker.SERVER);
+    return !worker.offers(worker.slots(), QueueCommand.RegisterWorker.SERVER);
   }
 }

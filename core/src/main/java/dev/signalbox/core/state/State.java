@@ -1,21 +1,48 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptView;
+import dev.signalbox.core.dataset.DatasetView;
+import dev.signalbox.core.openlineage.LineageView;
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.setting.SettingView;
+import dev.signalbox.core.setting.Settings;
+import dev.signalbox.core.access.ValueView;
+import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.note.NoteChanged;
+import dev.signalbox.core.openlineage.LineageOutboxChanged;
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.request.RequestEvent;
+import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.taskstate.TaskStateStored;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.dataset.DatasetWaits;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.machine.ForwardedOutcomes;
+import dev.signalbox.core.submission.JobLimits;
+import dev.signalbox.core.registry.JobResults;
+import dev.signalbox.core.machine.LevelHistory;
+import dev.signalbox.core.request.Requests;
+import dev.signalbox.core.note.RunNotes;
+import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.core.schedule.TimeZones;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.dataset.Datasets;
-import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.openlineage.LineageOutbox;
 import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.Placement;
-import dev.signalbox.core.queue.QueueLine;
-import dev.signalbox.core.queue.TaskRef;
-import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
@@ -25,33 +52,25 @@ import dev.signalbox.core.run.RunEvolution;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
-import dev.signalbox.core.schedule.Tick;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Everything the cluster agrees on: live runs, queues, workers, request ids. One thread applies
- * commands; the live runs may be read by others at any time, since they are immutable values in a
- * map made for that.
+ * The replicated state of all features. One thread applies commands. Other threads need its lock,
+ * except where a view says that any thread may read.
  *
- * <p>What is looked up (lines, timers, who holds what) is a function of the runs alone: {@link
- * RunIndexes} keeps it, and a restored state makes it anew.
+ * <p>The queues of ready tasks and the timers are derived from the live runs by {@link RunIndexes},
+ * so a snapshot does not have them.
  */
-public final class State {
-  /** More live runs are refused. */
-  public static final int LIVE_RUNS_MAX = 1_000_000;
-
+public final class State implements AttemptView, DatasetView, LineageView, SettingView, ValueView {
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
   private final ReadyQueues lines = new ReadyQueues(this::limits);
@@ -74,6 +93,7 @@ public final class State {
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
   private volatile Alerts alerts = Alerts.NONE;
+  private volatile Settings settings = Settings.NONE;
   private volatile AuthState auth = AuthState.NONE;
   private volatile LevelHistory levels;
   private long index;
@@ -112,7 +132,7 @@ public final class State {
     return StateMachine.decide(this, command);
   }
 
-  /** The active feature level. May be read by any thread, like {@link #levels}. */
+  @Override
   public FeatureLevel level() {
     return levels.active();
   }
@@ -121,20 +141,17 @@ public final class State {
     return levels;
   }
 
-  public Optional<Run> run(RunId id) {
-    return Optional.ofNullable(runs.all().get(id.value()));
-  }
-
-  /** The live runs by number. May be read by any thread. */
+  @Override
   public NavigableMap<Long, Run> runs() {
     return runs.all();
   }
 
-  /** The jobs that are kept. May be read by any thread. */
+  @Override
   public JobRegistry jobs() {
     return jobs;
   }
 
+  @Override
   public TaskStates taskStates() {
     return taskStates;
   }
@@ -143,18 +160,17 @@ public final class State {
     return notes;
   }
 
+  @Override
   public TimeZones zones() {
     return zones;
   }
 
+  @Override
   public Datasets datasets() {
     return datasets;
   }
 
-  public Lineage lineage() {
-    return datasets.lineage(jobs);
-  }
-
+  @Override
   public LineageOutbox lineageOutbox() {
     return lineageOutbox;
   }
@@ -163,29 +179,39 @@ public final class State {
     return results;
   }
 
-  /** The schedules of kept jobs, at work. */
+  @Override
   public Plans plans() {
     return plans;
   }
 
   /** What keeps a job's schedule from starting runs on time. */
   public Delay delay(String job) {
-    return ScheduleCommands.delay(this, job, clockMs());
+    return ScheduleDecisions.delay(this, job, clockMs());
   }
 
-  /** Runs for past ticks. May be read by any thread. */
+  @Override
   public Backfills backfills() {
     return backfills;
   }
 
-  /** Secrets and variables. May be read by any thread. */
+  @Override
   public SharedValues values() {
     return values;
   }
 
-  /** What people are told. May be read by any thread. */
+  @Override
   public Alerts alerts() {
     return alerts;
+  }
+
+  @Override
+  public Settings settings() {
+    return settings;
+  }
+
+  @Override
+  public List<TaskRef> waitingFor(String dataset) {
+    return indexes.waitingFor(dataset);
   }
 
   /** Tokens, identities and policies. May be read by any thread. */
@@ -193,6 +219,7 @@ public final class State {
     return auth;
   }
 
+  @Override
   public int liveRuns() {
     return runs.count();
   }
@@ -202,45 +229,9 @@ public final class State {
     return runs.bytes();
   }
 
-  /** Queues, namespaces and workers: who is next. */
+  @Override
   public ReadyQueues lines() {
     return lines;
-  }
-
-  public Collection<QueueLine> queues() {
-    return lines.queues();
-  }
-
-  public Optional<QueueLine> queue(String name) {
-    return lines.queue(name);
-  }
-
-  /** Whether runs may wait in this queue. May be called by any thread. */
-  public boolean hasQueue(String name) {
-    return queue(name).filter(queue -> queue.concurrency() > 0).isPresent();
-  }
-
-  public Collection<WorkerSlots> workers() {
-    return lines.workers();
-  }
-
-  public Optional<WorkerSlots> worker(WorkerId id) {
-    return lines.worker(id);
-  }
-
-  /** Whether the worker is known just so. */
-  public boolean registered(Command.RegisterWorker worker) {
-    return worker(worker.worker())
-        .filter(known -> known.offers(worker.slots(), worker.labels()))
-        .isPresent();
-  }
-
-  /**
-   * For which labels a run waits that no worker has; as in {@code task "train" waits for a worker
-   * with gpu}.
-   */
-  public Optional<String> lacking(Run run) {
-    return Reasons.lacking(run, lines);
   }
 
   /** Whether a worker could take something now, if it were let. */
@@ -250,7 +241,7 @@ public final class State {
 
   /** When the next thing is due, by the time of entries. */
   public OptionalLong nextDueMs() {
-    return Timer.nextDueMs(this);
+    return StateMachine.nextDueMs(this);
   }
 
   /** The index of the last entry. */
@@ -258,7 +249,7 @@ public final class State {
     return index;
   }
 
-  /** The time of the last entry: it only goes on, as leaders' monotonic clocks do. */
+  @Override
   public long timeMs() {
     return timeMs;
   }
@@ -268,9 +259,7 @@ public final class State {
     return aheadMs;
   }
 
-  /**
-   * What the wall clock said at the last entry, milliseconds since 1970: the time of all in runs.
-   */
+  @Override
   public long clockMs() {
     return timeMs + aheadMs;
   }
@@ -279,49 +268,47 @@ public final class State {
   void evolve(Event event) {
     switch (event) {
       case Event.OfRun(RunEvent ofRun) -> evolve(ofRun);
-      case Event.WorkerRegistered e -> lines.register(e.worker(), e.slots(), e.labels());
-      case Event.WorkerLost(WorkerId worker) -> lines.remove(worker);
-      case Event.CapabilitiesChanged e -> lines.configure(e.worker(), e.capabilities());
-      case Event.OutputExpired e -> lines.quotas().stored().expire(e.expiry());
-      case Event.PolicyChanged e -> lines.configure(e.policy());
-      case Event.LevelRaised(FeatureLevel level) -> {
+      case QueueEvent e -> lines.apply(e);
+      case ScheduleEvent e -> evolveSchedules(e);
+      case ClusterEvent.LevelRaised(FeatureLevel level) -> {
         relist(jobs, levels.raised(level, nextRun));
         plans.reconsider();
-        setAuth(auth);
+        setSettings(settings);
       }
-      case Event.ClockSet(long ahead) -> setClock(ahead);
-      case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());
-      case Event.PoolConfigured e -> lines.pools().configure(e.name(), e.slots());
-      case Event.TaskStateStored e -> taskStates.put(e.state());
-      case Event.EnginesConfigured e -> lines.configure(e.engines());
-      case Event.NamespaceWeighed e -> lines.namespaces().weigh(e.name(), e.weight());
-      case Event.JobsChanged e -> changeJobs(e.jobs(), e.gone());
-      case Event.TicksFound e -> plans.learn(e.job(), e.ticks(), e.untilMs());
-      case Event.TickDecided(String job, long run) -> plans.decided(job, run);
-      case Event.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
-      case Event.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
-      case Event.TickWaits(String job, long deadlineMs) -> plans.waits(job, deadlineMs);
-      case Event.TickLate(String job, String why) -> {
-        plans.waits(job, Plan.NEVER);
-        alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
-      }
-      case Event.TimeZoneSet e -> zones.put(e.zone());
-      case Event.BackfillBegun e -> backfills = backfills.begin(e.order(), clockMs());
-      case Event.BackfillRan(long backfill, long run) -> backfills = backfills.began(backfill, run);
-      case Event.BackfillChanged(long backfill, Backfill.Action action) ->
-          backfills = backfills.change(backfill, action, clockMs());
-      case Event.ValueShared(SharedValue value) -> values = values.with(value);
-      case Event.ValueGone(SharedValue gone) -> values = values.without(gone.kind(), gone.name());
-      case Event.AuthChanged e -> setAuth(auth.changed(e.removed(), e.added()));
-      case Event.AlertsChanged(Alerts after) -> alerts = after;
-      case Event.DatasetsChanged e -> {
+      case ClusterEvent.ClockSet(long ahead) -> setClock(ahead);
+      case TaskStateStored e -> taskStates.put(e.state());
+      case RegistryEvent.JobsChanged e -> changeJobs(e.jobs(), e.gone());
+      case RegistryEvent.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
+      case RegistryEvent.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
+      case ValueEvent.ValueShared(SharedValue value) -> values = values.with(value);
+      case ValueEvent.ValueGone(SharedValue gone) -> values = values.without(gone.kind(), gone.name());
+      case SettingsChanged e -> setSettings(settings.changed(e.removed(), e.added()));
+      case AlertsChanged(Alerts after) -> alerts = after;
+      case DatasetsChanged e -> {
         datasets.change(e.record(), e.removed());
         plans.datasetChanged(e.record().name());
       }
-      case Event.NoteChanged e -> notes.change(e.note());
-      case Event.LineageOutboxChanged e -> lineageOutbox.change(e.change());
-      case Event.RequestRecorded e -> requests.remember(e, timeMs, level());
-      case Event.RequestsForgotten(long nowMs) -> requests.forgetOld(nowMs);
+      case NoteChanged e -> notes.change(e.note());
+      case LineageOutboxChanged e -> lineageOutbox.change(e.change());
+      case RequestEvent.RequestRecorded e -> requests.remember(e, timeMs, level());
+      case RequestEvent.RequestsForgotten(long nowMs) -> requests.forgetOld(nowMs);
+      default -> throw new IllegalArgumentException("no feature applies " + event);
+    }
+  }
+
+  private void evolveSchedules(ScheduleEvent event) {
+    switch (event) {
+      case ScheduleEvent.TicksFound e -> plans.learn(e.job(), e.ticks(), e.untilMs());
+      case ScheduleEvent.TickDecided(String job, long run) -> plans.decided(job, run);
+      case ScheduleEvent.TickWaits(String job, long deadlineMs) -> plans.waits(job, deadlineMs);
+      case ScheduleEvent.TickLate(String job, String why) -> {
+        plans.waits(job, Plan.NEVER);
+        alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
+      }
+      case ScheduleEvent.TimeZoneSet e -> zones.put(e.zone());
+      case ScheduleEvent.BackfillBegun e -> backfills = backfills.begin(e.order(), clockMs());
+      case ScheduleEvent.BackfillRan e -> backfills = backfills.began(e.backfill(), e.run());
+      case ScheduleEvent.BackfillChanged e -> backfills = backfills.change(e.backfill(), e.action(), clockMs());
     }
   }
 
@@ -334,9 +321,10 @@ public final class State {
     return evolveRun(event);
   }
 
-  private void setAuth(AuthState other) {
-    auth = other;
-    lines.quotas().configure(other, level());
+  private void setSettings(Settings other) {
+    settings = other;
+    auth = new AuthState(other);
+    lines.quotas().configure(auth, level());
   }
 
   private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
@@ -385,7 +373,7 @@ public final class State {
         plans.ended(after.spec().name());
       }
       if (after.state() == RunState.SUCCEEDED && after.submission().origin().completesTick()) {
-        Tick.timeMsOf(after.submission().params()).ifPresent(ms -> done(after.spec().name(), ms));
+        after.submission().tickMs().ifPresent(ms -> done(after.spec().name(), ms));
       }
       long backfill = after.submission().origin().backfill();
       if (backfill > 0) {
@@ -432,7 +420,7 @@ public final class State {
         runs.all().values().stream()
             .filter(
                 run ->
-                    held(run) != JobLimits.holds(newJobs, run)
+                    held(run) != newJobs.holds(run)
                         || !limits(run.submission())
                             .equals(JobLimits.of(run.submission(), newJobs, newLevels.active())))
             .toList();
@@ -447,22 +435,14 @@ public final class State {
     return JobLimits.of(run, jobs, level());
   }
 
-  /** Whether the run waits because its job is paused. */
-  public boolean held(Run run) {
-    return JobLimits.holds(jobs, run);
-  }
-
   // ---- for the machine and the codec ---------------------------------------------------------
-
-  Run run(TaskRef ref) {
-    return run(new RunId(ref.run())).orElseThrow();
-  }
 
   RunIndexes indexes() {
     return indexes;
   }
 
-  Requests requests() {
+  @Override
+  public Requests requests() {
     return requests;
   }
 
@@ -470,11 +450,13 @@ public final class State {
     return forwarded;
   }
 
+  @Override
   public long nextRun() {
     return nextRun;
   }
 
-  long nextFence() {
+  @Override
+  public long nextFence() {
     return nextFence;
   }
 

@@ -1,5 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.request.RequestRing;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.AlertCodec;
@@ -245,7 +251,7 @@ public final class StateCodec {
     ByteReader small = new ByteReader(block(in));
     FeatureLevel implied = version == VERSION_WITH_TEXTS ? first : FeatureLevel.L2;
     State state = SnapshotHead.readExtensions(small, implied);
-    List<Event.QueueConfigured> queues = SnapshotHead.read(small, state);
+    List<QueueEvent.QueueConfigured> queues = SnapshotHead.read(small, state);
     UnaryOperator<Assets> known = version > VERSION_WITHOUT_ASSETS ? readAssets(in) : part -> part;
     if (version > VERSION_WITHOUT_JOBS) {
       readJobs(in, state, known);
@@ -267,14 +273,14 @@ public final class StateCodec {
     }
     if (version > VERSION_WITHOUT_VALUES) {
       for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        state.evolve(new Event.ValueShared(readValue(new ByteReader(bytes))));
+        state.evolve(new ValueEvent.ValueShared(readValue(new ByteReader(bytes))));
       }
       Alerts alerts = AlertCodec.read(blocks(in), blocks(in));
-      state.evolve(new Event.AlertsChanged(alerts.withServersDown(state.alerts().serversDown())));
+      state.evolve(new AlertsChanged(alerts.withServersDown(state.alerts().serversDown())));
     }
     if (version > VERSION_WITHOUT_DATASETS) {
       for (byte[] bytes : blocks(in)) {
-        state.evolve(new Event.DatasetsChanged(DatasetRecord.read(new ByteReader(bytes)), false));
+        state.evolve(new DatasetsChanged(DatasetRecord.read(new ByteReader(bytes)), false));
       }
     }
     // After the runs: a queue that is to go stays while there are runs in it.

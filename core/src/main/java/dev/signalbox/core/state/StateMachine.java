@@ -1,60 +1,130 @@
 package dev.signalbox.core.state;
 
-/** What a command does in every state: each family of commands has its own class. */
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.alert.AlertDecisions;
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.approval.ApprovalDecisions;
+import dev.signalbox.core.attempt.AttemptReports;
+import dev.signalbox.core.schedule.BackfillDecisions;
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.dataset.DatasetDecisions;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.dataset.Freshness;
+import dev.signalbox.core.dataset.FreshnessAlerts;
+import dev.signalbox.core.openlineage.LineageCommand;
+import dev.signalbox.core.openlineage.LineageDecisions;
+import java.util.OptionalLong;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.QueueDecisions;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.registry.RegistryDecisions;
+import dev.signalbox.core.request.Requests;
+import dev.signalbox.core.submission.RunDecisions;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.taskstate.SetTaskState;
+import dev.signalbox.core.setting.SettingDecisions;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
+import dev.signalbox.core.timer.Timer;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.access.ValueDecisions;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.submission.RunCommand;
+/** Passes each command to its feature. */
 final class StateMachine {
+  /** Bounds the work of one entry. The rest is due with the next. */
+  private static final int TIMERS_MAX = 1_000;
+
   private StateMachine() {}
 
   static Decision decide(State state, Command command) {
-    Step step = new Step(state);
+    CommandStep step = new CommandStep(state);
+    if (command instanceof AttemptCommand.ReportEnded end) {
+      step.report(end.key(), end.datasets());
+    }
     return step.settle(decide(step, command));
   }
 
-  private static Decision decide(Step step, Command command) {
-    State state = step.state;
+  private static Decision decide(CommandStep step, Command command) {
+    State state = step.state();
     return switch (command) {
-      case Command.Forwarded c -> state.forwarded().once(c, () -> decide(state, c.command()));
-      case Command.SubmitRun c -> ClientCommands.submit(step, c.submission());
-      case Command.CancelRun c -> ClientCommands.cancel(step, c);
-      case Command.MarkTask c -> ClientCommands.mark(step, c);
-      case Command.ReportChildren c -> WorkerCommands.children(step, c);
-      case Command.ReportWaiting c -> WorkerCommands.waiting(step, c.key(), c.why());
-      case Command.ReportStarted c -> WorkerCommands.started(step, c.key(), c.startedMs());
-      case Command.ReportEnded c -> WorkerCommands.ended(step, c);
-      case Command.RegisterWorker c -> WorkerCommands.register(step, c);
-      case Command.ReportCapabilities c -> WorkerCommands.capabilities(step, c);
-      case Command.ExpireOutput c -> LeaderCommands.expireOutput(step, c.expiry());
-      case Command.LoseWorker c -> WorkerCommands.lose(step, c);
-      case Command.DrainWorker c -> WorkerCommands.drain(step, c);
-      case Command.SetLease c -> WorkerCommands.setLease(step, c.leaseMs());
-      case Command.ReportServer c -> AlertCommands.server(step, c);
-      case Command.AssignAttempt c -> LeaderCommands.assign(step, c);
-      case Command.FillSlots c -> LeaderCommands.fillSlots(step, c.workers());
-      case Command.FillSlotsExcept c -> LeaderCommands.fillSlotsExcept(step, c.excluded());
-      case Command.PassTime c -> LeaderCommands.passTime(step);
-      case Command.SetClock c -> LeaderCommands.setClock(step, c.aheadMs());
-      case Command.RaiseLevel c -> LeaderCommands.raiseLevel(step, c.level());
-      case Command.ChangeJobs c -> JobCommands.change(step, c);
-      case Command.PlanTicks c -> ScheduleCommands.plan(step, c);
-      case Command.SetTimeZone c -> ScheduleCommands.setZone(step, c.zone());
-      case Command.BeginBackfill c -> BackfillCommands.begin(step, c.order());
-      case Command.ControlBackfill c -> BackfillCommands.control(step, c.backfill(), c.action());
-      case Command.PauseJob c -> JobCommands.pause(step, c);
-      case Command.ShareValue c -> ValueCommands.share(step, c);
-      case Command.ReencryptValue c -> ValueCommands.reencrypt(step, c);
-      case Command.ChangeAuth c -> AuthCommands.change(step, c);
-      case Command.ConfigureAlerts c -> AlertCommands.configure(step, c.channels());
-      case Command.AlertTried c -> AlertCommands.tried(step, c);
-      case Command.ConfigureEngines c -> QueueCommands.configure(step, c.engines());
-      case Command.ConfigureQueue c -> QueueCommands.configure(step, c.name(), c.concurrency());
-      case Command.WeighNamespace c -> QueueCommands.weigh(step, c.name(), c.weight());
-      case Command.SetPool c -> QueueCommands.setPool(step, c);
-      case Command.AnswerApproval c -> ApprovalCommands.answer(step, c);
-      case Command.SetTaskState c -> TaskStateCommands.set(step, c);
-      case Command.ChangeNote c -> state.notes().decide(step, c.note());
-      case Command.ChangeDatasets c -> DatasetCommands.decide(step, c.request());
-      case Command.EnableLineage c -> OpenLineageCommands.enable(step, c.enabled());
-      case Command.LineageSent c -> OpenLineageCommands.sent(step, c);
-      case Command.SetQueue c -> QueueCommands.set(step, c.name(), c.concurrency());
+      case AttemptCommand c -> AttemptReports.decide(step, c);
+      case RunCommand c -> RunDecisions.decide(step, c);
+      case Command.Forwarded c -> state.forwarded().once(c, c.command() instanceof RunCommand.SubmitRun, () -> decide(state, c.command()));
+      case ClusterCommand c -> decideForCluster(step, c);
+      case QueueCommand c -> QueueDecisions.decide(step, c);
+      case RegistryCommand c -> RegistryDecisions.decide(step, c);
+      case ScheduleCommand c -> ScheduleDecisions.decide(step, c);
+      case ValueCommand c -> ValueDecisions.decide(step, c);
+      case AlertCommand c -> AlertDecisions.decide(step, c);
+      case LineageCommand c -> LineageDecisions.decide(step, c);
+      case ChangeSettings c -> SettingDecisions.change(step, c);
+      case AnswerApproval c -> ApprovalDecisions.answer(step, c);
+      case SetTaskState c -> TaskStateDecisions.set(step, c);
+      case ChangeNote c -> state.notes().decide(step, c.note());
+      case ChangeDatasets c -> DatasetDecisions.decide(step, c.request());
+      default -> throw new IllegalArgumentException("no feature decides " + command);
     };
   }
+
+  private static Decision decideForCluster(CommandStep step, ClusterCommand command) {
+    switch (command) {
+      case ClusterCommand.PassTime _ -> passTime(step);
+      case ClusterCommand.SetClock(long aheadMs) -> step.emit(new ClusterEvent.ClockSet(aheadMs));
+      case ClusterCommand.RaiseLevel(FeatureLevel level) -> {
+        if (step.state().level().isBelow(level)) {
+          step.emit(new ClusterEvent.LevelRaised(level));
+        }
+      }
+    }
+    return step.accepted();
+  }
+
+  private static void passTime(CommandStep step) {
+    RunIndexes indexes = step.state().indexes();
+    for (Timer timer : indexes.due(step.state().clockMs(), TIMERS_MAX)) {
+      // An earlier timer may have ended the run, or stopped the attempt.
+      if (indexes.timers().contains(timer)) {
+        timer.fire(step);
+      }
+    }
+    ScheduleDecisions.passTicks(step);
+    BackfillDecisions.passTicks(step);
+    FreshnessAlerts.passTime(step);
+    step.checkTriggers();
+    AlertDecisions.close(step);
+    Requests.expire(step);
+  }
+
+  /** When a timer, schedule, backfill or alert is due next, by the time of entries. */
+  static OptionalLong nextDueMs(State state) {
+    if (DatasetTriggers.anyDue(state)
+        || state.backfills().live().stream()
+            .anyMatch(each -> BackfillDecisions.mayGoOn(state, each))) {
+      return OptionalLong.of(state.timeMs());
+    }
+    long first =
+        Math.min(
+            state.indexes().timers().isEmpty()
+                ? Long.MAX_VALUE
+                : state.indexes().timers().first().timeMs(),
+            state
+                .plans()
+                .nextDueMs(plan -> ScheduleDecisions.heldUntilMs(state, plan))
+                .orElse(Long.MAX_VALUE));
+    first =
+        Math.min(first, state.datasets().nextStale().map(Freshness::dueMs).orElse(Long.MAX_VALUE));
+    long due =
+        Math.min(
+            first == Long.MAX_VALUE ? first : first - state.aheadMs(), state.alerts().nextDueMs());
+    return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
+  }
+
 }

@@ -1,7 +1,6 @@
 /**
- * The replicated state machine, which applies commands and produces events and effects. Owns the
- * rules that span runs, queues and workers, and the encoding of log entries and snapshots. Must not
- * use clocks, threads, files, randomness or a nondeterministic iteration order.
+ * The state machine: holds the state of each feature, dispatches commands and events to them, and
+ * encodes log entries and snapshots. Must not know clocks, threads or files.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.state;

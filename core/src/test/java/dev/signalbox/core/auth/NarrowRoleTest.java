@@ -1,5 +1,7 @@
 package dev.signalbox.core.auth;
 
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
@@ -30,8 +32,8 @@ final class NarrowRoleTest {
 
   private static void assertStored(AuthRecord record, Feature needed) {
     ByteWriter out = new ByteWriter(16);
-    AuthCodec.write(List.of(record), out);
+    SettingCodec.write(List.of(record), out);
     assertThat(out.newestFeature()).contains(needed);
-    assertThat(AuthCodec.read(new ByteReader(out.toByteArray()))).containsExactly(record);
+    assertThat(Entry.SETTINGS.read(new ByteReader(out.toByteArray()))).containsExactly(record);
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.core.auth;
 
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
@@ -126,8 +128,8 @@ class PolicyCheckTest {
   @Test
   void aValidPolicySurvivesStorage() {
     ByteWriter out = new ByteWriter(64);
-    AuthCodec.write(List.of(POLICY), out);
-    assertThat(AuthCodec.read(new ByteReader(out.toByteArray()))).containsExactly(POLICY);
+    SettingCodec.write(List.of(POLICY), out);
+    assertThat(Entry.SETTINGS.read(new ByteReader(out.toByteArray()))).containsExactly(POLICY);
     assertThat(PolicyCheck.invalid(POLICY)).isEmpty();
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.auth;
 
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.RateLimit.Budget;
@@ -73,14 +76,14 @@ final class RateLimitTest {
 
   @Test
   void theStoredFormIsFixed() {
-    List<AuthRecord> records =
+    List<Setting> records =
         List.of(
             limit("ci", Budget.CHANGES, "7/h").with(limit("ci", Budget.READS, "unlimited")),
             new AuditSettings(123));
     ByteWriter out = new ByteWriter(64);
-    AuthCodec.write(records, out);
+    SettingCodec.write(records, out);
     assertThat(HexFormat.of().formatHex(out.toByteArray()))
         .isEqualTo("021102636902000000010702077b");
-    assertThat(AuthCodec.read(new ByteReader(out.toByteArray()))).isEqualTo(records);
+    assertThat(Entry.SETTINGS.read(new ByteReader(out.toByteArray()))).isEqualTo(records);
   }
 }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -23,7 +27,7 @@ import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,7 +69,7 @@ class AfterTest {
     }
     Plan plan = story.state.plans().get(job).orElseThrow();
     long untilMs = ticks.getLast().timeMs();
-    story.accept(new Command.PlanTicks(job, plan.knownMs(), ticks, untilMs));
+    story.accept(new ScheduleCommand.PlanTicks(job, plan.knownMs(), ticks, untilMs));
   }
 
   private void passMinutes(int count) {
@@ -121,7 +125,7 @@ class AfterTest {
     keep(0);
     passMinutes(4);
     assertThat(lacks()).isPresent();
-    story.accept(new Command.SetClock(-MINUTE / 2));
+    story.accept(new ClusterCommand.SetClock(-MINUTE / 2));
     assertThat(lacks()).isPresent();
     Plan second = story.state.plans().get("second").orElseThrow();
     assertThat(second.ticks().getFirst().timeMs()).isEqualTo(Story.START_MS + 3 * MINUTE);
@@ -174,11 +178,11 @@ class AfterTest {
             new JobChange("lost", 0, lost),
             new JobChange("first", 1, null));
     for (JobChange change : refused) {
-      assertThat(story.refuse(new Command.ChangeJobs(List.of(change), "ann")))
+      assertThat(story.refuse(new RegistryCommand.ChangeJobs(List.of(change), "ann")))
           .isEqualTo(Reason.JOB_ORDER);
     }
     assertThat(
-            story.apply(new Command.ChangeJobs(List.of(new JobChange("first", 1, first)), "ann")))
+            story.apply(new RegistryCommand.ChangeJobs(List.of(new JobChange("first", 1, first)), "ann")))
         .isEqualTo(
             new Decision.Rejected(
                 Reason.JOB_ORDER,
@@ -192,7 +196,7 @@ class AfterTest {
     ticks("first", 2, 2);
     Tick tick = new Tick(Story.START_MS + 3 * MINUTE, Story.START_MS, Story.START_MS + MINUTE, 0);
     long knownMs = story.state.plans().get("second").orElseThrow().knownMs();
-    story.accept(new Command.PlanTicks("second", knownMs, List.of(tick), tick.timeMs()));
+    story.accept(new ScheduleCommand.PlanTicks("second", knownMs, List.of(tick), tick.timeMs()));
     passMinutes(3);
     assertThat(lacks()).hasValueSatisfying(what -> assertThat(what).startsWith("r1 of first"));
   }
@@ -269,14 +273,14 @@ class AfterTest {
     keep(0);
     List<Tick> past = List.of(new Tick(10, 0, 0), new Tick(20, 10, 0));
     for (String job : List.of("first", "second")) {
-      story.accept(new Command.BeginBackfill(new BackfillOrder(job, job, "", 1, false, past)));
+      story.accept(new ScheduleCommand.BeginBackfill(new BackfillOrder(job, job, "", 1, false, past)));
     }
     end(1, AttemptState.FAILED);
     story.pass(1_000);
     assertThat(story.state.runs()).isEmpty();
-    story.accept(new Command.ControlBackfill(1, Backfill.Action.CANCEL));
+    story.accept(new ScheduleCommand.ControlBackfill(1, Backfill.Action.CANCEL));
     assertThat(story.state.runs()).isEmpty();
-    story.accept(new Command.ControlBackfill(2, Backfill.Action.RESUME));
+    story.accept(new ScheduleCommand.ControlBackfill(2, Backfill.Action.RESUME));
     assertThat(story.state.runs()).hasSize(1);
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -34,7 +37,7 @@ class AlertsTest {
   private final Story story = Story.withSlots(5);
 
   static Command channels(AlertChannel... channels) {
-    return new Command.ConfigureAlerts(List.of(channels));
+    return new AlertCommand.ConfigureAlerts(List.of(channels));
   }
 
   private void keep(String... jobs) {
@@ -59,7 +62,7 @@ class AlertsTest {
 
   private void deliver() {
     assertThat(owed().isEmpty()).isFalse();
-    story.accept(new Command.AlertTried("ops", owed().number(), ""));
+    story.accept(new AlertCommand.AlertTried("ops", owed().number(), ""));
   }
 
   @Test
@@ -106,7 +109,7 @@ class AlertsTest {
     story.pass(3_000);
     Digest first = owed();
     end("b", AttemptState.FAILED);
-    story.accept(new Command.AlertTried("ops", first.number(), "connection refused"));
+    story.accept(new AlertCommand.AlertTried("ops", first.number(), "connection refused"));
     story.pass(600_000);
     assertThat(owed()).isEqualTo(first);
     assertThat(box("ops").error()).isEqualTo("connection refused");
@@ -118,7 +121,7 @@ class AlertsTest {
     story.pass(0);
     assertThat(owed().incidents()).extracting(Incident::job).containsExactly("b");
     // Somebody who was slow tells of the first one again.
-    story.accept(new Command.AlertTried("ops", first.number(), ""));
+    story.accept(new AlertCommand.AlertTried("ops", first.number(), ""));
     assertThat(owed().isEmpty()).isFalse();
   }
 
@@ -128,7 +131,7 @@ class AlertsTest {
     story.keep(Story.definition("a", Story.task("a")));
     story.attempt(story.submit("a"), 0, AttemptState.FAILED);
     story.pass(3_000);
-    story.accept(new Command.AlertTried("ops", story.nowMs, "dropped the last message: HTTP 400"));
+    story.accept(new AlertCommand.AlertTried("ops", story.nowMs, "dropped the last message: HTTP 400"));
     return story.state.alerts().outbox("ops").orElseThrow();
   }
 
@@ -223,8 +226,8 @@ class AlertsTest {
   void aServerThatIsDownIsStoredAsAServerAndReportedOnce() {
     story.accept(
         channels(OPS, new AlertChannel("one", AlertEvent.USUAL, List.of("default"), false, 1)));
-    story.accept(new Command.ReportServer("n2", true, "why"));
-    story.accept(new Command.ReportServer("n2", true, "again"));
+    story.accept(new AlertCommand.ReportServer("n2", true, "why"));
+    story.accept(new AlertCommand.ReportServer("n2", true, "again"));
 
     var restored = StateBytes.read(StateBytes.of(story.state)).alerts();
     assertThat(restored.serversDown()).containsExactly("n2");
@@ -235,7 +238,7 @@ class AlertsTest {
         .containsExactly("n2");
     assertThat(box("one").gathering().isEmpty()).isTrue();
 
-    story.accept(new Command.ReportServer("n2", false, ""));
+    story.accept(new AlertCommand.ReportServer("n2", false, ""));
     assertThat(story.state.alerts().serversDown()).isEmpty();
   }
 
@@ -265,7 +268,7 @@ class AlertsTest {
 
   private void backfill(String id, AttemptState end) {
     var order = new BackfillOrder(id, "job", "", 1, false, List.of(new Tick(2_000, 1_000, 0)));
-    story.accept(new Command.BeginBackfill(order));
+    story.accept(new ScheduleCommand.BeginBackfill(order));
     story.attempt(story.state.runs().lastEntry().getValue().id(), 0, end);
   }
 

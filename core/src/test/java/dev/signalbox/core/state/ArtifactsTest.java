@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -12,7 +14,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobDefinition;
-import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.RunId;
@@ -47,7 +49,7 @@ class ArtifactsTest {
       boolean declares = !story.run(run).taskSpec(index).files().artifacts().isEmpty();
       Outcome plain = Outcome.exited(exitCode);
       Outcome outcome = declares ? plain.withArtifacts(BLOB) : plain;
-      story.accept(new Command.ReportEnded(story.key(run, index), outcome, 0, 0));
+      story.accept(new AttemptCommand.ReportEnded(story.key(run, index), outcome, 0, 0));
     }
   }
 
@@ -126,7 +128,7 @@ class ArtifactsTest {
     assertThat(plan(run, "a").outputNames()).containsExactly("file");
     story.assign(run, 0);
     Outcome outcome = Outcome.exited(0).with(Map.of("file", "x")).withArtifacts(BLOB);
-    story.accept(new Command.ReportEnded(story.key(run, 0), outcome, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(run, 0), outcome, 0, 0));
     assertThat(received(run, "reads")).containsExactly("a@1");
     assertThat(received(run, "ignores")).isEmpty();
   }
@@ -150,7 +152,7 @@ class ArtifactsTest {
   void filesNeedLevel3() {
     JobSpec large = JobSpec.of("job", task("t")).withAssets(Assets.of(Map.of(), BLOB));
     for (JobSpec job : List.of(large, JobSpec.of("job", producer("a")))) {
-      assertThat(Entry.rejectionAt(FeatureLevel.L2, new Command.SubmitRun(Submission.of(job))))
+      assertThat(Entry.rejectionAt(FeatureLevel.L2, new RunCommand.SubmitRun(Submission.of(job))))
           .get()
           .asString()
           .contains("artifacts");

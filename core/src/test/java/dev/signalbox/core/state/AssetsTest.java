@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -54,7 +57,7 @@ class AssetsTest {
   void aRunOfAKeptJobIsSubmittedWithoutThemAndHasThoseOfItsVersion() {
     story.keep(job("j", files(1, 100_000)));
     Submission submission = run("j");
-    assertThat(Entry.encode(new Command.SubmitRun(submission))).hasSizeLessThan(200);
+    assertThat(Entry.encode(new RunCommand.SubmitRun(submission))).hasSizeLessThan(200);
     story.keep(job("j", files(2, 100_000)));
     RunId id = story.submit(submission);
     assertThat(story.run(id).assets(0)).isEqualTo(files(1, 100_000)).matches(Assets::isWhole);
@@ -64,8 +67,8 @@ class AssetsTest {
   void aRunWhoseFilesNoVersionHasAnyMoreIsRefused() {
     story.keep(job("j", files(1, 10)));
     Submission submission = run("j");
-    story.accept(new Command.ChangeJobs(List.of(new JobChange("j", 1, null)), "ann"));
-    assertThat(story.refuse(new Command.SubmitRun(submission)))
+    story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 1, null)), "ann"));
+    assertThat(story.refuse(new RunCommand.SubmitRun(submission)))
         .isEqualTo(Decision.Reason.JOB_CHANGED);
   }
 

@@ -1,10 +1,13 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.setting.Settings;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuthRecord;
-import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NodeIdentity;
@@ -21,7 +24,7 @@ class AuthCommandsTest {
   private final Story story = new Story();
 
   private static Command add(AuthRecord... records) {
-    return new Command.ChangeAuth(List.of(), List.of(records));
+    return new ChangeSettings(List.of(), List.of(records));
   }
 
   private static ApiToken token(String id, long expiresMs) {
@@ -33,13 +36,13 @@ class AuthCommandsTest {
   @Test
   void aChangeFromAnOutdatedReadIsRejectedWhole() {
     story.accept(add(SERVER));
-    story.accept(new Command.ChangeAuth(List.of(SERVER), List.of(SERVER.revoke())));
+    story.accept(new ChangeSettings(List.of(SERVER), List.of(SERVER.revoke())));
 
     assertThat(
-            story.refuse(new Command.ChangeAuth(List.of(SERVER), List.of(SERVER, token("a", 0)))))
+            story.refuse(new ChangeSettings(List.of(SERVER), List.of(SERVER, token("a", 0)))))
         .isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.refuse(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
-    assertThat(story.state.auth().all()).containsExactly(SERVER.revoke());
+    assertThat(story.state.settings().all()).containsExactly(SERVER.revoke());
   }
 
   @Test
@@ -57,25 +60,25 @@ class AuthCommandsTest {
 
     story.pass(6 * DAY_MS);
     story.accept(add());
-    assertThat(story.state.auth().all()).hasSize(5);
+    assertThat(story.state.settings().all()).hasSize(5);
 
     story.pass(DAY_MS);
     story.accept(add());
-    assertThat(story.state.auth().all()).containsExactly(token("lasting", 0), SERVER.revoke());
+    assertThat(story.state.settings().all()).containsExactly(token("lasting", 0), SERVER.revoke());
   }
 
   @Test
   void theLimitRejectsANewTokenButNotARevocation() {
     story.accept(
         add(
-            IntStream.range(0, AuthState.RECORDS_MAX)
+            IntStream.range(0, Settings.RECORDS_MAX)
                 .mapToObj(n -> token("t" + n, 0))
                 .toArray(AuthRecord[]::new)));
 
     assertThat(story.refuse(add(token("more", 0))))
         .isEqualTo(Decision.Reason.TOO_MANY_AUTH_RECORDS);
     story.accept(
-        new Command.ChangeAuth(
+        new ChangeSettings(
             List.of(token("t7", 0)), List.of(token("t7", 0).revokedAt(story.state.clockMs()))));
   }
 
@@ -83,8 +86,8 @@ class AuthCommandsTest {
   void aSnapshotHasAllRecords() {
     story.accept(add(new Authority("pem", "sealed", true), token("a", 0), SERVER));
 
-    assertThat(StateBytes.read(StateBytes.of(story.state)).auth().all())
-        .isEqualTo(story.state.auth().all())
+    assertThat(StateBytes.read(StateBytes.of(story.state)).settings().all())
+        .isEqualTo(story.state.settings().all())
         .hasSize(3);
   }
 

@@ -1,5 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.reason.Reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Trigger;
@@ -15,7 +21,7 @@ import dev.signalbox.core.schedule.Backfill.Action;
 import dev.signalbox.core.schedule.Backfill.Phase;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,7 +49,7 @@ class BackfillsTest {
   }
 
   private void begin(BackfillOrder order) {
-    story.accept(new Command.BeginBackfill(order));
+    story.accept(new ScheduleCommand.BeginBackfill(order));
   }
 
   private Backfill backfill(long number) {
@@ -56,7 +62,7 @@ class BackfillsTest {
   }
 
   private void control(Action action) {
-    story.accept(new Command.ControlBackfill(1, action));
+    story.accept(new ScheduleCommand.ControlBackfill(1, action));
   }
 
   @Test
@@ -116,23 +122,23 @@ class BackfillsTest {
     assertThat(story.run(new RunId(2)).state()).isEqualTo(RunState.CANCELLED);
     assertThat(backfill(1).phase()).isEqualTo(Phase.CANCELLED);
     assertThat(story.state.runs()).isEmpty();
-    assertThat(story.refuse(new Command.ControlBackfill(1, Action.RESUME)))
+    assertThat(story.refuse(new ScheduleCommand.ControlBackfill(1, Action.RESUME)))
         .isEqualTo(Reason.BACKFILL_ENDED);
   }
 
   @Test
   void itWaitsWhileItsJobIsPausedAndEndsWhenTheJobIsDeleted() {
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.runs()).isEmpty();
     assertThat(story.state.nextDueMs()).isEmpty();
     assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow()))
         .hasValue("the paused job job to be resumed");
-    story.accept(new Command.PauseJob("job", false));
+    story.accept(new RegistryCommand.PauseJob("job", false));
     story.pass(0);
     assertThat(story.state.runs()).hasSize(1);
     var away = new dev.signalbox.core.registry.JobChange("job", 1, null);
-    story.accept(new Command.ChangeJobs(List.of(away), "ann"));
+    story.accept(new RegistryCommand.ChangeJobs(List.of(away), "ann"));
     assertThat(backfill(1).phase()).isEqualTo(Phase.CANCELLED);
     end(1, AttemptState.SUCCEEDED);
     assertThat(story.state.runs()).isEmpty();
@@ -143,7 +149,7 @@ class BackfillsTest {
     begin(order("x", 1, false, 1, 2));
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.backfills().all()).hasSize(1);
-    assertThat(story.refuse(new Command.BeginBackfill(order("y", 1, false, 2, 3))))
+    assertThat(story.refuse(new ScheduleCommand.BeginBackfill(order("y", 1, false, 2, 3))))
         .isEqualTo(Reason.BACKFILL_OVERLAPS);
     begin(order("z", 1, false, 3, 4));
     control(Action.CANCEL);
@@ -161,7 +167,7 @@ class BackfillsTest {
             Cause.MANUAL,
             "");
     story.submit(byHand);
-    assertThat(story.refuse(new Command.BeginBackfill(order("x", 1, false, 1, 2))))
+    assertThat(story.refuse(new ScheduleCommand.BeginBackfill(order("x", 1, false, 1, 2))))
         .isEqualTo(Reason.TICK_LIVE);
   }
 
@@ -170,7 +176,7 @@ class BackfillsTest {
     begin(order("x", 1, false, 1, 2));
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
-    restored.apply(story.index + 1, story.nowMs, new Command.PassTime());
+    restored.apply(story.index + 1, story.nowMs, new ClusterCommand.PassTime());
     assertThat(restored.runs()).hasSize(1);
   }
 
@@ -187,10 +193,10 @@ class BackfillsTest {
 
   @Test
   void thePresentGoesFirst() {
-    story.accept(new Command.ConfigureQueue("default", 1));
+    story.accept(new QueueCommand.ConfigureQueue("default", 1));
     begin(order("x", 3, false, 1, 2, 3));
     RunId present = story.submit("job");
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.run(present).state()).isEqualTo(RunState.RUNNING);
     assertThat(story.run(new RunId(1)).state()).isEqualTo(RunState.QUEUED);
   }

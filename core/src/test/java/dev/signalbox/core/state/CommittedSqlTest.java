@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -20,7 +21,7 @@ class CommittedSqlTest {
     RunId id = story.submit(TaskSpec.of("t", action).withRetry(new RetryPolicy(2, 0, 1, 0, 0)));
     story.assign(id, 0);
     story.started(id, 0);
-    story.accept(new Command.ReportEnded(story.key(id, 0), outcome, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(id, 0), outcome, 0, 0));
     return id;
   }
 

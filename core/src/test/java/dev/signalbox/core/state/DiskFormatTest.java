@@ -1,5 +1,15 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -108,45 +118,45 @@ class DiskFormatTest {
     TaskSpec ruled = Story.task("b", "a").withWhen(TriggerRule.ANY_FAILED);
     all.put(
         "SubmitRun with a rule",
-        new Command.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), ruled))));
+        new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), ruled))));
     TaskSpec conditional =
         Story.task("b", "a").withWhen(new Trigger(TriggerRule.ALL_DONE, "1 > 0"));
     all.put(
         "SubmitRun with a condition",
-        new Command.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), conditional))));
+        new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), conditional))));
     TaskSpec each = Story.task("b", "a").withFanOut(new FanOut("tasks.a.l", List.of("x"), 3, "c"));
     all.put(
         "SubmitRun for each item",
-        new Command.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), each))));
+        new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), each))));
     TaskSpec runsOther =
         TaskSpec.of("c", new Action.NestedJob("other", Values.of(Map.of("p", "1")), 2, Assets.NONE));
     all.put(
         "SubmitRun with a job within it",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(
                 JobSpec.of("j", runsOther.withNeeds("c.t"), Story.task("c.t").withParent("c")))));
     all.put(
         "SubmitRun that waits",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(
                 JobSpec.of("j", TaskSpec.of("w", new Action.Probe("/a", "b", "c", 1_000))))));
     all.put(
         "ReportEnded with values",
-        new Command.ReportEnded(KEY, Outcome.exited(0).with(Map.of("rows", "7")), 0, 0.5));
+        new AttemptCommand.ReportEnded(KEY, Outcome.exited(0).with(Map.of("rows", "7")), 0, 0.5));
     Parameter day = new Parameter("day", Parameter.Type.DATE, List.of("2026-01-31"), "which");
     all.put(
         "SubmitRun with a parameter",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(
                 new JobSpec("j", Map.of(), "etl", 0, List.of(Story.task("a")), List.of(day)))));
   }
 
   private static void limits(Map<String, Command> all) {
-    all.put("ConfigureQueue", new Command.ConfigureQueue("etl", 200));
-    all.put("SubmitRun with a limit", new Command.SubmitRun(Submission.of(keyed())));
+    all.put("ConfigureQueue", new QueueCommand.ConfigureQueue("etl", 200));
+    all.put("SubmitRun with a limit", new RunCommand.SubmitRun(Submission.of(keyed())));
     all.put("ConfigureEngines", PodsTest.ON_ARGO);
-    all.put("WeighNamespace", new Command.WeighNamespace("team", 3));
-    all.put("SetQueue", new Command.SetQueue("etl", 200));
+    all.put("WeighNamespace", new QueueCommand.WeighNamespace("team", 3));
+    all.put("SetQueue", new QueueCommand.SetQueue("etl", 200));
   }
 
   private static JobSpec keyed() {
@@ -167,56 +177,56 @@ class DiskFormatTest {
             1_500);
     all.put(
         "SubmitRun in a container",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("j", Story.task("a").withContainer(container)))));
   }
 
   private static Map<String, Command> commands() {
     Map<String, Command> all = new LinkedHashMap<>();
-    all.put("SubmitRun", new Command.SubmitRun(submission()));
+    all.put("SubmitRun", new RunCommand.SubmitRun(submission()));
     Action sql = new Action.Sql("select 1", "default", "use s");
     all.put(
         "SubmitRun with a setup",
-        new Command.SubmitRun(Submission.of(JobSpec.of("j", TaskSpec.of("sql", sql)))));
+        new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", TaskSpec.of("sql", sql)))));
     TaskSpec typed = TaskSpec.of("sql", new Action.Sql("select 1", "default")).withInput();
     all.put(
-        "SubmitRun with an input", new Command.SubmitRun(Submission.of(JobSpec.of("j", typed))));
+        "SubmitRun with an input", new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", typed))));
     all.put(
-        "MarkTask", new Command.MarkTask(new RunId(1), "a", TaskState.SKIPPED, "marked by ann"));
-    all.put("CancelRun", new Command.CancelRun(new RunId(1), StopCause.NOT_FETCHED, "nobody"));
-    all.put("AssignAttempt", new Command.AssignAttempt(new RunId(300), 1, 2, WORKER));
-    all.put("ReportStarted", new Command.ReportStarted(KEY, 1_700_000_000_000L));
+        "MarkTask", new RunCommand.MarkTask(new RunId(1), "a", TaskState.SKIPPED, "marked by ann"));
+    all.put("CancelRun", new RunCommand.CancelRun(new RunId(1), StopCause.NOT_FETCHED, "nobody"));
+    all.put("AssignAttempt", new AttemptCommand.AssignAttempt(new RunId(300), 1, 2, WORKER));
+    all.put("ReportStarted", new AttemptCommand.ReportStarted(KEY, 1_700_000_000_000L));
     all.put(
         "ReportEnded",
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             KEY, new Outcome(AttemptState.FAILED, -1, 9, "killed"), 1_700_000_000_000L, 0.5));
     Outcome silent = new Outcome(AttemptState.FAILED, -1, 9, "killed").silently();
     all.put(
         "ReportEnded without output",
-        new Command.ReportEnded(KEY, silent, 1_700_000_000_000L, 0.5));
-    all.put("PassTime", new Command.PassTime());
-    all.put("SetClock", new Command.SetClock(-3_600_000));
-    all.put("RegisterWorker", new Command.RegisterWorker(WORKER, 8));
+        new AttemptCommand.ReportEnded(KEY, silent, 1_700_000_000_000L, 0.5));
+    all.put("PassTime", new ClusterCommand.PassTime());
+    all.put("SetClock", new ClusterCommand.SetClock(-3_600_000));
+    all.put("RegisterWorker", new QueueCommand.RegisterWorker(WORKER, 8));
     all.put(
         "RegisterWorker with labels",
-        new Command.RegisterWorker(WORKER, 8, List.of("gpu", "disk=ssd")));
+        new QueueCommand.RegisterWorker(WORKER, 8, List.of("gpu", "disk=ssd")));
     TaskSpec choosy = TaskSpec.of("t", new Action.Script("exit 0")).withRunsOn("gpu", "disk=ssd");
-    all.put("SubmitRun with labels", new Command.SubmitRun(Submission.of(JobSpec.of("j", choosy))));
+    all.put("SubmitRun with labels", new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", choosy))));
     containers(all);
     addWaitsAndLosses(all);
-    all.put("FillSlots", new Command.FillSlots(List.of(WORKER, new WorkerId("w2"))));
+    all.put("FillSlots", new AttemptCommand.FillSlots(List.of(WORKER, new WorkerId("w2"))));
     all.put(
         "SubmitRun of a kept job",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("j", TaskSpec.of("t", new Action.Script("x"))))
                 .withOrigin(new Origin(3, new RunId(9)))));
     graphs(all);
     time(all);
-    all.put("PauseJob", new Command.PauseJob("nightly", true));
-    all.put("PauseJob, skipping", new Command.PauseJob("nightly", false, true));
+    all.put("PauseJob", new RegistryCommand.PauseJob("nightly", true));
+    all.put("PauseJob, skipping", new RegistryCommand.PauseJob("nightly", false, true));
     secrets(all);
     all.put("ConfigureAlerts", AlertsTest.channels(AlertsTest.OPS));
-    all.put("AlertTried", new Command.AlertTried("ops", 1_700_000_000_000L, "refused"));
+    all.put("AlertTried", new AlertCommand.AlertTried("ops", 1_700_000_000_000L, "refused"));
     limits(all);
     return all;
   }
@@ -226,43 +236,43 @@ class DiskFormatTest {
     all.put("ShareValue, away", secret(null));
     all.put(
         "ReencryptValue",
-        new Command.ReencryptValue(SharedValue.Kind.SECRET, "a/b", "7 g0", "sealed:a/b:1.x"));
+        new ValueCommand.ReencryptValue(SharedValue.Kind.SECRET, "a/b", "7 g0", "sealed:a/b:1.x"));
     all.put(
         "ChangeAuth, keys",
-        new Command.ChangeAuth(
+        new ChangeSettings(
             List.of(), List.of(new SecretKeyRing(1, new TreeMap<>(Map.of("key", "jwe"))))));
   }
 
   private static Command secret(@Nullable String text) {
-    return new Command.ShareValue(SharedValue.Kind.SECRET, "a/b", text, "ann");
+    return new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", text, "ann");
   }
 
   private static void time(Map<String, Command> all) {
-    all.put("ChangeJobs", new Command.ChangeJobs(changes(), "ann"));
+    all.put("ChangeJobs", new RegistryCommand.ChangeJobs(changes(), "ann"));
     JobAlerts alerts = new JobAlerts(AlertEvent.USUAL, List.of("ops"));
     JobDefinition told =
         new JobDefinition(JobSpec.of("j", Story.task("a")), 0, Schedule.NONE, alerts, "", "");
     all.put(
         "ChangeJobs with alerts",
-        new Command.ChangeJobs(List.of(new JobChange("j", 0, told)), "ann"));
+        new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 0, told)), "ann"));
     JobChange files = new JobChange("j", 0, definitionWithAssets());
-    all.put("ChangeJobs with assets", new Command.ChangeJobs(List.of(files), "ann"));
-    all.put("ChangeJobs with a schedule", new Command.ChangeJobs(List.of(scheduled()), "ann"));
+    all.put("ChangeJobs with assets", new RegistryCommand.ChangeJobs(List.of(files), "ann"));
+    all.put("ChangeJobs with a schedule", new RegistryCommand.ChangeJobs(List.of(scheduled()), "ann"));
     all.put(
         "PlanTicks",
-        new Command.PlanTicks(
+        new ScheduleCommand.PlanTicks(
             "nightly", 5, List.of(new Tick(1_700_000_000_000L, 1_600_000_000_000L, 3_600)), 9));
-    all.put("BeginBackfill", new Command.BeginBackfill(backfill()));
-    all.put("ControlBackfill", new Command.ControlBackfill(7, Backfill.Action.RESUME));
+    all.put("BeginBackfill", new ScheduleCommand.BeginBackfill(backfill()));
+    all.put("ControlBackfill", new ScheduleCommand.ControlBackfill(7, Backfill.Action.RESUME));
     all.put(
         "SubmitRun of a backfill",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("j", TaskSpec.of("t", new Action.Script("x"))))
                 .withOrigin(new Origin(3, null, 7))));
     putFileCommands(all);
     all.put(
         "SubmitRun with an implied window",
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("j", TaskSpec.of("t", new Action.Script("x"))))
                 .withOrigin(Origin.ofVersion(3).withImpliedWindow(true))));
   }
@@ -273,9 +283,9 @@ class DiskFormatTest {
     JobDefinition job = new JobDefinition(spec, 0, "name: j", "/jobs").withWorker("w1");
     all.put(
         "ChangeJobs with files and a worker",
-        new Command.ChangeJobs(List.of(new JobChange("j", 0, job)), "ann"));
+        new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 0, job)), "ann"));
     Outcome outcome = Outcome.exited(0).withArtifacts(new Blob("ab".repeat(32), 1_024));
-    all.put("ReportEnded with artifacts", new Command.ReportEnded(KEY, outcome, 0, 0));
+    all.put("ReportEnded with artifacts", new AttemptCommand.ReportEnded(KEY, outcome, 0, 0));
   }
 
   private static JobChange scheduled() {
@@ -318,21 +328,21 @@ class DiskFormatTest {
     story.keep(Story.definition("again", Story.task("a")));
     List<Tick> ticks = backfill().ticks();
     story.accept(
-        new Command.BeginBackfill(new BackfillOrder("request-2", "again", "etl", 1, true, ticks)));
+        new ScheduleCommand.BeginBackfill(new BackfillOrder("request-2", "again", "etl", 1, true, ticks)));
     return story;
   }
 
   private static Story withoutBackfills() {
     Story story = withoutJobs();
     story.keep(Story.definition("kept", Story.task("a")));
-    story.accept(new Command.PauseJob("kept", true));
+    story.accept(new RegistryCommand.PauseJob("kept", true));
     story.submit("kept");
     return story;
   }
 
   private static Story withoutJobs() {
     Story story = Story.withSlots(2, FeatureLevel.L2);
-    story.accept(new Command.ConfigureQueue("etl", 5));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 5));
     RunId id = story.submit(submission());
     story.attempt(id, 0, AttemptState.FAILED);
     story.assign(id, 2);
@@ -343,14 +353,14 @@ class DiskFormatTest {
 
   private static Story labelled() {
     Story story = Story.withSlots(2, FeatureLevel.L2);
-    story.accept(new Command.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu")));
+    story.accept(new QueueCommand.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu")));
     return story;
   }
 
   private static Story limited() {
     Story story = Story.withSlots(2, FeatureLevel.L2);
-    story.accept(new Command.SetQueue("etl", 3));
-    story.accept(new Command.WeighNamespace("team", 3));
+    story.accept(new QueueCommand.SetQueue("etl", 3));
+    story.accept(new QueueCommand.WeighNamespace("team", 3));
     story.assign(story.submit(Story.task("a")), 0);
     return story;
   }
@@ -380,10 +390,10 @@ class DiskFormatTest {
     all.put("state with labels", StateBytes.of(labelled().state));
     all.put("state with limits", StateBytes.of(limited().state));
     all.put("state with assets", StateBytes.of(withAssets().state));
-    story.accept(new Command.RaiseLevel(FeatureLevel.L3));
+    story.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L3));
     all.put("state at level 3", StateBytes.of(story.state));
-    story.accept(new Command.DrainWorker(WORKER, true));
-    story.accept(new Command.SetLease(30_000));
+    story.accept(new QueueCommand.DrainWorker(WORKER, true));
+    story.accept(new QueueCommand.SetLease(30_000));
     all.put("state with a worker policy", StateBytes.of(story.state));
     return all;
   }
@@ -418,7 +428,7 @@ class DiskFormatTest {
     String entry = "0180d095ffbc310110076e696768746c7905090180d095ffbc318080babbc82ea038";
     Tick tick = new Tick(1_700_000_000_000L, 1_600_000_000_000L, 1_700_000_000_000L, 3_600);
     assertThat(Entry.decode(HexFormat.of().parseHex(entry)).commands())
-        .containsExactly(new Command.PlanTicks("nightly", 5, List.of(tick), 9));
+        .containsExactly(new ScheduleCommand.PlanTicks("nightly", 5, List.of(tick), 9));
   }
 
   @ParameterizedTest
@@ -453,7 +463,7 @@ class DiskFormatTest {
     State labelled =
         StateBytes.read(HexFormat.of().parseHex(golden.getOrDefault("state with labels", "")));
     assertThat(
-            labelled.registered(new Command.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu"))))
+            labelled.registered(new QueueCommand.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu"))))
         .isTrue();
   }
 
@@ -466,21 +476,21 @@ class DiskFormatTest {
     TaskSpec task = TaskSpec.of("sql", new Action.Sql("select 1", "default", "use s", true, true));
     Entry read = Entry.decode(HexFormat.of().parseHex(entry));
     assertThat(read.commands())
-        .containsExactly(new Command.SubmitRun(Submission.of(JobSpec.of("j", task))));
+        .containsExactly(new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", task))));
     assertThat(HexFormat.of().formatHex(read.encode())).isEqualTo(entry);
   }
 
   private static void addWaitsAndLosses(Map<String, Command> all) {
-    all.put("RaiseLevel", new Command.RaiseLevel(FeatureLevel.L3));
-    all.put("DrainWorker", new Command.DrainWorker(WORKER, true));
-    all.put("FillSlotsExcept", new Command.FillSlotsExcept(List.of(WORKER)));
-    all.put("SetLease", new Command.SetLease(30_000));
-    all.put("ReportServer", new Command.ReportServer("n1", true, "why"));
+    all.put("RaiseLevel", new ClusterCommand.RaiseLevel(FeatureLevel.L3));
+    all.put("DrainWorker", new QueueCommand.DrainWorker(WORKER, true));
+    all.put("FillSlotsExcept", new AttemptCommand.FillSlotsExcept(List.of(WORKER)));
+    all.put("SetLease", new QueueCommand.SetLease(30_000));
+    all.put("ReportServer", new AlertCommand.ReportServer("n1", true, "why"));
     var holder =
         new ApiToken.Holder(ApiToken.Use.SESSION, "u", Grants.of(Role.RUNNER, "etl"), List.of("g"));
     all.put(
         "ChangeAuth",
-        new Command.ChangeAuth(
+        new ChangeSettings(
             List.of(new Authority("pem", "sealed", true)),
             List.of(
                 new ApiToken("id", "hash", holder, "by", 1, 2, 3),
@@ -488,12 +498,12 @@ class DiskFormatTest {
     var client = new SsoProvider.Client("issuer", "client", "sealed", List.of("openid"), "pem");
     all.put(
         "ChangeSso",
-        new Command.ChangeAuth(
+        new ChangeSettings(
             List.of(new GroupBinding("g", Grants.of(Role.RUNNER, "etl"))),
             List.of(new SsoProvider("id", client, new SsoProvider.Claims("u", "g"), "url", 5))));
     all.put("ReportChildren", Story.failedChild(KEY));
-    all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
-    all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
-    all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));
+    all.put("ReportWaiting", new AttemptCommand.ReportWaiting(KEY, "no node"));
+    all.put("LoseWorkerAndHandOver", new AttemptCommand.LoseWorker(WORKER, 0.125, true));
+    all.put("LoseWorker", new AttemptCommand.LoseWorker(WORKER, 0.125));
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.Reencryption;
@@ -28,7 +31,7 @@ class EnvironmentsTest {
   private Story story = Story.withSlots(8);
 
   private void set(Kind kind, String name, String value) {
-    story.accept(new Command.ShareValue(kind, name, value, "ann"));
+    story.accept(new ValueCommand.ShareValue(kind, name, value, "ann"));
   }
 
   private void source(String name, String url) {
@@ -52,7 +55,7 @@ class EnvironmentsTest {
   }
 
   private String decision(Submission submission) {
-    return story.apply(new Command.SubmitRun(submission)).toString();
+    return story.apply(new RunCommand.SubmitRun(submission)).toString();
   }
 
   @Test
@@ -101,7 +104,7 @@ class EnvironmentsTest {
     set(Kind.VARIABLE, "v", "seven");
     assertThat(story.run(run).only(0).inputs(0).texts())
         .isEqualTo(Map.of("n", "7", "vars.v", "7"));
-    assertThat(story.apply(new Command.SubmitRun(withDefault().withRequestId("r"))))
+    assertThat(story.apply(new RunCommand.SubmitRun(withDefault().withRequestId("r"))))
         .isEqualTo(new Decision.Existing(run));
     assertThat(decision(withDefault())).contains("SB-VARIABLE-400");
     assertThat(story.run(story.submit(withDefault().withParams(Map.of("n", "1")))).inputs(0).texts())

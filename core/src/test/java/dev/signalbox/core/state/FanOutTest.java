@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -36,7 +38,7 @@ class FanOutTest {
   private void succeed(RunId run, int task, Map<String, String> values) {
     story.assign(run, task);
     Outcome outcome = Outcome.exited(0).with(values);
-    story.accept(new Command.ReportEnded(story.key(run, task), outcome, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(run, task), outcome, 0, 0));
   }
 
   @Test
@@ -111,7 +113,7 @@ class FanOutTest {
   @Test
   void markingAnItemThatWaitsForItsTurnLetsNoOtherIn() {
     RunId run = submit(Map.of("shops", "a,b,c"), each("load", "params.shops", 1));
-    story.accept(new Command.MarkTask(run, "load.b", TaskState.SUCCEEDED, "by hand"));
+    story.accept(new RunCommand.MarkTask(run, "load.b", TaskState.SUCCEEDED, "by hand"));
     assertThat(story.tasks(run))
         .isEqualTo("load=WAITING load.a=READY load.b=SUCCEEDED load.c=WAITING");
   }

@@ -1,5 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +31,7 @@ class FeatureLevelTest {
           .withRetry(new RetryPolicy(2, 0, 1, 0, 0));
 
   private static Command submit(TaskSpec task) {
-    return new Command.SubmitRun(Submission.of(JobSpec.of("job", task)));
+    return new RunCommand.SubmitRun(Submission.of(JobSpec.of("job", task)));
   }
 
   private static TaskSpec sql(String text) {
@@ -37,8 +43,8 @@ class FeatureLevelTest {
     Story story = new Story(FeatureLevel.L1);
     RunId before = story.submit(Story.task("a"));
     assertThat(StateBytes.read(StateBytes.of(story.state)).level()).isEqualTo(FeatureLevel.L1);
-    story.accept(new Command.RaiseLevel(FeatureLevel.L3));
-    story.accept(new Command.RaiseLevel(FeatureLevel.L2));
+    story.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L3));
+    story.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L2));
     RunId after = story.submit(Story.task("a"));
 
     State restored = StateBytes.read(StateBytes.of(story.state));
@@ -49,7 +55,7 @@ class FeatureLevelTest {
 
   @Test
   void aLevelOfALaterReleaseSaysWhatToDo() {
-    byte[] bytes = Entry.encode(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    byte[] bytes = Entry.encode(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     bytes[1]++;
     assertThatThrownBy(() -> Entry.decodeCommand(bytes))
         .hasMessageStartingWith("SB-UPGRADE-505")
@@ -60,7 +66,7 @@ class FeatureLevelTest {
   void runsAndJobsWithANewFieldAreRejectedBelowItsLevel() {
     JobChange job = new JobChange("j", 0, Story.definition("j", RETRIES_STATEMENTS));
     for (Command command :
-        List.of(submit(RETRIES_STATEMENTS), new Command.ChangeJobs(List.of(job), ""))) {
+        List.of(submit(RETRIES_STATEMENTS), new RegistryCommand.ChangeJobs(List.of(job), ""))) {
       assertThat(Entry.rejectionAt(FeatureLevel.L2, command))
           .get()
           .asString()
@@ -109,7 +115,7 @@ class FeatureLevelTest {
   @Test
   void sqlThatReadsAVariableIndirectlyStillGetsIt() {
     Story story = new Story();
-    story.accept(new Command.ShareValue(SharedValue.Kind.VARIABLE, "x", "7", ""));
+    story.accept(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", "7", ""));
     assertThat(story.run(story.submit(sql("select my_macro('vars.x')"))).inputs(0).texts())
         .containsEntry("vars.x", "7");
   }

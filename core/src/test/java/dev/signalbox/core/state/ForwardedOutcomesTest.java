@@ -1,5 +1,10 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.ForwardedOutcomes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
@@ -16,7 +21,7 @@ final class ForwardedOutcomesTest {
   private final Story story = new Story();
 
   private static Command set(@Nullable String value) {
-    return new Command.ShareValue(SharedValue.Kind.VARIABLE, "x", value, "");
+    return new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", value, "");
   }
 
   private static byte[] bytes(State state) throws IOException {
@@ -83,7 +88,7 @@ final class ForwardedOutcomesTest {
 
   @Test
   void encodingIsFrozenAndNeedsLevel4() {
-    Command command = new Command.Forwarded(258, 3, 2, new Command.PassTime());
+    Command command = new Command.Forwarded(258, 3, 2, new ClusterCommand.PassTime());
     assertThat(HexFormat.of().formatHex(Entry.encode(command)))
         .isEqualTo("280000000000000102030206");
     assertThat(Entry.decodeCommand(Entry.encode(command))).isEqualTo(command);

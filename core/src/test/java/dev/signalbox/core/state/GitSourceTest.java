@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.registry.GitSource;
@@ -29,7 +31,7 @@ class GitSourceTest {
 
   private Decision deploy(GitSource source) {
     return story.apply(
-        new Command.ChangeJobs(
+        new RegistryCommand.ChangeJobs(
             List.of(new JobChange("job", 0, Story.definition("job", Story.task("a")), source)),
             ""));
   }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -13,7 +17,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -36,7 +40,7 @@ class JobLimitsTest {
   }
 
   private void fill() {
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
   }
 
   private List<Long> running() {
@@ -74,8 +78,8 @@ class JobLimitsTest {
             waits("waits for r1: the concurrency limit is 1 for job job and key \"x\""));
   }
 
-  private static dev.signalbox.core.state.Reason waits(String text) {
-    return new dev.signalbox.core.state.Reason("", text, 0, false);
+  private static dev.signalbox.core.reason.Reason waits(String text) {
+    return new dev.signalbox.core.reason.Reason("", text, 0, false);
   }
 
   @Test
@@ -114,7 +118,7 @@ class JobLimitsTest {
   /** One asks for a worker that there is not, another one waits in a full queue. */
   @Test
   void whatCannotBeginNowHoldsUpNoOtherOfItsKey() {
-    story.accept(new Command.SetQueue("etl", 1));
+    story.accept(new QueueCommand.SetQueue("etl", 1));
     JobSpec inQueue = job(1, WhenFull.WAIT).as("job", "etl", 0);
     story.submit(Submission.of(JobSpec.of("other", Story.task("a")).as("other", "etl", 0)));
     fill();
@@ -150,7 +154,7 @@ class JobLimitsTest {
   void oneTooManyIsRefusedIfTheJobWantsThat() {
     JobSpec job = job(1, WhenFull.REFUSE);
     story.submit(of(job, "x"));
-    assertThat(story.refuse(new Command.SubmitRun(of(job, "x")))).isEqualTo(Reason.JOB_FULL);
+    assertThat(story.refuse(new RunCommand.SubmitRun(of(job, "x")))).isEqualTo(Reason.JOB_FULL);
     story.submit(of(job, "y"));
     fill();
     end(1);
@@ -175,7 +179,7 @@ class JobLimitsTest {
     long first = story.state.plans().get("job").orElseThrow().knownMs();
     List<Tick> ticks =
         List.of(new Tick(first + 1_000, first, 0), new Tick(first + 2_000, first + 1_000, 0));
-    story.accept(new Command.PlanTicks("job", first, ticks, first + 2_000));
+    story.accept(new ScheduleCommand.PlanTicks("job", first, ticks, first + 2_000));
     story.pass(5_000);
     assertThat(story.state.runs()).hasSize(1);
     assertThat(story.state.plans().delay("job", story.state.clockMs()).skippedMs())

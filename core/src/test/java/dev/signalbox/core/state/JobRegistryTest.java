@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -10,7 +13,7 @@ import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,7 +51,7 @@ class JobRegistryTest {
     story.keep(definition(1));
     assertThat(story.keep(definition(1)).events()).isEmpty();
     JobChange late = new JobChange("job", 0, definition(1));
-    assertThat(story.accept(new Command.ChangeJobs(List.of(late), "bob")).events()).isEmpty();
+    assertThat(story.accept(new RegistryCommand.ChangeJobs(List.of(late), "bob")).events()).isEmpty();
   }
 
   @Test
@@ -58,7 +61,7 @@ class JobRegistryTest {
         List.of(
             new JobChange("new", 0, Story.definition("new", Story.task("a"))),
             new JobChange("job", 0, definition(2)));
-    assertThat(story.refuse(new Command.ChangeJobs(changes, "bob"))).isEqualTo(Reason.JOB_CHANGED);
+    assertThat(story.refuse(new RegistryCommand.ChangeJobs(changes, "bob"))).isEqualTo(Reason.JOB_CHANGED);
     assertThat(story.state.jobs().all()).hasSize(1);
   }
 
@@ -75,24 +78,24 @@ class JobRegistryTest {
   void runsOfAPausedJobWaitAndOthersDoNot() {
     story.keep(definition(1));
     RunId before = story.submit("job");
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     RunId after = story.submit("job");
     RunId other = story.submit(JobSpec.of("job", Story.task("a")).tasks().getFirst());
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.run(before).state()).isEqualTo(RunState.QUEUED);
     assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
     assertThat(story.run(other).state()).isEqualTo(RunState.RUNNING);
-    story.accept(new Command.PauseJob("job", false));
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new RegistryCommand.PauseJob("job", false));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.run(before).state()).isEqualTo(RunState.RUNNING);
   }
 
   @Test
   void runsThatWaitForAPausedJobNeverBeginWhenItIsDeleted() {
     story.keep(definition(1));
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     RunId run = story.submit("job");
-    story.accept(new Command.ChangeJobs(List.of(new JobChange("job", 1, null)), "ann"));
+    story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("job", 1, null)), "ann"));
     assertThat(story.run(run).state()).isEqualTo(RunState.CANCELLED);
     assertThat(story.run(run).message()).contains("deleted while it was paused");
   }
@@ -107,7 +110,7 @@ class JobRegistryTest {
       changes.add(
           new JobChange(name, 0, new JobDefinition(definition.spec(), 0, text, "/srv/jobs")));
     }
-    Command command = new Command.ChangeJobs(changes, "ann");
+    Command command = new RegistryCommand.ChangeJobs(changes, "ann");
     byte[] bytes = new Entry(1, List.of(command)).encode();
     assertThat(bytes).hasSizeLessThan(1_000_000);
     assertThat(Entry.decode(bytes).commands()).containsExactly(command);

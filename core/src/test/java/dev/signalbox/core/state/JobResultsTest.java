@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.registry.JobResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -48,7 +50,7 @@ class JobResultsTest {
     story.assign(run, 0);
     assertThat(story.state.results().isEmpty()).isFalse();
 
-    story.accept(new Command.ChangeJobs(List.of(new JobChange("job", 1, null)), ""));
+    story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("job", 1, null)), ""));
     story.ended(run, 0, AttemptState.FAILED);
 
     assertThat(story.state.results().isEmpty()).isTrue();

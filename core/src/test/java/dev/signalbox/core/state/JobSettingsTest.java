@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.registry.RegistryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -90,7 +91,7 @@ class JobSettingsTest {
     story.keep(paused);
     story.keep(job(Schedule.NONE, METADATA));
     assertThat(story.state.jobs().isPaused("a")).isTrue();
-    story.accept(new Command.PauseJob("a", false));
+    story.accept(new RegistryCommand.PauseJob("a", false));
     story.keep(paused);
     assertThat(story.state.jobs().isPaused("a")).isFalse();
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -26,7 +28,7 @@ class LabelsTest {
   }
 
   private void register(WorkerId worker, int slots, String... labels) {
-    story.accept(new Command.RegisterWorker(worker, slots, List.of(labels)));
+    story.accept(new QueueCommand.RegisterWorker(worker, slots, List.of(labels)));
   }
 
   private static TaskSpec task(String name, String... labels) {
@@ -34,7 +36,7 @@ class LabelsTest {
   }
 
   private void place() {
-    story.accept(new Command.FillSlots(List.of(Story.WORKER, PLAIN, GPU)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER, PLAIN, GPU)));
   }
 
   private String workerOf(RunId run, int task) {
@@ -66,19 +68,19 @@ class LabelsTest {
     place();
     assertThat(story.tasks(run)).isEqualTo("a=READY b=SUCCEEDED c=RUNNING");
     register(new WorkerId("w4"), 1, "tape");
-    story.accept(new Command.FillSlots(List.of(new WorkerId("w4"))));
+    story.accept(new AttemptCommand.FillSlots(List.of(new WorkerId("w4"))));
     assertThat(workerOf(run, 0)).isEqualTo("w4");
   }
 
   @Test
   void whatNoWorkerCanTakeSaysWhyUntilOneCan() {
     RunId run = story.submit(task("train", "tape", "gpu"));
-    assertThat(story.state.lacking(story.run(run)))
+    assertThat(story.state.lines().lacking(story.run(run)))
         .contains("task \"train\" waits for a worker with gpu, tape");
     register(GPU, 1, "gpu", "tape");
-    assertThat(story.state.lacking(story.run(run))).isEmpty();
-    story.accept(new Command.LoseWorker(GPU, 0));
-    assertThat(story.state.lacking(story.run(run))).isPresent();
+    assertThat(story.state.lines().lacking(story.run(run))).isEmpty();
+    story.accept(new AttemptCommand.LoseWorker(GPU, 0));
+    assertThat(story.state.lines().lacking(story.run(run))).isPresent();
     assertThat(story.state.placeable()).isFalse();
   }
 
@@ -96,8 +98,8 @@ class LabelsTest {
     place();
     assertThat(workerOf(named, 0)).isEqualTo("w1");
     assertThat(workerOf(home, 0)).as("the founder is not there").isEqualTo("none");
-    story.accept(new Command.RegisterWorker(new WorkerId("n1"), 1));
-    story.accept(new Command.FillSlots(List.of(new WorkerId("n1"))));
+    story.accept(new QueueCommand.RegisterWorker(new WorkerId("n1"), 1));
+    story.accept(new AttemptCommand.FillSlots(List.of(new WorkerId("n1"))));
     assertThat(workerOf(home, 0)).isEqualTo("n1");
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.machine.ClusterCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -72,7 +74,7 @@ class LatenessTest {
   void aRestoredStateStillTellsIt() {
     story.submit(Submission.of(job(0, 10_000)));
     State restored = StateBytes.read(StateBytes.of(story.state));
-    restored.apply(99, story.nowMs + 10_000, new Command.PassTime());
+    restored.apply(99, story.nowMs + 10_000, new ClusterCommand.PassTime());
     assertThat(restored.run(RUN).orElseThrow().isLate()).isTrue();
     assertThat(StateBytes.read(StateBytes.of(restored)).run(RUN).orElseThrow().isLate()).isTrue();
   }
@@ -81,7 +83,7 @@ class LatenessTest {
   void peopleAreToldWhoWantToKnow() {
     List<AlertEvent> late = List.of(AlertEvent.LATE);
     story.accept(
-        new Command.ConfigureAlerts(
+        new AlertCommand.ConfigureAlerts(
             List.of(new AlertChannel("ops", late, List.of(AlertChannel.ALL), false, 0))));
     story.keep(new JobDefinition(job(0, 10_000), 0, "name: job", ""));
     story.submit("job");

@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -39,7 +43,7 @@ class ManualRunsTest {
             List.of(), 1_000, "UTC", 0, Long.MAX_VALUE, catchUp, 3_000, Schedule.Overlap.ALLOW);
     story.keep(new JobDefinition(JobSpec.of("job", Story.task("a")), 0, schedule, "name: job", ""));
     List<Tick> ticks = LongStream.rangeClosed(1, 20).mapToObj(ManualRunsTest::tick).toList();
-    story.accept(new Command.PlanTicks("job", Story.START_MS, ticks, tick(20).timeMs()));
+    story.accept(new ScheduleCommand.PlanTicks("job", Story.START_MS, ticks, tick(20).timeMs()));
     return story;
   }
 
@@ -59,9 +63,9 @@ class ManualRunsTest {
     RunId run = story.submit(manual(FIRST, true).withRequestId("once"));
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(restored.run(run).orElseThrow().submission().origin().impliedWindow()).isTrue();
-    assertThat(story.apply(new Command.SubmitRun(manual(tick(2), true).withRequestId("once"))))
+    assertThat(story.apply(new RunCommand.SubmitRun(manual(tick(2), true).withRequestId("once"))))
         .isEqualTo(new Decision.Existing(run));
-    assertThat(story.refuse(new Command.SubmitRun(manual(FIRST, false).withRequestId("once"))))
+    assertThat(story.refuse(new RunCommand.SubmitRun(manual(FIRST, false).withRequestId("once"))))
         .isEqualTo(Decision.Reason.REQUEST_CONFLICT);
   }
 
@@ -90,9 +94,9 @@ class ManualRunsTest {
   void catchupDecidesForTheTimesOfAShortPause(FeatureLevel level, CatchUp catchUp, int runs)
       throws IOException {
     Story story = scheduled(level, catchUp);
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     story.pass(10_500);
-    story.accept(new Command.PauseJob("job", false));
+    story.accept(new RegistryCommand.PauseJob("job", false));
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(restored.plans().get("job")).isEqualTo(story.state.plans().get("job"));
     story.pass(0);
@@ -105,14 +109,14 @@ class ManualRunsTest {
   @CsvSource({"LATEST,10", "ALL,10", "ALL,30"})
   void skippingRunsOnlyTheTimesAfterThePause(CatchUp catchUp, int seconds) {
     Story story = scheduled(FeatureLevel.CURRENT, catchUp);
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     story.pass(seconds * 1_000L + 500);
-    story.accept(new Command.PauseJob("job", false, true));
+    story.accept(new RegistryCommand.PauseJob("job", false, true));
     story.pass(0);
     assertThat(story.state.runs()).isEmpty();
     // The leader continues from here if the known times have run out.
     Tick next = tick(seconds + 1L);
-    story.accept(new Command.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));
+    story.accept(new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));
     story.pass(1_000);
     assertThat(undone(story)).map(Plan.Undone::timeMs).containsExactly(next.timeMs());
   }

@@ -1,5 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -19,7 +25,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ManyWorkersTest {
-  private static final Command FILL_ALL = new Command.FillSlotsExcept(List.of());
+  private static final Command FILL_ALL = new AttemptCommand.FillSlotsExcept(List.of());
 
   private static WorkerId id(int number) {
     return new WorkerId("w" + number);
@@ -42,8 +48,8 @@ class ManyWorkersTest {
                 .map(WorkerSlots::id)
                 .filter(worker -> !excluded.contains(worker))
                 .toList();
-        Decision.Accepted expected = listing.accept(new Command.FillSlots(others));
-        assertThat(excluding.accept(new Command.FillSlotsExcept(excluded)).events())
+        Decision.Accepted expected = listing.accept(new AttemptCommand.FillSlots(others));
+        assertThat(excluding.accept(new AttemptCommand.FillSlotsExcept(excluded)).events())
             .as("seed %d, step %d", seed, step)
             .isEqualTo(expected.events());
         assignments += expected.effects().size();
@@ -58,18 +64,18 @@ class ManyWorkersTest {
     List<Effect> live = Story.due(state);
     int kind = random.nextInt(20);
     if (kind < 3) {
-      return new Command.RegisterWorker(worker, random.nextInt(5), labels);
+      return new QueueCommand.RegisterWorker(worker, random.nextInt(5), labels);
     } else if (kind == 3) {
-      return new Command.LoseWorker(worker, 0.5, true);
+      return new AttemptCommand.LoseWorker(worker, 0.5, true);
     } else if (kind == 4) {
-      return new Command.DrainWorker(worker, random.nextInt(3) == 0);
+      return new QueueCommand.DrainWorker(worker, random.nextInt(3) == 0);
     } else if (kind < 12 && !live.isEmpty()) {
       AttemptKey key = live.get(random.nextInt(live.size())).key();
-      return new Command.ReportEnded(key, Outcome.exited(0), 1, 0.5);
+      return new AttemptCommand.ReportEnded(key, Outcome.exited(0), 1, 0.5);
     }
     TaskSpec task =
         kind == 12 ? TaskSpec.of("a", new Action.Probe("/data", "", "", 30_000)) : command();
-    return new Command.SubmitRun(
+    return new RunCommand.SubmitRun(
         Submission.of(JobSpec.of("job", task.withRunsOn(labels.toArray(String[]::new)))));
   }
 
@@ -80,7 +86,7 @@ class ManyWorkersTest {
   private static Story withWorkers(int count) {
     Story story = new Story();
     for (int i = 0; i < count; i++) {
-      story.accept(new Command.RegisterWorker(id(i), 4, List.of()));
+      story.accept(new QueueCommand.RegisterWorker(id(i), 4, List.of()));
     }
     return story;
   }
@@ -127,9 +133,9 @@ class ManyWorkersTest {
     RunId second = story.submit(command());
     story.accept(FILL_ALL);
 
-    assertThat(Effect.due(story.state, id(1)))
+    assertThat(story.state.dueEffects(id(1)))
         .containsExactly(new Effect.StartAttempt(story.key(second, 0), 0, id(1)));
-    assertThat(Effect.due(story.state, id(9))).isEmpty();
+    assertThat(story.state.dueEffects(id(9))).isEmpty();
   }
 
   @Test

@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -21,7 +25,7 @@ class MarkTest {
       story.submit(Story.task("a"), Story.task("b", "a"), Story.task("c", "b"));
 
   private Command mark(String task, TaskState state) {
-    return new Command.MarkTask(run, task, state, "marked by ann: by hand");
+    return new RunCommand.MarkTask(run, task, state, "marked by ann: by hand");
   }
 
   @Test
@@ -37,7 +41,7 @@ class MarkTest {
   @Test
   void aQueuedRunThatAsksForSeveralKindsOfWorkersIsNotDecidedYet() {
     RunId other = story.submit(Story.task("a").withRunsOn("gpu"), Story.task("b", "a"));
-    assertThat(story.refuse(new Command.MarkTask(other, "a", TaskState.SUCCEEDED, "by hand")))
+    assertThat(story.refuse(new RunCommand.MarkTask(other, "a", TaskState.SUCCEEDED, "by hand")))
         .isEqualTo(Decision.Reason.RUN_QUEUED);
   }
 
@@ -63,7 +67,7 @@ class MarkTest {
             FanOut.tasks(Story.task("items", "first"), List.of("a", "b"), new TreeSet<>()));
     tasks.addAll(List.of(Story.task("first"), Story.task("items.check", "first")));
     RunId id = other.submit(tasks.toArray(TaskSpec[]::new));
-    other.accept(new Command.MarkTask(id, "items", TaskState.SKIPPED, "by hand"));
+    other.accept(new RunCommand.MarkTask(id, "items", TaskState.SKIPPED, "by hand"));
     assertThat(other.tasks(id))
         .isEqualTo("items.a=SKIPPED items.b=SKIPPED first=READY items.check=WAITING");
   }
@@ -77,7 +81,7 @@ class MarkTest {
             Story.task("next", "wait"));
     other.assign(id, 0);
     other.started(id, 0);
-    var marked = other.accept(new Command.MarkTask(id, "wait", TaskState.SUCCEEDED, "by hand"));
+    var marked = other.accept(new RunCommand.MarkTask(id, "wait", TaskState.SUCCEEDED, "by hand"));
     assertThat(other.tasks(id)).isEqualTo("wait=SUCCEEDED next=READY");
     assertThat(marked.effects()).singleElement().isInstanceOf(Effect.ForgetAttempt.class);
   }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -32,7 +35,7 @@ class NamespaceTurnsTest {
   private String order(int count) {
     StringBuilder order = new StringBuilder();
     for (int i = 0; i < count; i++) {
-      story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+      story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
       Run run =
           story.state.runs().values().stream()
               .filter(each -> each.state() == RunState.RUNNING)
@@ -55,7 +58,7 @@ class NamespaceTurnsTest {
 
   @Test
   void oneThatWeighsMoreHasMoreTurns() {
-    story.accept(new Command.WeighNamespace("b", 3));
+    story.accept(new QueueCommand.WeighNamespace("b", 3));
     submit(20, "a/job");
     submit(20, "b/job");
     assertThat(order(16).chars().filter(c -> c == 'b').count()).isBetween(11L, 13L);
@@ -75,11 +78,11 @@ class NamespaceTurnsTest {
     TaskSpec[] tasks =
         IntStream.range(0, 10).mapToObj(i -> Story.task("t" + i)).toArray(TaskSpec[]::new);
     story.submit(Submission.of(JobSpec.of("a/large", tasks)));
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     submit(1, "b/job");
     for (int task = 0; task < 2; task++) {
       story.ended(new RunId(1), task, AttemptState.SUCCEEDED);
-      story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+      story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     }
     assertThat(story.run(new RunId(2)).state()).isEqualTo(RunState.RUNNING);
   }
@@ -88,13 +91,13 @@ class NamespaceTurnsTest {
   @Test
   void theyTakeTurnsAtEachQueue() {
     story = Story.withSlots(50);
-    story.accept(new Command.SetQueue("small", 1));
+    story.accept(new QueueCommand.SetQueue("small", 1));
     submit(5, "a/job", "small", 0);
     submit(5, "b/job", "small", 0);
     StringBuilder order = new StringBuilder();
     for (int i = 0; i < 6; i++) {
       submit(5, "a/other");
-      story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+      story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
       Run run =
           story.state.runs().values().stream()
               .filter(r -> r.state() == RunState.RUNNING && r.spec().queue().equals("small"))
@@ -113,8 +116,8 @@ class NamespaceTurnsTest {
     assertThat(order(1)).isEqualTo("a");
     Decision next =
         StateBytes.read(StateBytes.of(story.state))
-            .apply(99, story.nowMs, new Command.FillSlots(List.of(Story.WORKER)));
-    assertThat(next).isEqualTo(story.accept(new Command.FillSlots(List.of(Story.WORKER))));
+            .apply(99, story.nowMs, new AttemptCommand.FillSlots(List.of(Story.WORKER)));
+    assertThat(next).isEqualTo(story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER))));
     assertThat(story.run(new RunId(5)).state()).isEqualTo(RunState.RUNNING);
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.openlineage.LineageCommand;
+import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.dataset.Announcement;
@@ -34,14 +37,14 @@ final class OpenLineageTest {
 
   @Test
   void theEndHasWhatRanAndWhatWasReportedAlsoAfterASnapshot() {
-    story.accept(new Command.EnableLineage(true));
+    story.accept(new LineageCommand.EnableLineage(true));
     RunId run =
         story.submit(
             Submission.of(
                 JobSpec.of("etl/job", producing("a"), producing("b", "a"), producing("c", "b"))));
     story.assign(run, 0);
     story.accept(
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             story.key(run, 0),
             Outcome.exited(0),
             0,
@@ -49,7 +52,7 @@ final class OpenLineageTest {
             new DatasetReport(List.of("in"), List.of(Announcement.of("out")))));
     story.assign(run, 1);
     State restored = StateBytes.read(StateBytes.of(story.state));
-    Command end = new Command.ReportEnded(story.key(run, 1), Outcome.exited(1), 0, 0);
+    Command end = new AttemptCommand.ReportEnded(story.key(run, 1), Outcome.exited(1), 0, 0);
     story.accept(end);
     restored.apply(story.index, story.nowMs, end);
     assertThat(events(restored))
@@ -63,21 +66,21 @@ final class OpenLineageTest {
     RunId earlier = story.submit(Story.task("a"));
     story.assign(earlier, 0);
     assertThat(events(story.state)).isEmpty();
-    story.accept(new Command.EnableLineage(true));
+    story.accept(new LineageCommand.EnableLineage(true));
     story.cancel(story.submit(producing("a")));
     story.ended(earlier, 0, AttemptState.SUCCEEDED);
     assertThat(events(story.state))
         .containsExactly(
             "r2 RUNNING [][]", "r2 CANCELLED [][]", "r1 RUNNING [][]", "r1 SUCCEEDED [][]");
-    story.accept(new Command.LineageSent(1, true));
-    story.accept(new Command.LineageSent(1, true));
+    story.accept(new LineageCommand.LineageSent(1, true));
+    story.accept(new LineageCommand.LineageSent(1, true));
     assertThat(events(story.state)).hasSize(3);
     assertThat(story.state.lineageOutbox().view(0).rejected()).isOne();
   }
 
   @Test
   void aFullOutboxLeavesOutWholeRunsAndCountsThem() {
-    story.accept(new Command.EnableLineage(true));
+    story.accept(new LineageCommand.EnableLineage(true));
     RunId open = story.submit(Story.task("a"));
     story.assign(open, 0);
     List<String> names = IntStream.range(0, 5_000).mapToObj(i -> i + "x".repeat(120)).toList();
@@ -96,6 +99,6 @@ final class OpenLineageTest {
 
   @Test
   void itNeedsFeatureLevel4() {
-    assertThat(Entry.rejectionAt(FeatureLevel.L3, new Command.EnableLineage(true))).isPresent();
+    assertThat(Entry.rejectionAt(FeatureLevel.L3, new LineageCommand.EnableLineage(true))).isPresent();
   }
 }

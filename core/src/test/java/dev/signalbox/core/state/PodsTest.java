@@ -1,5 +1,10 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -26,17 +31,17 @@ class PodsTest {
   private static final TaskSpec DOCKER =
       TaskSpec.of("a", new Action.Script("true")).withContainer(Container.of("busybox"));
   static final Command ON_ARGO =
-      new Command.ConfigureEngines(
+      new QueueCommand.ConfigureEngines(
           new DefaultEngines(Engines.ARGO, Map.of("pods", Engines.KUBERNETES)));
   private static final TaskSpec POD = DOCKER.withRunsOn(Engines.KUBERNETES);
-  private static final Command LOSS = new Command.LoseWorker(Story.WORKER, 0, true);
+  private static final Command LOSS = new AttemptCommand.LoseWorker(Story.WORKER, 0, true);
 
   private final Story story = Story.withSlots(1);
 
   private void place() {
     story.accept(
-        new Command.RegisterWorker(Story.WORKER, 2, List.of(Engines.DOCKER, Engines.KUBERNETES)));
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+        new QueueCommand.RegisterWorker(Story.WORKER, 2, List.of(Engines.DOCKER, Engines.KUBERNETES)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
   }
 
   private RunId placed(TaskSpec task) {
@@ -48,7 +53,7 @@ class PodsTest {
   @Test
   void whyHasTheEnginesWordsUntilItRuns() {
     RunId run = placed(POD);
-    Command waiting = new Command.ReportWaiting(story.key(run, 0), "no node");
+    Command waiting = new AttemptCommand.ReportWaiting(story.key(run, 0), "no node");
     story.accept(waiting);
     assertThat(story.why(run).getFirst().text())
         .isEqualTo("has not started yet on worker w1: no node");
@@ -90,7 +95,7 @@ class PodsTest {
   @Test
   void anOlderLogIsReplayedAsItWasDecided() {
     RunId run = placed(POD);
-    story.accept(new Command.LoseWorker(Story.WORKER, 0));
+    story.accept(new AttemptCommand.LoseWorker(Story.WORKER, 0));
     assertThat(story.tasks(run)).isEqualTo("a=FAILED");
   }
 
@@ -98,12 +103,12 @@ class PodsTest {
   void tasksThatSayNothingRunOnTheDefaultEngineOfTheirQueue() {
     TaskSpec script = TaskSpec.of("b", new Action.Script("true"));
     JobSpec job = JobSpec.of("job", DOCKER, script, script.withName("c").withRunsOn("gpu"));
-    story.accept(new Command.ConfigureQueue("pods", 1));
+    story.accept(new QueueCommand.ConfigureQueue("pods", 1));
     story.accept(ON_ARGO);
     Submission submission = Submission.of(job).withRequestId("once");
     RunId run = story.submit(submission);
     assertThat(asked(run)).containsExactly("argo", "argo", "gpu");
-    assertThat(story.apply(new Command.SubmitRun(submission)))
+    assertThat(story.apply(new RunCommand.SubmitRun(submission)))
         .isEqualTo(new Decision.Existing(run));
     assertThat(asked(story.submit(Submission.of(job.as("job", "pods", 0)))))
         .containsExactly("kubernetes", "", "gpu");
@@ -122,6 +127,6 @@ class PodsTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     StateCodec.copy(story.state).write(bytes);
     State restored = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
-    assertThat(new Command.ConfigureEngines(restored.lines().engines())).isEqualTo(ON_ARGO);
+    assertThat(new QueueCommand.ConfigureEngines(restored.lines().engines())).isEqualTo(ON_ARGO);
   }
 }

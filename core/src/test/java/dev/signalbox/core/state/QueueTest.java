@@ -1,5 +1,10 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.QueueDecisions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -11,7 +16,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,7 +36,7 @@ class QueueTest {
 
   /** Lets these workers fill their slots; the runs whose tasks were assigned. */
   private List<Long> place(WorkerId... workers) {
-    return story.accept(new Command.FillSlots(List.of(workers))).events().stream()
+    return story.accept(new AttemptCommand.FillSlots(List.of(workers))).events().stream()
         .map(
             event ->
                 event instanceof Event.OfRun(RunEvent.AttemptAssigned e) ? e.run().value() : 0L)
@@ -45,7 +50,7 @@ class QueueTest {
 
   @Test
   void aQueueRunsAsManyAsItMay() {
-    story.accept(new Command.ConfigureQueue("etl", 2));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 2));
     for (int i = 0; i < 5; i++) {
       submit("etl", 0);
     }
@@ -63,15 +68,15 @@ class QueueTest {
     TaskSpec large = TaskSpec.of("t", new Action.Script("x".repeat(1_000_000)));
     RunId second = story.submit(Submission.of(JobSpec.of("job", large)));
     assertThat(story.state.liveBytes()).isBetween(1_000_000 + one, 1_010_000 + one);
-    story.accept(new Command.CancelRun(second, StopCause.CANCEL, ""));
+    story.accept(new RunCommand.CancelRun(second, StopCause.CANCEL, ""));
     assertThat(story.state.liveBytes()).isEqualTo(one);
-    story.accept(new Command.CancelRun(small, StopCause.CANCEL, ""));
+    story.accept(new RunCommand.CancelRun(small, StopCause.CANCEL, ""));
     assertThat(story.state.liveBytes()).isZero();
   }
 
   @Test
   void higherPriorityGoesFirstThenWhoeverCameFirst() {
-    story.accept(new Command.ConfigureQueue("etl", 3));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 3));
     submit("etl", 0);
     submit("etl", 5);
     submit("etl", -5);
@@ -81,7 +86,7 @@ class QueueTest {
 
   @Test
   void oneFullQueueHoldsUpNoOther() {
-    story.accept(new Command.ConfigureQueue("etl", 1));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 1));
     submit("etl", 50);
     submit("etl", 50);
     submit(JobSpec.QUEUE_DEFAULT, 0);
@@ -90,7 +95,7 @@ class QueueTest {
 
   @Test
   void tasksOfRunningRunsGoBeforeNewRuns() {
-    story.accept(new Command.RegisterWorker(Story.WORKER, 1));
+    story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 1));
     story.submit(submission(JobSpec.QUEUE_DEFAULT, 0, 2));
     submit(JobSpec.QUEUE_DEFAULT, 100);
     story.assign(new RunId(1), 0);
@@ -101,7 +106,7 @@ class QueueTest {
 
   @Test
   void aWorkerNeverGetsMoreThanItsSlots() {
-    story.accept(new Command.RegisterWorker(Story.WORKER, 2));
+    story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 2));
     for (int i = 0; i < 3; i++) {
       submit(JobSpec.QUEUE_DEFAULT, 0);
     }
@@ -118,7 +123,7 @@ class QueueTest {
 
   @Test
   void onlyTheWorkersThatAreNamedTakeSomething() {
-    story.accept(new Command.RegisterWorker(new WorkerId("w2"), 2));
+    story.accept(new QueueCommand.RegisterWorker(new WorkerId("w2"), 2));
     submit(JobSpec.QUEUE_DEFAULT, 0);
     assertThat(place(new WorkerId("w2"), new WorkerId("w9"))).containsExactly(1L);
     assertThat(story.attempt(new RunId(1), 0).worker()).isEqualTo(new WorkerId("w2"));
@@ -129,14 +134,14 @@ class QueueTest {
     assertThat(story.state.placeable()).isFalse();
     submit(JobSpec.QUEUE_DEFAULT, 0);
     assertThat(story.state.placeable()).isTrue();
-    story.accept(new Command.RegisterWorker(Story.WORKER, 0));
+    story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 0));
     assertThat(story.state.placeable()).isFalse();
   }
 
   @Test
   void workIsSpreadOverTheFreestWorkers() {
-    story.accept(new Command.RegisterWorker(Story.WORKER, 2));
-    story.accept(new Command.RegisterWorker(new WorkerId("w2"), 2));
+    story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 2));
+    story.accept(new QueueCommand.RegisterWorker(new WorkerId("w2"), 2));
     for (int i = 0; i < 4; i++) {
       submit(JobSpec.QUEUE_DEFAULT, 0);
     }
@@ -146,17 +151,17 @@ class QueueTest {
 
   @Test
   void anUnknownQueueIsRefusedAtSubmission() {
-    assertThat(story.refuse(new Command.SubmitRun(submission("nope", 0, 1))))
+    assertThat(story.refuse(new RunCommand.SubmitRun(submission("nope", 0, 1))))
         .isEqualTo(Reason.UNKNOWN_QUEUE);
   }
 
   @Test
   void aQueueTakenAwayTakesNoMoreAndGoesWithItsLastRun() {
-    story.accept(new Command.ConfigureQueue("etl", 5));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 5));
     RunId id = submit("etl", 0);
     story.assign(id, 0);
-    story.accept(new Command.ConfigureQueue("etl", 0));
-    assertThat(story.refuse(new Command.SubmitRun(submission("etl", 0, 1))))
+    story.accept(new QueueCommand.ConfigureQueue("etl", 0));
+    assertThat(story.refuse(new RunCommand.SubmitRun(submission("etl", 0, 1))))
         .isEqualTo(Reason.UNKNOWN_QUEUE);
     assertThat(story.state.queue("etl")).isPresent();
     story.ended(id, 0, AttemptState.SUCCEEDED);
@@ -170,7 +175,7 @@ class QueueTest {
     submit(JobSpec.QUEUE_DEFAULT, 0);
     story.assign(new RunId(1), 0);
     story.assign(new RunId(2), 0);
-    story.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
+    story.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
     story.ended(new RunId(1), 0, AttemptState.SUCCEEDED);
     assertThat(place()).isEmpty();
     story.ended(new RunId(2), 0, AttemptState.SUCCEEDED);
@@ -179,36 +184,36 @@ class QueueTest {
 
   @Test
   void whatSomebodyHasSetCountsMoreThanTheConfiguration() {
-    story.accept(new Command.ConfigureQueue("etl", 5));
-    story.accept(new Command.SetQueue("etl", 2));
-    story.accept(new Command.SetQueue("more", 1));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 5));
+    story.accept(new QueueCommand.SetQueue("etl", 2));
+    story.accept(new QueueCommand.SetQueue("more", 1));
     State restored = StateBytes.read(StateBytes.of(story.state));
-    restored.apply(99, 99, new Command.ConfigureQueue("etl", 7));
-    restored.apply(99, 99, new Command.ConfigureQueue("more", 0));
+    restored.apply(99, 99, new QueueCommand.ConfigureQueue("etl", 7));
+    restored.apply(99, 99, new QueueCommand.ConfigureQueue("more", 0));
     assertThat(restored.queue("etl").orElseThrow().concurrency()).isEqualTo(2);
     assertThat(restored.queue("more").orElseThrow().concurrency()).isEqualTo(1);
   }
 
   @Test
   void aQueueIsDeletedWhenNoRunIsInIt() {
-    assertThat(story.refuse(new Command.SetQueue("etl", 0))).isEqualTo(Reason.UNKNOWN_QUEUE);
-    story.accept(new Command.SetQueue("etl", 1));
+    assertThat(story.refuse(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.UNKNOWN_QUEUE);
+    story.accept(new QueueCommand.SetQueue("etl", 1));
     RunId run = submit("etl", 0);
-    assertThat(story.refuse(new Command.SetQueue("etl", 0))).isEqualTo(Reason.QUEUE_USED);
+    assertThat(story.refuse(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.QUEUE_USED);
     story.attempt(run, 0, AttemptState.SUCCEEDED);
-    story.accept(new Command.SetQueue("etl", 0));
+    story.accept(new QueueCommand.SetQueue("etl", 0));
     assertThat(story.state.queue("etl")).isEmpty();
     // The configuration may make it again.
-    story.accept(new Command.ConfigureQueue("etl", 4));
+    story.accept(new QueueCommand.ConfigureQueue("etl", 4));
     assertThat(story.state.queue("etl").orElseThrow().concurrency()).isEqualTo(4);
   }
 
   @Test
   void thereAreOnlySoManyQueues() {
-    for (int n = story.state.queues().size(); n < QueueCommands.QUEUES_MAX; n++) {
-      story.accept(new Command.SetQueue("q" + n, 1));
+    for (int n = story.state.queues().size(); n < QueueDecisions.QUEUES_MAX; n++) {
+      story.accept(new QueueCommand.SetQueue("q" + n, 1));
     }
-    assertThat(story.refuse(new Command.SetQueue("more", 1))).isEqualTo(Reason.TOO_MANY_QUEUES);
-    story.accept(new Command.SetQueue("q9", 2));
+    assertThat(story.refuse(new QueueCommand.SetQueue("more", 1))).isEqualTo(Reason.TOO_MANY_QUEUES);
+    story.accept(new QueueCommand.SetQueue("q9", 2));
   }
 }

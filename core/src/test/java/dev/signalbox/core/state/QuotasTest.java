@@ -1,5 +1,14 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.NamespacePolicy;
@@ -49,7 +58,7 @@ class QuotasTest {
 
   private void set(NamespacePolicy policy) {
     var before = story.state.auth().get(NamespacePolicy.KIND, policy.namespace());
-    story.accept(new Command.ChangeAuth(List.copyOf(before.stream().toList()), List.of(policy)));
+    story.accept(new ChangeSettings(List.copyOf(before.stream().toList()), List.of(policy)));
   }
 
   private void set(String namespace, Quota quota) {
@@ -73,7 +82,7 @@ class QuotasTest {
   }
 
   private void fill() {
-    story.accept(new Command.FillSlotsExcept(List.of()));
+    story.accept(new AttemptCommand.FillSlotsExcept(List.of()));
   }
 
   private Quotas.Usage usage(String namespace) {
@@ -81,12 +90,12 @@ class QuotasTest {
   }
 
   private String submitted(String name) {
-    return story.apply(new Command.SubmitRun(Submission.of(job(name, 1)))).toString();
+    return story.apply(new RunCommand.SubmitRun(Submission.of(job(name, 1)))).toString();
   }
 
   private void end(RunId run, int task, long bytes) {
     story.accept(
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             story.key(run, task), Outcome.exited(0).withOutputBytes(bytes), 0, 0));
     fill();
   }
@@ -95,7 +104,7 @@ class QuotasTest {
   void anotherTeamStartsAtOnceDuringAFloodOfTenThousandTasks() {
     limit("*", 6, 0, 0);
     for (int n = 0; n < 10; n++) {
-      story.accept(new Command.SetQueue("a/own" + n, 1_000));
+      story.accept(new QueueCommand.SetQueue("a/own" + n, 1_000));
       story.submit(
           Submission.of(job("a/flood", 1_000).as("a/flood", "a/own" + n, 0)).withPriority(100));
       fill();
@@ -121,7 +130,7 @@ class QuotasTest {
   void submissionsPausedJobsAndStartedJobsShareTheLimitOfRuns() {
     limit("a", 0, 2, 0);
     story.keep(Story.definition("a/paused", Story.task("t")));
-    story.accept(new Command.PauseJob("a/paused", true));
+    story.accept(new RegistryCommand.PauseJob("a/paused", true));
     story.submit("a/paused");
     RunId starter =
         start(
@@ -151,7 +160,7 @@ class QuotasTest {
     story.keep(new JobDefinition(job("a/daily", 1), 0, schedule, "", ""));
     long dueMs = story.nowMs + MINUTE;
     story.accept(
-        new Command.PlanTicks("a/daily", story.nowMs, List.of(new Tick(dueMs, 0, 0)), dueMs));
+        new ScheduleCommand.PlanTicks("a/daily", story.nowMs, List.of(new Tick(dueMs, 0, 0)), dueMs));
     story.pass(MINUTE);
     story.pass(300 * MINUTE);
     assertThat(story.state.delay("a/daily").waitsFor()).contains("1 of 1 live runs");
@@ -165,7 +174,7 @@ class QuotasTest {
     limit("a", 0, 1, 0);
     story.keep(Story.definition("a/job", Story.task("t")));
     List<Tick> ticks = List.of(new Tick(MINUTE, 0, 0), new Tick(2 * MINUTE, MINUTE, 0));
-    story.accept(new Command.BeginBackfill(new BackfillOrder("id", "a/job", "", 5, false, ticks)));
+    story.accept(new ScheduleCommand.BeginBackfill(new BackfillOrder("id", "a/job", "", 5, false, ticks)));
     assertThat(story.state.runs()).containsOnlyKeys(1L);
     assertThat(story.state.nextDueMs()).isEmpty();
     limit("a", 0, 2, 0);
@@ -180,12 +189,12 @@ class QuotasTest {
     RunId run = start(job("a/job", 2));
     Outcome files =
         Outcome.exited(0).withOutputBytes(10).withArtifacts(new Blob("a".repeat(64), 30));
-    story.accept(new Command.ReportEnded(story.key(run, 0), files, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(run, 0), files, 0, 0));
     fill();
     assertThat(story.why(run).toString()).contains("100 of 100 stored bytes");
     assertThat(submitted("a/job")).contains("SB-QUOTA-429");
     story.accept(
-        new Command.ExpireOutput(
+        new QueueCommand.ExpireOutput(
             new StoredOutput.Expiry(story.nowMs, new TreeMap<>(Map.of("a", 5L)))));
     fill();
     assertThat(usage("a").storedBytes()).isEqualTo(45);
@@ -194,7 +203,7 @@ class QuotasTest {
 
   @Test
   void poolsAndReservationsOverrideRunsOn() {
-    story.accept(new Command.RegisterWorker(SECOND, 1, List.of("server", "gpu")));
+    story.accept(new QueueCommand.RegisterWorker(SECOND, 1, List.of("server", "gpu")));
     set("a", new Quota(0, 0, 0, List.of("gpu"), List.of("gpu")));
     RunId stranger = start(JobSpec.of("b/job", Story.task("t").withRunsOn("gpu")));
     RunId outside = start(JobSpec.of("a/job", Story.task("t").withRunsOn("worker=w1")));
@@ -210,13 +219,13 @@ class QuotasTest {
   private void report(WorkerId worker, Map<String, String> results) {
     var found = new TreeMap<Capability, String>();
     results.forEach((text, problem) -> found.put(Capability.parse(text), problem));
-    story.accept(new Command.ReportCapabilities(worker, new Capabilities(found)));
+    story.accept(new QueueCommand.ReportCapabilities(worker, new Capabilities(found)));
     fill();
   }
 
   @Test
   void aTaskGoesOnlyWhereItsUserAndEngineWork() {
-    story.accept(new Command.RegisterWorker(SECOND, 2, List.of("server", "argo")));
+    story.accept(new QueueCommand.RegisterWorker(SECOND, 2, List.of("server", "argo")));
     set(withUser());
     RunId run = start(job("a/job", 1));
     RunId pod =
@@ -233,18 +242,18 @@ class QuotasTest {
   @Test
   void levelThreePlacesAsBeforeAndRejectsWhatIsNew() {
     Story old = Story.withSlots(1, FeatureLevel.L3);
-    old.accept(new Command.ChangeAuth(List.of(), List.of(withUser())));
+    old.accept(new ChangeSettings(List.of(), List.of(withUser())));
     old.submit(Submission.of(job("a/job", 1)));
     assertThat(old.state.placeable()).isTrue();
-    old.accept(new Command.RaiseLevel(FeatureLevel.L4));
+    old.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L4));
     assertThat(old.state.placeable()).isFalse();
     for (Command command :
         List.of(
-            new Command.ChangeAuth(
+            new ChangeSettings(
                 List.of(),
                 List.of(withUser().with(new Quota(1, 2, 3, List.of("x"), List.of("y")), "077"))),
-            new Command.ReportCapabilities(SECOND, Capabilities.NONE),
-            new Command.ExpireOutput(new StoredOutput.Expiry(1, new TreeMap<>(Map.of("a", 2L)))))) {
+            new QueueCommand.ReportCapabilities(SECOND, Capabilities.NONE),
+            new QueueCommand.ExpireOutput(new StoredOutput.Expiry(1, new TreeMap<>(Map.of("a", 2L)))))) {
       assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isPresent();
       assertThat(Entry.decodeCommand(Entry.encode(command))).isEqualTo(command);
     }

@@ -1,5 +1,14 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -11,7 +20,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.queue.QueuePosition;
-import dev.signalbox.core.queue.TaskRef;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobChange;
@@ -82,42 +91,42 @@ final class RandomHistory {
 
   Command command() {
     return switch (random.nextInt(28)) {
-      case 0, 1, 2, 3 -> new Command.SubmitRun(submission());
+      case 0, 1, 2, 3 -> new RunCommand.SubmitRun(submission());
       case 4 ->
           random.nextBoolean()
-              ? new Command.CancelRun(anyRun(), anyCause(), text())
-              : new Command.MarkTask(anyRun(), "t0", TaskState.SKIPPED, text());
+              ? new RunCommand.CancelRun(anyRun(), anyCause(), text())
+              : new RunCommand.MarkTask(anyRun(), "t0", TaskState.SKIPPED, text());
       case 5, 6, 7, 8, 9, 10 -> assign();
       case 11, 12 ->
-          new Command.ReportStarted(anyKey(), state.clockMs() + random.nextInt(200) - 100);
+          new AttemptCommand.ReportStarted(anyKey(), state.clockMs() + random.nextInt(200) - 100);
       case 13, 14, 15, 16 ->
-          new Command.ReportEnded(
+          new AttemptCommand.ReportEnded(
               anyKey(),
               outcome(),
               random.nextBoolean() ? 0 : state.clockMs() - random.nextInt(50),
               random.nextDouble());
       case 17 ->
           random.nextInt(3) == 0
-              ? new Command.SetClock(random.nextInt(7_200_000) - 3_600_000L)
-              : new Command.PassTime();
+              ? new ClusterCommand.SetClock(random.nextInt(7_200_000) - 3_600_000L)
+              : new ClusterCommand.PassTime();
       case 18 ->
           random.nextInt(3) == 0
-              ? new Command.LoseWorker(anyWorker(), random.nextDouble())
-              : new Command.RegisterWorker(anyWorker(), random.nextInt(6));
+              ? new AttemptCommand.LoseWorker(anyWorker(), random.nextDouble())
+              : new QueueCommand.RegisterWorker(anyWorker(), random.nextInt(6));
       case 19 ->
           random.nextBoolean()
-              ? new Command.ConfigureQueue(pick(QUEUES), random.nextInt(6))
-              : new Command.SetQueue(pick(QUEUES), random.nextInt(6));
-      case 20 -> new Command.ChangeJobs(List.of(change()), text());
-      case 21 -> new Command.PauseJob(job(), random.nextBoolean());
+              ? new QueueCommand.ConfigureQueue(pick(QUEUES), random.nextInt(6))
+              : new QueueCommand.SetQueue(pick(QUEUES), random.nextInt(6));
+      case 20 -> new RegistryCommand.ChangeJobs(List.of(change()), text());
+      case 21 -> new RegistryCommand.PauseJob(job(), random.nextBoolean());
       case 22 -> ticks();
-      case 23 -> new Command.BeginBackfill(backfill());
+      case 23 -> new ScheduleCommand.BeginBackfill(backfill());
       case 24 ->
-          new Command.ControlBackfill(
+          new ScheduleCommand.ControlBackfill(
               1 + random.nextInt(Math.max(1, state.backfills().all().size())),
               pick(Backfill.Action.values()));
       case 25 ->
-          new Command.ShareValue(
+          new ValueCommand.ShareValue(
               pick(new SharedValue.Kind[] {SharedValue.Kind.SECRET, SharedValue.Kind.VARIABLE}),
               "value" + random.nextInt(3),
               random.nextInt(3) == 0 ? null : text(),
@@ -125,9 +134,9 @@ final class RandomHistory {
       case 26 ->
           random.nextInt(4) == 0
               ? AlertsTest.channels(AlertsTest.OPS)
-              : new Command.AlertTried("ops", state.timeMs(), random.nextBoolean() ? "" : text());
+              : new AlertCommand.AlertTried("ops", state.timeMs(), random.nextBoolean() ? "" : text());
       case 27 ->
-          new Command.WeighNamespace(random.nextBoolean() ? "team" : "a", 1 + random.nextInt(3));
+          new QueueCommand.WeighNamespace(random.nextBoolean() ? "team" : "a", 1 + random.nextInt(3));
       default -> throw new AssertionError();
     };
   }
@@ -178,7 +187,7 @@ final class RandomHistory {
     for (int i = 1; i <= random.nextInt(4); i++) {
       ticks.add(new Tick(afterMs + i * 1_000L, afterMs + (i - 1) * 1_000L, 0));
     }
-    return new Command.PlanTicks(job, afterMs, ticks, afterMs + 4_000);
+    return new ScheduleCommand.PlanTicks(job, afterMs, ticks, afterMs + 4_000);
   }
 
   private BackfillOrder backfill() {
@@ -268,7 +277,7 @@ final class RandomHistory {
 
   private Command assign() {
     if (random.nextInt(4) == 0) {
-      return new Command.FillSlots(List.of(anyWorker(), anyWorker()));
+      return new AttemptCommand.FillSlots(List.of(anyWorker(), anyWorker()));
     }
     if (!state.lines().ready().isEmpty() && random.nextBoolean()) {
       QueuePosition place = state.lines().ready().first();
@@ -276,7 +285,7 @@ final class RandomHistory {
     }
     RunId id = anyRun();
     if (state.run(id).isEmpty()) {
-      return new Command.AssignAttempt(id, 0, 1, anyWorker());
+      return new AttemptCommand.AssignAttempt(id, 0, 1, anyWorker());
     }
     Run run = state.run(id).orElseThrow();
     return assign(run, random.nextInt(run.tasks().size()));
@@ -284,7 +293,7 @@ final class RandomHistory {
 
   private Command assign(Run run, int task) {
     int number = run.task(task).attempts().size() + (random.nextInt(20) == 0 ? 0 : 1);
-    return new Command.AssignAttempt(run.id(), task, number, anyWorker());
+    return new AttemptCommand.AssignAttempt(run.id(), task, number, anyWorker());
   }
 
   private Outcome outcome() {

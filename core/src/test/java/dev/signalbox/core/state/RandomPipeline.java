@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.Hashes;
@@ -15,7 +16,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
@@ -190,7 +191,7 @@ final class RandomPipeline {
       Seen seen = new Seen(run.inputs(task).texts(), spec.env().getOrDefault(FanOut.VARIABLE, ""), files);
       started.put(spec.name(), seen);
       story.accept(
-          new Command.ReportEnded(story.key(id, task), world.apply(spec.name(), seen), 0, 0));
+          new AttemptCommand.ReportEnded(story.key(id, task), world.apply(spec.name(), seen), 0, 0));
     }
     return story.run(id);
   }

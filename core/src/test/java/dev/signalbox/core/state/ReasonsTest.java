@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -19,14 +21,14 @@ class ReasonsTest {
   @Test
   void aRunOfAPausedJobSaysHowItGoesOn() {
     story.keep(Story.definition("job", Story.task("a")));
-    story.accept(new Command.PauseJob("job", true));
+    story.accept(new RegistryCommand.PauseJob("job", true));
     assertThat(why(story.submit("job")))
         .containsExactly(": its job is paused; to resume it, run: signalbox job resume job");
   }
 
   @Test
   void aFullQueueNamesWhoIsInIt() {
-    story.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
+    story.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
     story.assign(story.submit(Story.task("a")), 0);
     assertThat(why(story.submit(Story.task("b"))))
         .containsExactly(": its queue default is at its concurrency limit with 1 running: r1 job");

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.Reencryption;
@@ -38,7 +41,7 @@ class ReencryptionTest {
   }
 
   private void set(SecretSeal seal, String value) {
-    story.accept(new Command.ShareValue(Kind.SECRET, NAME, seal.seal(NAME, value), "etl-user"));
+    story.accept(new ValueCommand.ShareValue(Kind.SECRET, NAME, seal.seal(NAME, value), "etl-user"));
   }
 
   private SharedValue stored(Kind kind) {
@@ -48,12 +51,12 @@ class ReencryptionTest {
   private Command reencryption(Kind kind) {
     SharedValue value = stored(kind);
     String text = Reencryption.text(value, old -> NEW.seal(NAME, NEW.open(old).orElseThrow()));
-    return new Command.ReencryptValue(kind, NAME, Reencryption.version(value), text);
+    return new ValueCommand.ReencryptValue(kind, NAME, Reencryption.version(value), text);
   }
 
   private void later() {
     var _ =
-        story.state.apply(story.state.index(), story.state.timeMs() + 1, new Command.PassTime());
+        story.state.apply(story.state.index(), story.state.timeMs() + 1, new ClusterCommand.PassTime());
   }
 
   private RunId start() {
@@ -89,7 +92,7 @@ class ReencryptionTest {
     assertThat(NEW.open(stored(Kind.SECRET).text())).contains("second");
 
     late = reencryption(Kind.SECRET);
-    story.accept(new Command.ShareValue(Kind.SECRET, NAME, null, ""));
+    story.accept(new ValueCommand.ShareValue(Kind.SECRET, NAME, null, ""));
     story.accept(late);
     assertThat(story.state.values().all()).isEmpty();
   }

@@ -1,5 +1,13 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.RequestRing;
+import dev.signalbox.core.request.Requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -7,7 +15,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,8 +24,8 @@ class RequestsTest {
   private final Story story = Story.withSlots(1);
   private final Submission one =
       Submission.of(JobSpec.of("job", Story.task("a"))).withRequestId("id");
-  private final Command again = new Command.SubmitRun(one);
-  private final Command other = new Command.SubmitRun(one.withPriority(1));
+  private final Command again = new RunCommand.SubmitRun(one);
+  private final Command other = new RunCommand.SubmitRun(one.withPriority(1));
 
   @Test
   void theSameIdWithTheSameBodyGivesTheSameRun() {
@@ -62,7 +70,7 @@ class RequestsTest {
     Submission call = one.withRequestId("cli-1");
     RunId id = story.submit(call);
     story.nowMs += Requests.OF_ONE_CALL_REMEMBERED_MS - 1;
-    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+    assertThat(story.apply(new RunCommand.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
     story.nowMs += 1;
     assertThat(story.submit(call)).isNotEqualTo(id);
   }
@@ -90,8 +98,8 @@ class RequestsTest {
                 new JobSpec(
                     "job", java.util.Map.of(), "later", 0, java.util.List.of(Story.task("a"))))
             .withRequestId("id");
-    assertThat(story.refuse(new Command.SubmitRun(elsewhere))).isEqualTo(Reason.UNKNOWN_QUEUE);
-    story.accept(new Command.ConfigureQueue("later", 1));
+    assertThat(story.refuse(new RunCommand.SubmitRun(elsewhere))).isEqualTo(Reason.UNKNOWN_QUEUE);
+    story.accept(new QueueCommand.ConfigureQueue("later", 1));
     assertThat(story.submit(elsewhere)).isEqualTo(new RunId(1));
   }
 
@@ -102,7 +110,7 @@ class RequestsTest {
     Submission call = one.withRequestId("cli-1");
     RunId id = story.submit(call);
     story.nowMs += Requests.REMEMBERED_MS - 1;
-    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+    assertThat(story.apply(new RunCommand.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
   }
 
   @Test
@@ -113,7 +121,7 @@ class RequestsTest {
     }
     Submission call = one.withRequestId("cli-1");
     RunId id = story.submit(call);
-    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+    assertThat(story.apply(new RunCommand.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
     assertThat(day.size()).isEqualTo(Requests.COUNT_MAX / 2);
   }
 
@@ -123,7 +131,7 @@ class RequestsTest {
     Story story = Story.withSlots(1, level);
     Submission call = one.withRequestId("cli-1");
     RunId id = story.submit(call);
-    story.accept(new Command.RaiseLevel(FeatureLevel.CURRENT));
-    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+    story.accept(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
+    assertThat(story.apply(new RunCommand.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue.Kind;
@@ -26,7 +28,7 @@ class RetiredSecretsTest {
   private Story story = Story.withSlots(8);
 
   private void set(@Nullable String text) {
-    story.accept(new Command.ShareValue(Kind.SECRET, "team/db", text, "ann"));
+    story.accept(new ValueCommand.ShareValue(Kind.SECRET, "team/db", text, "ann"));
   }
 
   private RunId start() {
@@ -78,7 +80,7 @@ class RetiredSecretsTest {
     set("first");
     RunId run = start();
     story.accept(
-        new Command.ReportEnded(story.key(run, 0), Adoption.handedOver(Story.WORKER), 0, 0));
+        new AttemptCommand.ReportEnded(story.key(run, 0), Adoption.handedOver(Story.WORKER), 0, 0));
     set("second");
     story.pass(600_000);
     story.assign(run, 0);

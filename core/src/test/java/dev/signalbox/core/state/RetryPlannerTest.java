@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -257,7 +259,7 @@ class RetryPlannerTest {
   @Test
   void aTaskThatAUserHasSkippedStaysSkipped() {
     RunId run = story.submit(Story.task("a"), Story.task("b"));
-    story.accept(new Command.MarkTask(run, "a", TaskState.SKIPPED, "not today"));
+    story.accept(new RunCommand.MarkTask(run, "a", TaskState.SKIPPED, "not today"));
     end(run, "b", AttemptState.FAILED);
     assertThat(plan(run, Selection.UNFINISHED).tasks()).containsExactly("b");
   }
@@ -291,7 +293,7 @@ class RetryPlannerTest {
             Story.task("train").withRunsOn("gpu"),
             TaskSpec.of("report", new Action.Script("true")).withNeeds("train"));
     RunId retry = submit(job, plan(run, job, Selection.UNFINISHED));
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.tasks(retry)).isEqualTo("train=SUCCEEDED report=RUNNING");
   }
 }

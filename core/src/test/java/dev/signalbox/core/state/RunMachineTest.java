@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.machine.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -15,7 +18,7 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -118,7 +121,7 @@ class RunMachineTest {
     for (double random : new double[] {0, 0.5, 1}) {
       RunId id = submitWithRetry(new RetryPolicy(1, 1_000, 1, 0, 0.2));
       story.assign(id, 0);
-      story.accept(new Command.ReportEnded(story.key(id, 0), Outcome.exited(1), 0, random));
+      story.accept(new AttemptCommand.ReportEnded(story.key(id, 0), Outcome.exited(1), 0, random));
       assertThat(delayOfNextAttempt(id)).isEqualTo((long) (1_000 * (1 + 0.2 * random)));
     }
   }
@@ -189,7 +192,7 @@ class RunMachineTest {
   @Test
   void oneEntryDoesABoundedNumberOfWhatIsDueAndTheNextTheRest() {
     Story many = Story.withSlots(1_500);
-    many.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1_500));
+    many.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1_500));
     for (int i = 0; i < 1_500; i++) {
       RunId id = many.submit(Story.task("a").withTimeoutMs(100));
       many.assign(id, 0);
@@ -252,13 +255,13 @@ class RunMachineTest {
     RunId id = submitWithRetry(new RetryPolicy(3, 0, 1, 0, 0));
     story.assign(id, 0);
     AttemptKey first = story.key(id, 0);
-    story.accept(new Command.LoseWorker(Story.WORKER, 0));
-    story.accept(new Command.RegisterWorker(Story.WORKER, 4));
+    story.accept(new AttemptCommand.LoseWorker(Story.WORKER, 0));
+    story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 4));
     story.assign(id, 0);
     Run before = story.run(id);
-    assertThat(story.refuse(new Command.ReportEnded(first, Outcome.exited(0), 0, 0)))
+    assertThat(story.refuse(new AttemptCommand.ReportEnded(first, Outcome.exited(0), 0, 0)))
         .isEqualTo(Reason.STALE_FENCE);
-    assertThat(story.refuse(new Command.ReportStarted(first, 1))).isEqualTo(Reason.STALE_FENCE);
+    assertThat(story.refuse(new AttemptCommand.ReportStarted(first, 1))).isEqualTo(Reason.STALE_FENCE);
     assertThat(story.run(id)).isEqualTo(before);
     assertThat(story.key(id, 0).fence()).isGreaterThan(first.fence());
   }
@@ -268,7 +271,7 @@ class RunMachineTest {
     RunId id = story.submit(Story.task("a"));
     story.attempt(id, 0, AttemptState.SUCCEEDED);
     AttemptKey key = story.key(id, 0);
-    assertThat(story.refuse(new Command.ReportEnded(key, Outcome.exited(1), 0, 0)))
+    assertThat(story.refuse(new AttemptCommand.ReportEnded(key, Outcome.exited(1), 0, 0)))
         .isEqualTo(Reason.STALE_FENCE);
     assertThat(story.run(id).state()).isEqualTo(RunState.SUCCEEDED);
   }
@@ -280,7 +283,7 @@ class RunMachineTest {
     RunId second = submitWithRetry(policy);
     story.assign(first, 0);
     story.assign(second, 0);
-    story.accept(new Command.LoseWorker(Story.WORKER, 0));
+    story.accept(new AttemptCommand.LoseWorker(Story.WORKER, 0));
     assertThat(story.attempt(first, 0).state()).isEqualTo(AttemptState.LOST);
     assertThat(story.state.worker(Story.WORKER)).isEmpty();
     assertThat(delayOfNextAttempt(first)).isNotEqualTo(delayOfNextAttempt(second));
@@ -291,7 +294,7 @@ class RunMachineTest {
     RunId id = story.submit(Story.task("a"));
     story.assign(id, 0);
     story.nowMs += 50;
-    story.accept(new Command.ReportEnded(story.key(id, 0), Outcome.exited(0), story.nowMs - 10, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(id, 0), Outcome.exited(0), story.nowMs - 10, 0));
     assertThat(story.attempt(id, 0).startedMs()).isEqualTo(story.nowMs - 10);
   }
 
@@ -299,11 +302,11 @@ class RunMachineTest {
   void aWorkersClockCannotUpsetTheOrderOfTimes() {
     RunId early = story.submit(Story.task("a"));
     story.assign(early, 0);
-    story.accept(new Command.ReportStarted(story.key(early, 0), 5));
+    story.accept(new AttemptCommand.ReportStarted(story.key(early, 0), 5));
     assertThat(story.attempt(early, 0).startedMs()).isEqualTo(story.nowMs);
     RunId late = story.submit(Story.task("a"));
     story.assign(late, 0);
-    story.accept(new Command.ReportStarted(story.key(late, 0), Long.MAX_VALUE));
+    story.accept(new AttemptCommand.ReportStarted(story.key(late, 0), Long.MAX_VALUE));
     assertThat(story.attempt(late, 0).startedMs()).isEqualTo(story.nowMs);
   }
 

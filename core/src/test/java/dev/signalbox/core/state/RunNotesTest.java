@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.RunNote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
@@ -18,7 +22,7 @@ class RunNotesTest {
   }
 
   private boolean accepts(RunNote note) {
-    return story.apply(new Command.ChangeNote(note)) instanceof Decision.Accepted;
+    return story.apply(new ChangeNote(note)) instanceof Decision.Accepted;
   }
 
   @Test
@@ -45,15 +49,15 @@ class RunNotesTest {
     }
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(restored.notes().all().toList()).isEqualTo(story.state.notes().all().toList());
-    Command more = new Command.ChangeNote(note(run, "e", "n", LARGEST));
+    Command more = new ChangeNote(note(run, "e", "n", LARGEST));
     assertThat(restored.apply(10_000, 0, more).toString()).contains("SB-NOTE-409", "16 MiB");
-    restored.apply(10_001, 0, new Command.ChangeNote(note(1, "a", "n", "")));
+    restored.apply(10_001, 0, new ChangeNote(note(1, "a", "n", "")));
     assertThat(restored.apply(10_002, 0, more)).isInstanceOf(Decision.Accepted.class);
   }
 
   @Test
   void notesNeedLevelFour() {
-    Command command = new Command.ChangeNote(note(1, "a", "n", "é\n"));
+    Command command = new ChangeNote(note(1, "a", "n", "é\n"));
     assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isPresent();
     assertThat(Entry.decodeCommand(Entry.encode(command))).isEqualTo(command);
   }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
@@ -36,25 +39,25 @@ class ScheduledRunsTest {
   }
 
   /** What a leader proposes when the state runs short of ticks. */
-  private Command.PlanTicks ticks(int count) {
+  private ScheduleCommand.PlanTicks ticks(int count) {
     Plan plan = story.state.plans().wanting(1).getFirst();
     long firstMs = (plan.knownMs() / MINUTE + 1) * MINUTE;
     List<Tick> ticks = new java.util.ArrayList<>();
     for (int i = 0; i < count; i++) {
       ticks.add(new Tick(firstMs + i * MINUTE, firstMs + (i - 1) * MINUTE, 3_600));
     }
-    return new Command.PlanTicks("job", plan.knownMs(), ticks, firstMs + (count - 1) * MINUTE);
+    return new ScheduleCommand.PlanTicks("job", plan.knownMs(), ticks, firstMs + (count - 1) * MINUTE);
   }
 
   @Test
   void aTickBeginsOneRunHoweverOftenItsTimeIsProposed() {
     keep(Overlap.ALLOW);
-    Command.PlanTicks found = ticks(3);
+    ScheduleCommand.PlanTicks found = ticks(3);
     story.accept(found);
     assertThat(story.accept(found).events()).as("an answer that comes twice").isEmpty();
     assertThat(story.pass(1_000).events()).isEmpty();
     story.pass(MINUTE);
-    assertThat(story.accept(new Command.PassTime()).events()).isEmpty();
+    assertThat(story.accept(new ClusterCommand.PassTime()).events()).isEmpty();
     assertThat(story.state.runs()).hasSize(1);
     Run run = story.run(new RunId(1));
     assertThat(run.submission().cause()).isEqualTo(Cause.SCHEDULE);
@@ -73,9 +76,9 @@ class ScheduledRunsTest {
     story.pass(MINUTE);
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
-    restored.apply(story.index + 1, story.nowMs, new Command.PassTime());
+    restored.apply(story.index + 1, story.nowMs, new ClusterCommand.PassTime());
     assertThat(restored.runs()).hasSize(1);
-    restored.apply(story.index + 2, story.nowMs + MINUTE, new Command.PassTime());
+    restored.apply(story.index + 2, story.nowMs + MINUTE, new ClusterCommand.PassTime());
     assertThat(restored.runs()).as("the next waits for the one before").hasSize(1);
   }
 
@@ -103,10 +106,10 @@ class ScheduledRunsTest {
   void aTickWaitsForItsQueueAndIsNotLost() {
     keep(Overlap.QUEUE);
     story.accept(ticks(3));
-    story.accept(new Command.ConfigureQueue("default", 0));
+    story.accept(new QueueCommand.ConfigureQueue("default", 0));
     story.pass(MINUTE);
     assertThat(story.state.runs()).isEmpty();
-    story.accept(new Command.ConfigureQueue("default", 5));
+    story.accept(new QueueCommand.ConfigureQueue("default", 5));
     story.pass(0);
     assertThat(story.state.runs()).hasSize(1);
   }

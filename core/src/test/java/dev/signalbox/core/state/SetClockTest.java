@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.machine.ClusterCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -16,7 +17,7 @@ final class SetClockTest {
   private final Story story = Story.withSlots(2);
 
   private void set(long aheadMs) {
-    story.accept(new Command.SetClock(aheadMs));
+    story.accept(new ClusterCommand.SetClock(aheadMs));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.value.Values;
@@ -31,7 +33,7 @@ class SharedValuesTest {
   }
 
   private void set(String name, String text) {
-    story.accept(new Command.ShareValue(Kind.SECRET, name, text, "ann"));
+    story.accept(new ValueCommand.ShareValue(Kind.SECRET, name, text, "ann"));
   }
 
   private TaskSecrets secrets(RunId id, int task) {
@@ -93,11 +95,11 @@ class SharedValuesTest {
     for (int i = 0; i < SharedValues.COUNT_MAX; i++) {
       set("s" + i, "x");
     }
-    assertThat(story.refuse(new Command.ShareValue(Kind.VARIABLE, "one-more", "x", "")))
+    assertThat(story.refuse(new ValueCommand.ShareValue(Kind.VARIABLE, "one-more", "x", "")))
         .isEqualTo(Decision.Reason.TOO_MANY_VALUES);
     set("s1", "another");
-    story.accept(new Command.ShareValue(Kind.SECRET, "s2", null, ""));
-    assertThat(story.refuse(new Command.ShareValue(Kind.SECRET, "s2", null, "")))
+    story.accept(new ValueCommand.ShareValue(Kind.SECRET, "s2", null, ""));
+    assertThat(story.refuse(new ValueCommand.ShareValue(Kind.SECRET, "s2", null, "")))
         .isEqualTo(Decision.Reason.UNKNOWN_VALUE);
     assertThat(story.state.values().all(Kind.SECRET))
         .hasSize(SharedValues.COUNT_MAX - 1)

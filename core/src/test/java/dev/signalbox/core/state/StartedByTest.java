@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
@@ -28,7 +31,7 @@ class StartedByTest {
   }
 
   private Decision submit(String job, String caller) {
-    return story.apply(new Command.SubmitRun(submission(job, caller)));
+    return story.apply(new RunCommand.SubmitRun(submission(job, caller)));
   }
 
   @Test
@@ -77,7 +80,7 @@ class StartedByTest {
     BackfillCodec.write(order, out);
 
     story.accept(
-        new Command.BeginBackfill(BackfillCodec.readOrder(new ByteReader(out.toByteArray()))));
+        new ScheduleCommand.BeginBackfill(BackfillCodec.readOrder(new ByteReader(out.toByteArray()))));
 
     assertThat(story.state.run(new RunId(1)).orElseThrow().submission().origin().startedBy())
         .isEqualTo("etl-user");

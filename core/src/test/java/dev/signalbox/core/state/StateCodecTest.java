@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,7 +90,7 @@ class StateCodecTest {
   @Test
   void aDefaultQueueThatWasTakenAwayStaysAway() {
     State state = new State();
-    state.apply(1, 1, new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
+    state.apply(1, 1, new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
     assertThat(StateBytes.read(StateBytes.of(state)).queues()).isEmpty();
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -34,7 +36,7 @@ class StateCostTest {
   /** Bytes for one run, from submission to its end, with so many others waiting. */
   private static double bytesPerRun(int waiting) {
     Story story = Story.withSlots(4);
-    story.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 4));
+    story.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 4));
     var low = Submission.of(JobSpec.of("job", Story.task("a")));
     for (int i = 0; i < waiting; i++) {
       story.submit(low.withPriority(-1));
@@ -44,7 +46,7 @@ class StateCostTest {
       long start = allocatedBytes();
       for (int i = 0; i < MEASURED / ROUNDS; i++) {
         RunId id = story.submit(low);
-        story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+        story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
         story.started(id, 0);
         story.ended(id, 0, AttemptState.SUCCEEDED);
         story.ended.clear();
@@ -67,12 +69,12 @@ class StateCostTest {
     for (int round = 0; round < ROUNDS; round++) {
       Story story = Story.withSlots(1);
       RunId id = story.submit(submission);
-      story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+      story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
       long start = allocatedBytes();
       for (int i = 0; i < tasks; i++) {
         story.started(id, i);
         story.ended(id, i, AttemptState.SUCCEEDED);
-        story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+        story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
       }
       best = Math.min(best, (allocatedBytes() - start) / (double) tasks);
       assertThat(story.run(id).task(tasks).state()).isEqualTo(TaskState.RUNNING);

@@ -1,5 +1,20 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.note.NoteChanged;
+import dev.signalbox.core.openlineage.LineageOutboxChanged;
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.request.RequestEvent;
+import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.taskstate.TaskStateStored;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Attempt;
@@ -35,41 +50,42 @@ final class StateText {
 
   private static String event(Event event) {
     return switch (event) {
-      case Event.DatasetsChanged e ->
+      case DatasetsChanged e ->
           (e.removed() ? "removed " : "stored ")
               + e.record().getClass().getSimpleName()
               + " "
               + e.record().name();
-      case Event.LineageOutboxChanged e -> "lineage " + e.change();
-      case Event.RequestRecorded e -> "recorded request " + e.id();
+      case LineageOutboxChanged e -> "lineage " + e.change();
+      case RequestEvent.RequestRecorded e -> "recorded request " + e.id();
       case Event.OfRun(RunEvent e) -> event(e);
-      case Event.WorkerRegistered e ->
+      case QueueEvent.WorkerRegistered e ->
           "WorkerRegistered(" + e.worker() + " slots=" + e.slots() + ")";
-      case Event.WorkerLost e -> "WorkerLost(" + e.worker() + ")";
-      case Event.ClockSet e -> "ClockSet(" + e.aheadMs() + ")";
-      case Event.CapabilitiesChanged _, Event.OutputExpired _ -> event.toString();
-      case Event.PolicyChanged e -> "PolicyChanged(" + e.policy() + ")";
-      case Event.LevelRaised e -> "LevelRaised(" + e.level() + ")";
-      case Event.QueueConfigured e -> "QueueConfigured(" + e.name() + "=" + e.concurrency() + ")";
-      case Event.EnginesConfigured e -> "EnginesConfigured(" + e.engines().cluster() + ")";
-      case Event.NamespaceWeighed e -> "NamespaceWeighed(" + e.name() + "=" + e.weight() + ")";
-      case Event.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
-      case Event.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
-      case Event.TickLate e -> "TickLate(" + e.job() + ")";
-      case Event.TimeZoneSet _, Event.PoolConfigured _, Event.TaskStateStored _, Event.NoteChanged _ -> event.toString();
-      case Event.TicksSkipped e -> "TicksSkipped(" + e.job() + ")";
-      case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
-      case Event.TickWaits e -> "TickWaits(" + e.job() + ")";
-      case Event.BackfillBegun e -> "BackfillBegun(" + e.order().job() + ")";
-      case Event.BackfillRan e -> "BackfillRan(b" + e.backfill() + " r" + e.run() + ")";
-      case Event.BackfillChanged e -> "BackfillChanged(b" + e.backfill() + " " + e.action() + ")";
-      case Event.JobsChanged e -> "JobsChanged(" + jobs(e) + ")";
-      case Event.ValueShared e -> "ValueShared(" + e.value().kind() + " " + e.value().name() + ")";
-      case Event.AuthChanged e ->
+      case QueueEvent.WorkerLost e -> "WorkerLost(" + e.worker() + ")";
+      case ClusterEvent.ClockSet e -> "ClockSet(" + e.aheadMs() + ")";
+      case QueueEvent.CapabilitiesChanged _, QueueEvent.OutputExpired _ -> event.toString();
+      case QueueEvent.PolicyChanged e -> "PolicyChanged(" + e.policy() + ")";
+      case ClusterEvent.LevelRaised e -> "LevelRaised(" + e.level() + ")";
+      case QueueEvent.QueueConfigured e -> "QueueConfigured(" + e.name() + "=" + e.concurrency() + ")";
+      case QueueEvent.EnginesConfigured e -> "EnginesConfigured(" + e.engines().cluster() + ")";
+      case QueueEvent.NamespaceWeighed e -> "NamespaceWeighed(" + e.name() + "=" + e.weight() + ")";
+      case ScheduleEvent.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
+      case ScheduleEvent.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
+      case ScheduleEvent.TickLate e -> "TickLate(" + e.job() + ")";
+      case ScheduleEvent.TimeZoneSet _, QueueEvent.PoolConfigured _, TaskStateStored _, NoteChanged _ -> event.toString();
+      case RegistryEvent.TicksSkipped e -> "TicksSkipped(" + e.job() + ")";
+      case RegistryEvent.TickReplaced e -> "TickReplaced(" + e.job() + ")";
+      case ScheduleEvent.TickWaits e -> "TickWaits(" + e.job() + ")";
+      case ScheduleEvent.BackfillBegun e -> "BackfillBegun(" + e.order().job() + ")";
+      case ScheduleEvent.BackfillRan e -> "BackfillRan(b" + e.backfill() + " r" + e.run() + ")";
+      case ScheduleEvent.BackfillChanged e -> "BackfillChanged(b" + e.backfill() + " " + e.action() + ")";
+      case RegistryEvent.JobsChanged e -> "JobsChanged(" + jobs(e) + ")";
+      case ValueEvent.ValueShared e -> "ValueShared(" + e.value().kind() + " " + e.value().name() + ")";
+      case SettingsChanged e ->
           "AuthChanged(-" + e.removed().size() + " +" + e.added().size() + ")";
-      case Event.ValueGone e -> "ValueGone(" + e.value().kind() + " " + e.value().name() + ")";
-      case Event.AlertsChanged(Alerts alerts) -> "AlertsChanged(" + alerts(alerts) + ")";
-      case Event.RequestsForgotten e -> "RequestsForgotten";
+      case ValueEvent.ValueGone e -> "ValueGone(" + e.value().kind() + " " + e.value().name() + ")";
+      case AlertsChanged(Alerts alerts) -> "AlertsChanged(" + alerts(alerts) + ")";
+      case RequestEvent.RequestsForgotten e -> "RequestsForgotten";
+      default -> throw new AssertionError(event);
     };
   }
 
@@ -86,7 +102,7 @@ final class StateText {
         .collect(Collectors.joining(", "));
   }
 
-  private static String jobs(Event.JobsChanged event) {
+  private static String jobs(RegistryEvent.JobsChanged event) {
     List<String> words = new ArrayList<>();
     event.jobs().forEach(job -> words.add(job(job)));
     event.gone().forEach(name -> words.add(name + " gone"));

@@ -1,5 +1,15 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.reason.Reason;
+import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -49,7 +59,7 @@ final class Story {
 
   static Story withSlots(int slots, FeatureLevel level) {
     Story story = new Story(level);
-    story.apply(new Command.RegisterWorker(WORKER, slots));
+    story.apply(new QueueCommand.RegisterWorker(WORKER, slots));
     return story;
   }
 
@@ -105,7 +115,7 @@ final class Story {
     String name = definition.spec().name();
     int version = state.jobs().get(name).map(job -> job.latest().number()).orElse(0);
     JobChange change = new JobChange(name, version, definition);
-    return accept(new Command.ChangeJobs(List.of(change), "ann"));
+    return accept(new RegistryCommand.ChangeJobs(List.of(change), "ann"));
   }
 
   /** Submits a run of a job that is kept. */
@@ -120,7 +130,7 @@ final class Story {
   }
 
   RunId submit(Submission submission) {
-    Decision.Accepted accepted = accept(new Command.SubmitRun(submission));
+    Decision.Accepted accepted = accept(new RunCommand.SubmitRun(submission));
     if (accepted.run() == null) {
       throw new AssertionError("a submission gives a run");
     }
@@ -148,17 +158,17 @@ final class Story {
     return accept(assignment(id, task));
   }
 
-  Command.AssignAttempt assignment(RunId id, int task) {
+  AttemptCommand.AssignAttempt assignment(RunId id, int task) {
     int number = run(id).task(task).attempts().size() + 1;
-    return new Command.AssignAttempt(id, task, number, WORKER);
+    return new AttemptCommand.AssignAttempt(id, task, number, WORKER);
   }
 
   Decision.Accepted started(RunId id, int task) {
-    return accept(new Command.ReportStarted(key(id, task), nowMs));
+    return accept(new AttemptCommand.ReportStarted(key(id, task), nowMs));
   }
 
   Decision.Accepted ended(RunId id, int task, AttemptState end) {
-    return accept(new Command.ReportEnded(key(id, task), outcome(end), 0, 0));
+    return accept(new AttemptCommand.ReportEnded(key(id, task), outcome(end), 0, 0));
   }
 
   /** Assigns, starts and ends one attempt. */
@@ -169,13 +179,13 @@ final class Story {
   }
 
   Decision.Accepted cancel(RunId id) {
-    return accept(new Command.CancelRun(id, StopCause.CANCEL, "enough"));
+    return accept(new RunCommand.CancelRun(id, StopCause.CANCEL, "enough"));
   }
 
   /** Time passes, and the leader says so. */
   Decision.Accepted pass(long ms) {
     nowMs += ms;
-    return accept(new Command.PassTime());
+    return accept(new ClusterCommand.PassTime());
   }
 
   /** The states of the run's tasks, as in {@code a=SUCCEEDED b=SKIPPED}. */
@@ -196,12 +206,12 @@ final class Story {
   /** The effects that are due for all live attempts. */
   static List<Effect> due(State state) {
     return state.workers().stream()
-        .flatMap(worker -> Effect.due(state, worker.id()).stream())
+        .flatMap(worker -> state.dueEffects(worker.id()).stream())
         .toList();
   }
 
   static Command failedChild(AttemptKey key) {
-    return new Command.ReportChildren(
+    return new AttemptCommand.ReportChildren(
         key,
         List.of(new ChildTask("orders", "model", TaskState.FAILED, 1, 5, 7, "ab", "no table")));
   }

@@ -1,5 +1,10 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +53,7 @@ class SubJobsTest {
     int index = story.run(run).spec().indexOf(task);
     story.assign(run, index);
     Outcome outcome = Outcome.exited(0).with(values);
-    story.accept(new Command.ReportEnded(story.key(run, index), outcome, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(run, index), outcome, 0, 0));
   }
 
   private void fail(RunId run, String task) {
@@ -82,7 +87,7 @@ class SubJobsTest {
                 .withNeeds("second")
                 .withFanOut(FanOut.of(List.of("x", "y"), 1)));
     succeed(run, "begin", Map.of());
-    story.accept(new Command.MarkTask(run, "second", TaskState.SUCCEEDED, ""));
+    story.accept(new RunCommand.MarkTask(run, "second", TaskState.SUCCEEDED, ""));
     succeed(run, "first", Map.of());
     assertThat(story.run(run).state()).isEqualTo(RunState.SUCCEEDED);
   }
@@ -322,7 +327,7 @@ class SubJobsTest {
   void aJobThatOthersRunStays() {
     keepLoad();
     keep("nightly", Map.of(), runs("a", "load-region", Map.of()));
-    Command remove = new Command.ChangeJobs(List.of(new JobChange("load-region", 1, null)), "ann");
+    Command remove = new RegistryCommand.ChangeJobs(List.of(new JobChange("load-region", 1, null)), "ann");
     assertThat(story.apply(remove))
         .isEqualTo(
             new Decision.Rejected(
@@ -330,7 +335,7 @@ class SubJobsTest {
                 "a task of nightly runs the job load-region, which would not be registered"));
     JobDefinition circle = Story.definition("load-region", runs("back", "nightly", Map.of()));
     Command change =
-        new Command.ChangeJobs(List.of(new JobChange("load-region", 1, circle)), "ann");
+        new RegistryCommand.ChangeJobs(List.of(new JobChange("load-region", 1, circle)), "ann");
     assertThat(story.apply(change))
         .isEqualTo(
             new Decision.Rejected(
@@ -347,7 +352,7 @@ class SubJobsTest {
             runs("b", "load-region", Map.of()).withNeeds("a"),
             Story.task("c", "b"));
     story.assign(run, 0);
-    story.accept(new Command.MarkTask(run, "b", TaskState.SUCCEEDED, "by hand"));
+    story.accept(new RunCommand.MarkTask(run, "b", TaskState.SUCCEEDED, "by hand"));
     assertThat(story.tasks(run)).isEqualTo("a=RUNNING b=SUCCEEDED c=READY");
   }
 

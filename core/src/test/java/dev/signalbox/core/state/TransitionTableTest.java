@@ -1,5 +1,15 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
@@ -80,7 +90,7 @@ class TransitionTableTest {
   }
 
   private static Command mark(String task, TaskState state) {
-    return new Command.MarkTask(RUN, task, state, "marked by ann");
+    return new RunCommand.MarkTask(RUN, task, state, "marked by ann");
   }
 
   private static void running(Story story) {
@@ -90,7 +100,7 @@ class TransitionTableTest {
 
   private static void stopping(Story story, StopCause cause) {
     running(story);
-    story.accept(new Command.CancelRun(RUN, cause, "because"));
+    story.accept(new RunCommand.CancelRun(RUN, cause, "because"));
   }
 
   private static Map<String, Supplier<Story>> situations() {
@@ -102,7 +112,7 @@ class TransitionTableTest {
         one(
             s -> {
               s.assign(s.submit(Story.task("x")), 0);
-              s.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
+              s.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
             }));
     all.put("queued, its worker full", one(s -> s.accept(register(0))));
     all.put(
@@ -110,7 +120,7 @@ class TransitionTableTest {
         () -> {
           Story story = Story.withSlots(2);
           story.keep(Story.definition("job", Story.task("a")));
-          story.accept(new Command.PauseJob("job", true));
+          story.accept(new RegistryCommand.PauseJob("job", true));
           story.submit("job");
           return story;
         });
@@ -154,7 +164,7 @@ class TransitionTableTest {
     return () -> {
       Story story = Story.withSlots(2);
       story.keep(Story.definition("job", Story.task("a")));
-      story.accept(new Command.BeginBackfill(backfill()));
+      story.accept(new ScheduleCommand.BeginBackfill(backfill()));
       then.accept(story);
       return story;
     };
@@ -166,7 +176,7 @@ class TransitionTableTest {
         "a backfill, its first run failed", backfill(s -> s.attempt(RUN, 0, AttemptState.FAILED)));
     all.put(
         "a backfill, paused",
-        backfill(s -> s.accept(new Command.ControlBackfill(1, Backfill.Action.PAUSE))));
+        backfill(s -> s.accept(new ScheduleCommand.ControlBackfill(1, Backfill.Action.PAUSE))));
     all.put(
         "a backfill, its last run running",
         backfill(
@@ -177,7 +187,7 @@ class TransitionTableTest {
             }));
     all.put(
         "a backfill, cancelled",
-        backfill(s -> s.accept(new Command.ControlBackfill(1, Backfill.Action.CANCEL))));
+        backfill(s -> s.accept(new ScheduleCommand.ControlBackfill(1, Backfill.Action.CANCEL))));
   }
 
   private static void stopping(Map<String, Supplier<Story>> all) {
@@ -294,7 +304,7 @@ class TransitionTableTest {
   }
 
   private static Command register(int slots) {
-    return new Command.RegisterWorker(Story.WORKER, slots);
+    return new QueueCommand.RegisterWorker(Story.WORKER, slots);
   }
 
   /** Of the first task's last attempt, or of one that might have been. */
@@ -309,62 +319,62 @@ class TransitionTableTest {
   private static Map<String, Function<Story, Command>> commands() {
     Map<String, Function<Story, Command>> all = new LinkedHashMap<>();
     all.put(
-        "SubmitRun", s -> new Command.SubmitRun(Submission.of(JobSpec.of("job", Story.task("a")))));
-    all.put("SubmitRun, id known", s -> new Command.SubmitRun(sameAgain(s)));
+        "SubmitRun", s -> new RunCommand.SubmitRun(Submission.of(JobSpec.of("job", Story.task("a")))));
+    all.put("SubmitRun, id known", s -> new RunCommand.SubmitRun(sameAgain(s)));
     all.put(
         "SubmitRun, id known, other body",
-        s -> new Command.SubmitRun(submission(Story.task("other"))));
-    all.put("CancelRun", s -> new Command.CancelRun(RUN, StopCause.CANCEL, "enough"));
-    all.put("CancelRun, at once", s -> new Command.CancelRun(RUN, StopCause.AT_ONCE, "now"));
-    all.put("CancelRun, not fetched", s -> new Command.CancelRun(RUN, StopCause.NOT_FETCHED, "x"));
+        s -> new RunCommand.SubmitRun(submission(Story.task("other"))));
+    all.put("CancelRun", s -> new RunCommand.CancelRun(RUN, StopCause.CANCEL, "enough"));
+    all.put("CancelRun, at once", s -> new RunCommand.CancelRun(RUN, StopCause.AT_ONCE, "now"));
+    all.put("CancelRun, not fetched", s -> new RunCommand.CancelRun(RUN, StopCause.NOT_FETCHED, "x"));
     all.put("MarkTask a", s -> mark("a", TaskState.SUCCEEDED));
     all.put("MarkTask b, skipped", s -> mark("b", TaskState.SKIPPED));
     all.put("AssignAttempt", s -> assign(s, 0, 0, Story.WORKER));
     all.put("AssignAttempt, c", s -> assign(s, 2, 0, Story.WORKER));
     all.put("AssignAttempt, repeated", s -> assign(s, 0, -1, Story.WORKER));
     all.put("AssignAttempt, no such worker", s -> assign(s, 0, 0, new WorkerId("w9")));
-    all.put("FillSlots", s -> new Command.FillSlots(List.of(Story.WORKER)));
-    all.put("FillSlots, no such worker", s -> new Command.FillSlots(List.of(new WorkerId("w9"))));
+    all.put("FillSlots", s -> new AttemptCommand.FillSlots(List.of(Story.WORKER)));
+    all.put("FillSlots, no such worker", s -> new AttemptCommand.FillSlots(List.of(new WorkerId("w9"))));
     all.put("ReportChildren", s -> Story.failedChild(key(s, 0)));
-    all.put("ReportWaiting", s -> new Command.ReportWaiting(key(s, 0), "no node"));
-    all.put("ReportStarted", s -> new Command.ReportStarted(key(s, 0), s.nowMs));
-    all.put("ReportStarted, stale", s -> new Command.ReportStarted(key(s, 1), s.nowMs));
+    all.put("ReportWaiting", s -> new AttemptCommand.ReportWaiting(key(s, 0), "no node"));
+    all.put("ReportStarted", s -> new AttemptCommand.ReportStarted(key(s, 0), s.nowMs));
+    all.put("ReportStarted, stale", s -> new AttemptCommand.ReportStarted(key(s, 1), s.nowMs));
     for (AttemptState end : EnumSet.range(AttemptState.SUCCEEDED, AttemptState.TIMED_OUT)) {
       all.put(
           "ReportEnded " + end,
-          s -> new Command.ReportEnded(key(s, 0), Story.outcome(end), s.nowMs, 0.5));
+          s -> new AttemptCommand.ReportEnded(key(s, 0), Story.outcome(end), s.nowMs, 0.5));
     }
     all.put(
         "ReportEnded, stale",
-        s -> new Command.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
-    all.put("PassTime", s -> new Command.PassTime());
+        s -> new AttemptCommand.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
+    all.put("PassTime", s -> new ClusterCommand.PassTime());
     all.put(
         "PassTime, an hour later",
         s -> {
           s.nowMs += 3_600_000;
-          return new Command.PassTime();
+          return new ClusterCommand.PassTime();
         });
-    all.put("SetClock", s -> new Command.SetClock(3_600_000));
+    all.put("SetClock", s -> new ClusterCommand.SetClock(3_600_000));
     all.put("RegisterWorker, the same", s -> register(2));
     all.put("RegisterWorker, other slots", s -> register(5));
-    all.put("LoseWorker", s -> new Command.LoseWorker(Story.WORKER, 0.5));
+    all.put("LoseWorker", s -> new AttemptCommand.LoseWorker(Story.WORKER, 0.5));
     jobs(all);
     settings(all);
     return all;
   }
 
   private static void settings(Map<String, Function<Story, Command>> all) {
-    all.put("ShareValue", s -> new Command.ShareValue(SharedValue.Kind.SECRET, "a/b", "x", "ann"));
+    all.put("ShareValue", s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", "x", "ann"));
     all.put(
-        "ShareValue, away", s -> new Command.ShareValue(SharedValue.Kind.SECRET, "a/b", null, ""));
+        "ShareValue, away", s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", null, ""));
     all.put("ConfigureAlerts", s -> AlertsTest.channels(AlertsTest.OPS));
-    all.put("AlertTried", s -> new Command.AlertTried("ops", Story.START_MS + 3_000, ""));
-    all.put("ConfigureQueue", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 7));
-    all.put("ConfigureQueue, away", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
+    all.put("AlertTried", s -> new AlertCommand.AlertTried("ops", Story.START_MS + 3_000, ""));
+    all.put("ConfigureQueue", s -> new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 7));
+    all.put("ConfigureQueue, away", s -> new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
     all.put("ConfigureEngines", s -> PodsTest.ON_ARGO);
-    all.put("WeighNamespace", s -> new Command.WeighNamespace("team", 3));
-    all.put("SetQueue", s -> new Command.SetQueue(JobSpec.QUEUE_DEFAULT, 7));
-    all.put("SetQueue, away", s -> new Command.SetQueue(JobSpec.QUEUE_DEFAULT, 0));
+    all.put("WeighNamespace", s -> new QueueCommand.WeighNamespace("team", 3));
+    all.put("SetQueue", s -> new QueueCommand.SetQueue(JobSpec.QUEUE_DEFAULT, 7));
+    all.put("SetQueue, away", s -> new QueueCommand.SetQueue(JobSpec.QUEUE_DEFAULT, 0));
   }
 
   private static void jobs(Map<String, Function<Story, Command>> all) {
@@ -379,12 +389,12 @@ class TransitionTableTest {
             change(
                 new JobChange("job", s.state.jobs().all().size(), other),
                 new JobChange("lost", 0, lost())));
-    all.put("PauseJob", s -> new Command.PauseJob("job", true));
-    all.put("BeginBackfill", s -> new Command.BeginBackfill(backfill()));
+    all.put("PauseJob", s -> new RegistryCommand.PauseJob("job", true));
+    all.put("BeginBackfill", s -> new ScheduleCommand.BeginBackfill(backfill()));
     for (Backfill.Action action : Backfill.Action.values()) {
-      all.put("ControlBackfill " + action, s -> new Command.ControlBackfill(1, action));
+      all.put("ControlBackfill " + action, s -> new ScheduleCommand.ControlBackfill(1, action));
     }
-    all.put("PauseJob, on again", s -> new Command.PauseJob("job", false));
+    all.put("PauseJob, on again", s -> new RegistryCommand.PauseJob("job", false));
   }
 
   private static BackfillOrder backfill() {
@@ -397,7 +407,7 @@ class TransitionTableTest {
   }
 
   private static Command change(JobChange... changes) {
-    return new Command.ChangeJobs(List.of(changes), "ann");
+    return new RegistryCommand.ChangeJobs(List.of(changes), "ann");
   }
 
   private static JobDefinition lost() {
@@ -413,7 +423,7 @@ class TransitionTableTest {
   private static Command assign(Story story, int task, int numberOff, WorkerId worker) {
     boolean any = story.state.run(RUN).isPresent() && task < story.run(RUN).tasks().size();
     int attempts = any ? story.run(RUN).task(task).attempts().size() : 0;
-    return new Command.AssignAttempt(RUN, task, attempts + 1 + numberOff, worker);
+    return new AttemptCommand.AssignAttempt(RUN, task, attempts + 1 + numberOff, worker);
   }
 
   private static String table() {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -28,7 +29,7 @@ class ValuesTest {
   private void succeed(RunId run, int task, Map<String, String> values) {
     story.assign(run, task);
     Outcome outcome = Outcome.exited(0).with(values);
-    story.accept(new Command.ReportEnded(story.key(run, task), outcome, 0, 0));
+    story.accept(new AttemptCommand.ReportEnded(story.key(run, task), outcome, 0, 0));
   }
 
   @Test
@@ -50,7 +51,7 @@ class ValuesTest {
   @Test
   void whatWasSkippedBeforeItsRunBeganStaysSkipped() {
     RunId run = story.submit(only(Story.task("a"), "1 > 2"), Story.task("b"));
-    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.tasks(run)).isEqualTo("a=SKIPPED b=RUNNING");
   }
 

@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue.Kind;
@@ -27,7 +31,7 @@ class VariablesTest {
   private final Story story = Story.withSlots(8);
 
   private void set(String name, String value) {
-    story.accept(new Command.ShareValue(Kind.VARIABLE, name, value, "ann"));
+    story.accept(new ValueCommand.ShareValue(Kind.VARIABLE, name, value, "ann"));
   }
 
   private static TaskSpec names(String variable) {
@@ -35,7 +39,7 @@ class VariablesTest {
   }
 
   private Decision apply(Submission submission) {
-    return story.apply(new Command.SubmitRun(submission));
+    return story.apply(new RunCommand.SubmitRun(submission));
   }
 
   @Test
@@ -88,7 +92,7 @@ class VariablesTest {
     story.keep(new JobDefinition(JobSpec.of("j", names("bucket")), 0, schedule, "name: j", ""));
     long known = story.state.plans().get("j").orElseThrow().knownMs();
     Tick tick = new Tick(Story.START_MS + 60_000, Story.START_MS, 0);
-    story.accept(new Command.PlanTicks("j", known, List.of(tick), tick.timeMs()));
+    story.accept(new ScheduleCommand.PlanTicks("j", known, List.of(tick), tick.timeMs()));
     story.pass(60_000);
     Run run = story.run(new RunId(1));
     assertThat(run.state()).isEqualTo(RunState.FAILED);

@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.reason.Reason;
 import dev.signalbox.core.job.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +31,7 @@ class WaitForTest {
   }
 
   private void place() {
-    story.accept(new Command.FillSlots(List.of(Story.WORKER, OTHER)));
+    story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER, OTHER)));
   }
 
   @Test
@@ -46,12 +49,12 @@ class WaitForTest {
 
   @Test
   void thousandsHoldUpNobodyAndAreSpread() {
-    story.accept(new Command.RegisterWorker(OTHER, 0));
+    story.accept(new QueueCommand.RegisterWorker(OTHER, 0));
     TaskSpec[] many =
         IntStream.range(0, 5_000).mapToObj(i -> wait("w" + i)).toArray(TaskSpec[]::new);
     RunId waits = story.submit(many);
     place();
-    story.accept(new Command.RegisterWorker(OTHER, 3));
+    story.accept(new QueueCommand.RegisterWorker(OTHER, 3));
     RunId works = story.submit(Story.task("a"));
     place();
     assertThat(story.run(works).state()).isEqualTo(RunState.RUNNING);
@@ -69,9 +72,9 @@ class WaitForTest {
     place();
     story.started(run, 0);
     story.nowMs += 8_000;
-    story.accept(new Command.LoseWorker(Story.WORKER, 0));
+    story.accept(new AttemptCommand.LoseWorker(Story.WORKER, 0));
     assertThat(story.tasks(run)).isEqualTo("w=READY");
-    story.accept(new Command.RegisterWorker(OTHER, 1));
+    story.accept(new QueueCommand.RegisterWorker(OTHER, 1));
     place();
     story.started(run, 0);
     assertThat(story.attempt(run, 0).worker()).isEqualTo(OTHER);

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.reason.Reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -46,7 +48,7 @@ class WindowDependenciesTest {
   private void plan(String job, Tick... ticks) {
     long knownMs = story.state.plans().get(job).orElseThrow().knownMs();
     story.accept(
-        new Command.PlanTicks(job, knownMs, List.of(ticks), ticks[ticks.length - 1].timeMs()));
+        new ScheduleCommand.PlanTicks(job, knownMs, List.of(ticks), ticks[ticks.length - 1].timeMs()));
   }
 
   private void reportBeforeOrders() {
@@ -128,14 +130,14 @@ class WindowDependenciesTest {
     register("report", DAILY, Overlap.ALLOW, "orders");
 
     story.accept(
-        new Command.BeginBackfill(
+        new ScheduleCommand.BeginBackfill(
             new BackfillOrder("a", "report", "", 1, false, List.of(tick(1, 1)))));
     assertThat(live()).isEmpty();
     assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow()))
         .hasValue("r1 of orders for 1970-01-02T03:00:00Z");
 
     story.accept(
-        new Command.BeginBackfill(
+        new ScheduleCommand.BeginBackfill(
             new BackfillOrder("b", "orders", "", 1, false, List.of(tick(1, 3)))));
     endOldest(AttemptState.SUCCEEDED);
     assertThat(live()).containsExactly("report");
@@ -172,12 +174,12 @@ class WindowDependenciesTest {
     plan("orders", tick(5, 3), tick(6, 3));
     register("report", DAILY, Overlap.ALLOW, "orders");
     story.accept(
-        new Command.BeginBackfill(
+        new ScheduleCommand.BeginBackfill(
             new BackfillOrder("a", "orders", "", 1, false, List.of(tick(1, 3)))));
     endOldest(AttemptState.FAILED);
     passUntil(2 * DAY);
     story.accept(
-        new Command.BeginBackfill(
+        new ScheduleCommand.BeginBackfill(
             new BackfillOrder("b", "report", "", 1, false, List.of(tick(1, 1)))));
     assertThat(live()).isEmpty();
   }

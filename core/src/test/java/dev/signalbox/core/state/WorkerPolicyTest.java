@@ -1,5 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.machine.Command;
 import static dev.signalbox.core.state.Story.WORKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,25 +20,25 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WorkerPolicyTest {
-  private static final Command FILL = new Command.FillSlots(List.of(WORKER));
+  private static final Command FILL = new AttemptCommand.FillSlots(List.of(WORKER));
 
   @Test
   void aDrainedWorkerFinishesItsTaskAndGetsNoNewOneEvenAfterItWasLost() {
     Story story = Story.withSlots(2);
     RunId before = story.submit(Story.task("a"));
     story.accept(FILL);
-    story.accept(new Command.DrainWorker(WORKER, true));
+    story.accept(new QueueCommand.DrainWorker(WORKER, true));
     RunId after = story.submit(Story.task("a"));
     story.ended(before, 0, AttemptState.SUCCEEDED);
-    story.accept(new Command.LoseWorker(WORKER, 0));
-    story.accept(new Command.RegisterWorker(WORKER, 2));
+    story.accept(new AttemptCommand.LoseWorker(WORKER, 0));
+    story.accept(new QueueCommand.RegisterWorker(WORKER, 2));
     story.accept(FILL);
     assertThat(story.run(before).state()).isEqualTo(RunState.SUCCEEDED);
     assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
-    assertThat(story.state.lacking(story.run(after))).isPresent();
+    assertThat(story.state.lines().lacking(story.run(after))).isPresent();
     assertThat(StateBytes.read(StateBytes.of(story.state)).placeable()).isFalse();
 
-    story.accept(new Command.DrainWorker(WORKER, false));
+    story.accept(new QueueCommand.DrainWorker(WORKER, false));
     story.accept(FILL);
     assertThat(story.run(after).state()).isEqualTo(RunState.RUNNING);
   }
@@ -43,9 +47,9 @@ class WorkerPolicyTest {
   void thePreviousReleaseNeverSeesTheNewCommands() {
     for (Command command :
         List.of(
-            new Command.DrainWorker(WORKER, true),
-            new Command.SetLease(1),
-            new Command.ReportServer("n1", true, ""))) {
+            new QueueCommand.DrainWorker(WORKER, true),
+            new QueueCommand.SetLease(1),
+            new AlertCommand.ReportServer("n1", true, ""))) {
       assertThat(Entry.rejectionAt(FeatureLevel.L2, command)).isPresent();
       assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isEmpty();
     }
@@ -74,7 +78,7 @@ class WorkerPolicyTest {
     RunId running = story.submit(Story.task("a"));
     RunId queued = story.submit(Story.task("a"));
     story.accept(FILL);
-    story.accept(new Command.DrainWorker(WORKER, true));
+    story.accept(new QueueCommand.DrainWorker(WORKER, true));
     State state = StateBytes.read(StateBytes.of(story.state));
 
     assertThat(Recovery.restart(state, new Recovery.Recorded(0, 0)))

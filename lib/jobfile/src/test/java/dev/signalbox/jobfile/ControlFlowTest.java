@@ -1,5 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.run.AttemptKey;
@@ -11,9 +15,8 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Reasons;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.reason.Reasons;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,7 +51,7 @@ class ControlFlowTest {
 
   private Decision answer(boolean approved, Map<String, String> inputs) {
     return jobs.apply(
-        new Command.AnswerApproval(jobs.current, "ok", approved, inputs, "tester", ""));
+        new AnswerApproval(jobs.current, "ok", approved, inputs, "tester", ""));
   }
 
   @Test
@@ -133,7 +136,7 @@ class ControlFlowTest {
     assertThat(jobs.task("drop").state()).isEqualTo(TaskState.SKIPPED);
     jobs.retry(Selection.UNFINISHED);
     jobs.succeed("create");
-    jobs.apply(new Command.CancelRun(jobs.current, StopCause.CANCEL, ""));
+    jobs.apply(new RunCommand.CancelRun(jobs.current, StopCause.CANCEL, ""));
     jobs.exit("one", 1);
     assertThat(jobs.running()).containsExactly("drop");
   }
@@ -154,7 +157,7 @@ class ControlFlowTest {
 
   @Test
   void aPoolServesByPriorityAndDoesNotStarveAHeavyTask() {
-    jobs.apply(new Command.SetPool("p", 2));
+    jobs.apply(new QueueCommand.SetPool("p", 2));
     RunId first =
         jobs.submit(
             """
@@ -169,7 +172,7 @@ class ControlFlowTest {
     assertThat(jobs.running()).containsExactly("urgent");
     jobs.exit("urgent", 1);
     assertThat(jobs.running()).containsExactly("heavy");
-    assertThat(jobs.apply(new Command.SetPool("p", -1)).toString()).contains("SB-POOL-409");
+    assertThat(jobs.apply(new QueueCommand.SetPool("p", -1)).toString()).contains("SB-POOL-409");
   }
 
   @Test
@@ -181,7 +184,7 @@ class ControlFlowTest {
     jobs.current = first;
     AttemptKey stale = jobs.key("job");
     jobs.end("job", Outcome.exited(1).with(Map.of("w", "9")));
-    jobs.apply(new Command.ReportEnded(stale, Outcome.exited(0).with(Map.of("w", "8")), 0, 0));
+    jobs.apply(new AttemptCommand.ReportEnded(stale, Outcome.exited(0).with(Map.of("w", "8")), 0, 0));
     assertThat(jobs.arguments("job")).containsExactly("0");
     jobs.output("job", "w", "5");
     jobs.current = second;
@@ -210,7 +213,7 @@ class ControlFlowTest {
     jobs.exit("build", 2);
     for (String task : List.of("build", "ok", "stage")) {
       assertThat(
-              jobs.apply(new Command.MarkTask(jobs.current, task, TaskState.SKIPPED, ""))
+              jobs.apply(new RunCommand.MarkTask(jobs.current, task, TaskState.SKIPPED, ""))
                   .toString())
           .contains("SB-APPROVAL-412");
     }
@@ -351,7 +354,7 @@ class ControlFlowTest {
     jobs.succeed("build");
     answer(false, Map.of());
     assertThat(
-            jobs.apply(new Command.MarkTask(jobs.current, "join", TaskState.SUCCEEDED, ""))
+            jobs.apply(new RunCommand.MarkTask(jobs.current, "join", TaskState.SUCCEEDED, ""))
                 .toString())
         .contains("SB-APPROVAL-412");
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.access.ValueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
@@ -10,7 +11,6 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.retry.CopyIds;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ class CopyKeysTest {
   @ParameterizedTest
   @ValueSource(strings = {"default", "sqlite:/data/a.db"})
   void targetInAFileDecidesWhereTheTaskRuns(String target) {
-    jobs.apply(new Command.ShareValue(SharedValue.Kind.VARIABLE, "w", target, "ann"));
+    jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "w", target, "ann"));
     jobs.submit("{sql: x, datasource: s, into: {datasource: '${vars.w}', table: t, mode: append}}");
     assertThat(Labels.asked(jobs.run().taskSpec(0))).contains(Labels.DEFAULT_DATABASE);
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.dataset.ChangeDatasets;
 import java.util.Optional;
 import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Announcement;
@@ -8,9 +9,8 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.DatasetTriggers;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.machine.Decision;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ record DatasetDriver(JobDriver driver) {
 
   Decision announce(Announcement content, String id) {
     return driver.apply(
-        new Command.ChangeDatasets(new DatasetRequest.Announce(content, "test", id)));
+        new ChangeDatasets(new DatasetRequest.Announce(content, "test", id)));
   }
 
   void update(String dataset) {

@@ -1,5 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.setting.ChangeSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.NamespacePolicy;
@@ -11,7 +15,6 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -123,13 +126,13 @@ class DatasetTriggersTest {
   @Test
   void pendingUpdatesSurviveAPauseAndAChangeOfTheJob() {
     job("c", "on: {any: [a, b]}");
-    driver.apply(new Command.PauseJob("c", true));
+    driver.apply(new RegistryCommand.PauseJob("c", true));
     data.update("a", 1);
     data.update("a", 2);
     data.update("b");
     job("c", "on: {any: a, windows: false}");
     assertThat(data.live()).isEmpty();
-    driver.apply(new Command.PauseJob("c", false));
+    driver.apply(new RegistryCommand.PauseJob("c", false));
     assertThat(data.drain()).containsExactly("c a1 a2");
   }
 
@@ -168,7 +171,7 @@ class DatasetTriggersTest {
     job("q", "on: {any: b}, produces: a");
     data.update("a");
     driver.apply(
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             driver.key(data.oldest()),
             Outcome.exited(0),
             0,
@@ -189,10 +192,10 @@ class DatasetTriggersTest {
     job("p", "schedule: '0 0 * * *', produces: a");
     job("c", "on: {any: a}, produces: b");
     job("last", "schedule: '0 0 * * *', after: {datasets: b}");
-    driver.apply(new Command.BeginBackfill(backfill("p", 1)));
+    driver.apply(new ScheduleCommand.BeginBackfill(backfill("p", 1)));
     assertThat(data.drain()).containsExactly("p 2026-02-01");
-    driver.apply(new Command.BeginBackfill(backfill("p", 1).withTriggers()));
-    driver.apply(new Command.BeginBackfill(backfill("last", 1)));
+    driver.apply(new ScheduleCommand.BeginBackfill(backfill("p", 1).withTriggers()));
+    driver.apply(new ScheduleCommand.BeginBackfill(backfill("last", 1)));
     driver.succeed(data.oldest());
     driver.pass(1);
     assertThat(data.live()).containsExactly("c 2026-02-01 a2");
@@ -211,7 +214,7 @@ class DatasetTriggersTest {
     long nowMs = driver.state.clockMs();
     long dueMs = nowMs + 3_600_000;
     driver.apply(
-        new Command.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
+        new ScheduleCommand.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
     data.update("a", 27);
     driver.pass(3_600_000);
     assertThat(driver.state.delay("c").waitsFor()).startsWith("dataset a for 2026-02-28T11:00:00Z");
@@ -286,7 +289,7 @@ class DatasetTriggersTest {
     job("c", "on: {all: [a, x]}, produces: b");
     job("last", "schedule: '0 0 * * *', after: {datasets: b}");
     data.update("a", 1);
-    driver.apply(new Command.BeginBackfill(backfill("last", 1)));
+    driver.apply(new ScheduleCommand.BeginBackfill(backfill("last", 1)));
     assertThat(data.live()).containsExactly("last 2026-02-01");
   }
 
@@ -296,7 +299,7 @@ class DatasetTriggersTest {
     long nowMs = driver.state.clockMs();
     long dueMs = nowMs + 3_600_000;
     driver.apply(
-        new Command.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
+        new ScheduleCommand.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
     data.update("a", "2026-03-01T09:00Z", "2026-03-01T10:00Z");
     driver.pass(3_600_000);
     assertThat(driver.state.nextRun()).isOne();
@@ -311,7 +314,7 @@ class DatasetTriggersTest {
   void aTriggerThatWaitsForAQuotaNamesIt() {
     var policy =
         NamespacePolicy.unrestricted("default").with(new Quota(0, 1, 0, List.of(), List.of()), "");
-    var _ = driver.apply(new Command.ChangeAuth(List.of(), List.of(policy)));
+    var _ = driver.apply(new ChangeSettings(List.of(), List.of(policy)));
     job("c", "on: {any: a}");
     job("d", "on: {any: a}");
     data.update("a");

@@ -1,5 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -18,8 +22,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +44,7 @@ class DatasetUpdatesTest {
     job("c", "on: {any: [a, b]}");
     driver.submit("tasks: {t: {script: x, produces: [a, b]}}");
     var end =
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             driver.key("t"),
             Outcome.exited(0),
             0,
@@ -56,7 +59,7 @@ class DatasetUpdatesTest {
   void aFailedAttemptUpdatesNothing() {
     driver.submit("tasks: {t: {script: x, produces: a}}");
     driver.apply(
-        new Command.ReportEnded(
+        new AttemptCommand.ReportEnded(
             driver.key("t"),
             Outcome.exited(1),
             0,
@@ -142,7 +145,7 @@ class DatasetUpdatesTest {
   @Test
   void aStaleDatasetAlertsOnceAndRecovers() {
     driver.apply(
-        new Command.ConfigureAlerts(
+        new AlertCommand.ConfigureAlerts(
             List.of(
                 new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 0))));
     job("p", "produces: a, freshness: {a: 2s}");
@@ -172,9 +175,9 @@ class DatasetUpdatesTest {
   @Test
   void anEarlierLevelRejectsDatasets() {
     Stream.of(
-            new Command.ChangeDatasets(new DatasetRequest.Delete("a")),
-            new Command.SubmitRun(Submission.of(JobDriver.parse("{script: x, produces: a}"))),
-            new Command.SubmitRun(Submission.of(JobDriver.parse("wait-for: {dataset: a}"))))
+            new ChangeDatasets(new DatasetRequest.Delete("a")),
+            new RunCommand.SubmitRun(Submission.of(JobDriver.parse("{script: x, produces: a}"))),
+            new RunCommand.SubmitRun(Submission.of(JobDriver.parse("wait-for: {dataset: a}"))))
         .forEach(command -> assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isPresent());
   }
 

@@ -1,5 +1,8 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.expression.JobParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +14,6 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.yaml.JsonWriter;
@@ -108,7 +110,7 @@ class ExpressionsTest {
         "schedule: {every: 1h, catchup: all}\ncommand: [x, '${run.latest}', '${run.kind}']";
     var file = (JobFile.Result.Good) JobDriver.read(text);
     jobs.apply(
-        new Command.ChangeJobs(
+        new RegistryCommand.ChangeJobs(
             List.of(
                 new JobChange(
                     "job", 0, new JobDefinition(file.spec(), 0, file.schedule(), text, ""))),
@@ -117,7 +119,7 @@ class ExpressionsTest {
     long hour = 3_600_000;
     jobs.pass(2 * hour + 1);
     for (long at = start; at < start + 3 * hour; at += hour) {
-      jobs.apply(new Command.PlanTicks("job", at, List.of(new Tick(at + hour, at, 0)), at + hour));
+      jobs.apply(new ScheduleCommand.PlanTicks("job", at, List.of(new Tick(at + hour, at, 0)), at + hour));
       jobs.pass(1);
     }
     assertThat(jobs.arguments("job")).containsExactly("false", "scheduled");
@@ -199,7 +201,7 @@ class ExpressionsTest {
       })
   void newKeysNeedLevelFourAndSurviveWriting(String keys) {
     JobSpec job = JobDriver.parse("tasks: {a: {script: x}, b: {needs: a, " + keys + "}}");
-    var submit = new Command.SubmitRun(Submission.of(job));
+    var submit = new RunCommand.SubmitRun(Submission.of(job));
     assertThat(Entry.rejectionAt(FeatureLevel.L3, submit)).isPresent();
     assertThat(Entry.decodeCommand(Entry.encode(submit))).isEqualTo(submit);
     assertThat(JobDriver.parse(JsonWriter.of(JobKeys.TABLE.write(new JobKeys.Job(job, 0)))))
@@ -216,7 +218,7 @@ class ExpressionsTest {
       b: {needs: a, for-each: "${tasks.a.x.list}", if: tasks.a.y.n > 0, command: ["${each}"]}
       c: {needs: [a, b], if: tasks.b.state == "failed", sql: "select getvariable('tasks.a.x.n'), 'self.csv', 'run.log'"}
     """);
-    assertThat(Entry.rejectionAt(FeatureLevel.L3, new Command.SubmitRun(Submission.of(job))))
+    assertThat(Entry.rejectionAt(FeatureLevel.L3, new RunCommand.SubmitRun(Submission.of(job))))
         .isEmpty();
   }
 }

@@ -1,5 +1,10 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.expression.ExpressionException;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,8 +29,8 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
@@ -56,7 +61,7 @@ final class JobDriver {
 
   JobDriver(FeatureLevel level) {
     state = new State(level);
-    apply(new Command.RegisterWorker(WORKER, 100));
+    apply(new QueueCommand.RegisterWorker(WORKER, 100));
   }
 
   static JobFile.Result read(String text) {
@@ -71,7 +76,7 @@ final class JobDriver {
 
   Decision apply(Command command) {
     Decision decision = applyOne(command);
-    applyOne(new Command.FillSlots(List.of(WORKER)));
+    applyOne(new AttemptCommand.FillSlots(List.of(WORKER)));
     try {
       var bytes = new ByteArrayOutputStream();
       StateCodec.copy(state).write(bytes);
@@ -100,7 +105,7 @@ final class JobDriver {
     var file = (JobFile.Result.Good) read(text);
     int version = state.jobs().get(job.name()).map(now -> now.latest().number()).orElse(0);
     return apply(
-        new Command.ChangeJobs(
+        new RegistryCommand.ChangeJobs(
             List.of(
                 new JobChange(
                     job.name(), version, new JobDefinition(job, 0, file.schedule(), text, ""))),
@@ -113,7 +118,7 @@ final class JobDriver {
 
   RunId submit(Submission submission) {
     current = new RunId(state.nextRun());
-    assertThat(apply(new Command.SubmitRun(submission))).isInstanceOf(Decision.Accepted.class);
+    assertThat(apply(new RunCommand.SubmitRun(submission))).isInstanceOf(Decision.Accepted.class);
     return current;
   }
 
@@ -153,7 +158,7 @@ final class JobDriver {
   }
 
   void end(String task, Outcome outcome) {
-    apply(new Command.ReportEnded(key(task), outcome, nowMs, 0));
+    apply(new AttemptCommand.ReportEnded(key(task), outcome, nowMs, 0));
   }
 
   void exit(String task, int code) {
@@ -170,12 +175,12 @@ final class JobDriver {
 
   void pass(long ms) {
     nowMs += ms;
-    apply(new Command.PassTime());
+    apply(new ClusterCommand.PassTime());
   }
 
   /** Lets the attempt run for so long, and stops it as a worker would. */
   void timeOut(String task, long ms) {
-    apply(new Command.ReportStarted(key(task), nowMs));
+    apply(new AttemptCommand.ReportStarted(key(task), nowMs));
     pass(ms);
     assertThat(task(task).live().orElseThrow().stop()).isEqualTo(StopCause.TIMEOUT);
     end(task, new Outcome(AttemptState.TIMED_OUT, -1, 0, ""));

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
@@ -11,8 +12,7 @@ import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.RunCodec;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +61,7 @@ class PythonJobsTest {
   private void report(String name, String state) {
     String line = "[%s] :: %s model 2026-03-01T10:00:00.000Z 5ms f%1$s \n".formatted(name, state);
     job.apply(
-        new Command.ReportChildren(
+        new AttemptCommand.ReportChildren(
             job.key("m"), List.of(ChildTask.parse(line, job.key("m").number()).orElseThrow())));
   }
 
@@ -89,7 +89,7 @@ class PythonJobsTest {
     job.pass(3_600_000);
     assertThat(children()).containsExactly("m.a SUCCEEDED 1", "m.b CANCELLED 1");
     assertThat(done()).containsExactly("fa");
-    assertThat(job.apply(new Command.ReportChildren(lost, List.of())))
+    assertThat(job.apply(new AttemptCommand.ReportChildren(lost, List.of())))
         .isInstanceOf(Decision.Rejected.class);
 
     report("a", "REUSED");

@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.job.Action;
 import java.util.ArrayList;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.text.JsonArray;
 import java.util.List;
@@ -225,7 +226,7 @@ class ReferenceMatrixTest {
     /** Runs the job until the task has the name's value. */
     JobDriver run(String written) {
       JobDriver jobs = new JobDriver();
-      jobs.apply(new Command.ShareValue(SharedValue.Kind.VARIABLE, "p", sample.text, "test"));
+      jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "p", sample.text, "test"));
       jobs.register("name: callee\nparams: {v: none}\ncommand: [x, '${params.v}']");
       Outcome withValue = Outcome.exited(0).with(Values.NONE.with("p", TypedValue.ofJson(sample.json)));
       if (name == Name.STATE) {
@@ -240,7 +241,7 @@ class ReferenceMatrixTest {
       }
       jobs.end(prefix() + "up", withValue.with(withValue.values().with("items", TypedValue.ofJson("[" + sample.json + "]"))));
       RunId run = jobs.current;
-      jobs.apply(new Command.AnswerApproval(run, prefix() + "ask", true, Map.of(), "", ""));
+      jobs.apply(new AnswerApproval(run, prefix() + "ask", true, Map.of(), "", ""));
       if (place == Place.UNTIL) {
         jobs.end(prefix() + "t", withValue);
       } else if (name == Name.EARLIER_ATTEMPT) {

@@ -1,6 +1,6 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.job.JobSpec;
@@ -67,7 +67,7 @@ class TaskKindTest {
       if (JobDriver.read(file) instanceof JobFile.Result.Good good) {
         assertThat(kind.accepts(key)).as(file).isTrue();
         assertThat(!good.spec().equals(plain) || !TypedValuesTest.hints(file).isEmpty()).as(file).isTrue();
-        var submit = new Command.SubmitRun(Submission.of(good.spec()));
+        var submit = new RunCommand.SubmitRun(Submission.of(good.spec()));
         assertThat(Entry.decodeCommand(Entry.encode(submit))).as(file).isEqualTo(submit);
       } else {
         // These also need a timeout, a program, or another name.
@@ -98,9 +98,9 @@ class TaskKindTest {
   @Test
   void aDotInANameMakesNoLoopAndALoopMayHaveOne() {
     JobSpec job = JobDriver.parse("tasks: {group.a: {job: j}, group.b: {job: j}, my.loop: {job: j, for-each: [x, y]}}");
-    var submit = (Command.SubmitRun) Entry.decodeCommand(Entry.encode(new Command.SubmitRun(Submission.of(job))));
+    var submit = (RunCommand.SubmitRun) Entry.decodeCommand(Entry.encode(new RunCommand.SubmitRun(Submission.of(job))));
     assertThat(submit.submission().spec().tasks()).map(TaskSpec::listLoop).containsExactly("", "", "my.loop", "my.loop");
     JobSpec older = job.withTasks(job.tasks().stream().map(task -> task.storableAt(FeatureLevel.L4)).toList());
-    assertThat(Entry.rejectionAt(FeatureLevel.L4, new Command.SubmitRun(Submission.of(older)))).isEmpty();
+    assertThat(Entry.rejectionAt(FeatureLevel.L4, new RunCommand.SubmitRun(Submission.of(older)))).isEmpty();
   }
 }

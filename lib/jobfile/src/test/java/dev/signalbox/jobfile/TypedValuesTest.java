@@ -1,6 +1,7 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.level.FeatureLevel;
@@ -72,8 +73,8 @@ class TypedValuesTest {
   @ValueSource(strings = {"Europe/Berlin", "America/Santiago", "Australia/Lord_Howe", "Africa/Casablanca"})
   void runTimesComputeAsTheJdkDoesInTheirZone(String id) throws ExpressionException {
     ZoneId zone = ZoneId.of(id);
-    var command = new Command.SetTimeZone(TimeZoneRules.of(id, zone.getRules()).orElseThrow());
-    TimeZoneRules rules = ((Command.SetTimeZone) Entry.decodeCommand(Entry.encode(command))).zone();
+    var command = new ScheduleCommand.SetTimeZone(TimeZoneRules.of(id, zone.getRules()).orElseThrow());
+    TimeZoneRules rules = ((ScheduleCommand.SetTimeZone) Entry.decodeCommand(Entry.encode(command))).zone();
     TaskSpec task = JobDriver.parse("command: ['${run.time}']").tasks().getFirst();
     SplittableRandom random = new SplittableRandom(id.hashCode());
     for (int i = 0; i < 300; i++) {
@@ -97,7 +98,7 @@ class TypedValuesTest {
     JobDriver jobs = new JobDriver();
     jobs.register("schedule: {cron: '0 1 * * *', timezone: Europe/Berlin}\ncommand: [x, '${params.tick | add 1d}']");
     RegisteredJob job = jobs.state.jobs().get("job").orElseThrow();
-    jobs.apply(new Command.SetTimeZone(ScheduleTimes.zoneRules(job.schedule()).orElseThrow()));
+    jobs.apply(new ScheduleCommand.SetTimeZone(ScheduleTimes.zoneRules(job.schedule()).orElseThrow()));
     Submission run = Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
     jobs.submit(run.withOrigin(Origin.ofVersion(1)));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
@@ -124,7 +125,7 @@ class TypedValuesTest {
   @Test
   void aWrittenItemHasItsReferencesReplacedEverywhere() throws ExpressionException {
     JobDriver jobs = new JobDriver();
-    jobs.apply(new Command.ShareValue(SharedValue.Kind.VARIABLE, "v", "north", "test"));
+    jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "v", "north", "test"));
     jobs.submit("tasks: {t: {for-each: ['${vars.v}/${run.id}'], at-most: 1, command: [x, '${each}', '${each | json}']}}");
     assertThat(jobs.arguments("t.1")).containsExactly("north/r1", "\"north/r1\"");
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.TransferLeaderRequest;
@@ -7,8 +9,7 @@ import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
@@ -108,7 +109,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
             known ->
                 replica
                     .commands()
-                    .propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
+                    .propose(new ChangeSettings(List.of(known), List.of(known.revoke())))
                     .toCompletableFuture()
                     .join());
     if (replica.policy().drained().contains(id)) {
@@ -164,7 +165,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
           ErrorCode.CLUSTER_SERVER_NOT_FOUND,
           "there is no server or worker %s; see signalbox workers".formatted(Quoting.quote(id)));
     }
-    var drain = replica.commands().report(new Command.DrainWorker(new WorkerId(id), drained));
+    var drain = replica.commands().report(new QueueCommand.DrainWorker(new WorkerId(id), drained));
     try {
       if (drain.toCompletableFuture().join() instanceof Decision.Rejected rejected) {
         throw new ServiceException(

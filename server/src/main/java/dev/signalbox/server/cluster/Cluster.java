@@ -1,8 +1,8 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.Address;
@@ -32,7 +32,7 @@ public final class Cluster {
    * @param settings those that should be the same on all servers
    */
   record Self(
-      Command.RegisterWorker worker,
+      QueueCommand.RegisterWorker worker,
       Supplier<String> address,
       List<String> seeds,
       Map<String, String> settings,

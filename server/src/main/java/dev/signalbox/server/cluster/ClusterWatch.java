@@ -1,11 +1,12 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunEvent;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.Replica;
@@ -140,11 +141,11 @@ public final class ClusterWatch {
   }
 
   private void report(String server, boolean down, String detail) {
-    var _ = replica.commands().report(new Command.ReportServer(server, down, detail));
+    var _ = replica.commands().report(new AlertCommand.ReportServer(server, down, detail));
   }
 
   /** Called on the leader, with the state's lock held, when a worker's lease has expired. */
-  public void workerLost(Command.LoseWorker loss, Decision.Accepted decision) {
+  public void workerLost(AttemptCommand.LoseWorker loss, Decision.Accepted decision) {
     long attempts =
         decision.events().stream()
             .filter(event -> event instanceof Event.OfRun(RunEvent.AttemptEnded _))

@@ -1,6 +1,6 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.rpc.ServiceException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
       var _ =
           replica
               .commands()
-              .report(new Command.FillSlots(List.of()))
+              .report(new AttemptCommand.FillSlots(List.of()))
               .toCompletableFuture()
               .handle((decision, failure) -> true)
               .join();

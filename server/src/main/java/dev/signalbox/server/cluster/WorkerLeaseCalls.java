@@ -1,11 +1,11 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.AttachedWorkers;
 import dev.signalbox.server.raft.replica.Replica;
@@ -76,7 +76,7 @@ public final class WorkerLeaseCalls {
   }
 
   /** Reports to the leader that a worker which was connected here has exited. May block. */
-  public void signOff(Command.RegisterWorker worker, Build build) {
+  public void signOff(QueueCommand.RegisterWorker worker, Build build) {
     var _ = send(request(worker, build).setStopping(true).build(), 0);
   }
 
@@ -88,11 +88,11 @@ public final class WorkerLeaseCalls {
    *     entries that the leader and the worker had
    */
   public CompletionStage<Optional<Duration>> renew(
-      Command.RegisterWorker worker, Build build, long seen) {
+      QueueCommand.RegisterWorker worker, Build build, long seen) {
     return send(request(worker, build).build(), seen);
   }
 
-  private RenewRequest.Builder request(Command.RegisterWorker worker, Build build) {
+  private RenewRequest.Builder request(QueueCommand.RegisterWorker worker, Build build) {
     return RenewRequest.newBuilder()
         .setWorker(worker.worker().value())
         .setSlots(worker.slots())
@@ -135,7 +135,7 @@ public final class WorkerLeaseCalls {
             ? replica
                 .leases()
                 .renew(
-                    new Command.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
+                    new QueueCommand.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
                     request.getRefusal().isEmpty() && !request.getStopping())
             : CompletableFuture.completedStage(Duration.ZERO);
     if (request.getStopping()) {

@@ -1,9 +1,9 @@
 package dev.signalbox.server.ops;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.queue.StoredOutput;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.NameFilter;
@@ -52,7 +52,7 @@ final class OutputExpiry {
       var expiry = new StoredOutput.Expiry(untilMs, retained(untilMs));
       if (!expiry.equals(read(StoredOutput::expiry))) {
         // The next round repeats a command that was lost.
-        var _ = replica.commands().report(new Command.ExpireOutput(expiry));
+        var _ = replica.commands().report(new QueueCommand.ExpireOutput(expiry));
       }
     }
   }

@@ -1,6 +1,6 @@
 package dev.signalbox.server.raft;
 
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.ServerConfig;
@@ -60,7 +60,7 @@ public final class Raft {
 
   /** The applier's ports with real clocks and the configured limits. */
   public static StateApplier.Ports ports(
-      ServerConfig config, Archive archive, Command.RegisterWorker worker, WorkerPort port) {
+      ServerConfig config, Archive archive, QueueCommand.RegisterWorker worker, WorkerPort port) {
     var limits =
         new NodeSettings.Limits(
             config.limits().liveRuns(),

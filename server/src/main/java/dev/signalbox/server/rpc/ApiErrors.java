@@ -4,7 +4,7 @@ import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck.Problem;
 import dev.signalbox.server.raft.log.LogException;

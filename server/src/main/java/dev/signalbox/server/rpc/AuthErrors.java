@@ -1,7 +1,7 @@
 package dev.signalbox.server.rpc;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 
 /** The errors of authentication and authorization. None of them contains a credential. */

@@ -1,10 +1,10 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.v1.Check;
-import dev.signalbox.core.auth.ArchiveOwner;
+import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.metrics.Scrape;
@@ -143,7 +143,7 @@ public final class Archiver {
     }
     new OwnDirectory(objects.bucket(), proposedId).create();
     // It is rejected if an earlier leader has been faster.
-    var command = new Command.ChangeAuth(List.of(), List.of(new ArchiveOwner(proposedId, false)));
+    var command = new ChangeSettings(List.of(), List.of(new ArchiveOwner(proposedId, false)));
     var _ = replica.commands().propose(command).toCompletableFuture().join();
   }
 
@@ -246,7 +246,7 @@ public final class Archiver {
   void metrics(Scrape scrape) {
     boolean lacksSetting =
         config.archive().url().isEmpty()
-            && replica.state().auth().get(ArchiveOwner.KIND, ArchiveOwner.OWN).isPresent();
+            && replica.state().settings().get(ArchiveOwner.KIND, ArchiveOwner.OWN).isPresent();
     scrape.gauge(
         "signalbox_archive_failing",
         "Whether this server cannot use the archive's bucket.",

@@ -1,8 +1,9 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.RunNotes;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.note.RunNotes;
 import dev.signalbox.server.raft.replica.RunHistory;
 import java.util.List;
 
@@ -23,7 +24,7 @@ final class NoteExpiry {
         .all()
         .filter(note -> note.runCreatedMs() < expiredBeforeMs && !exists(note.run(), history))
         .limit(PER_ROUND_MAX)
-        .<Command>map(note -> new Command.ChangeNote(note.deleted()))
+        .<Command>map(note -> new ChangeNote(note.deleted()))
         .toList();
   }
 

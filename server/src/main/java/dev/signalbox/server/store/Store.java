@@ -4,7 +4,7 @@ import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.platform.DataDir;
@@ -59,7 +59,7 @@ public final class Store {
     objects =
         new ArchivedObjects(
             connect(context),
-            () -> replica.state().auth(),
+            () -> replica.state().settings(),
             timeout -> replica.barrier().pass(timeout));
     outputs =
         new ClusterOutput(

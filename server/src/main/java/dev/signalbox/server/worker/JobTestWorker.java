@@ -6,7 +6,7 @@ import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.testing.ServerPlan;

@@ -1,5 +1,6 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.queue.Labels;
@@ -7,8 +8,8 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.template.RunAssets;
@@ -215,11 +216,11 @@ public final class LocalWorker implements AutoCloseable {
   }
 
   /** The registration of a server's own worker, which has the server's id. */
-  public static Command.RegisterWorker registration(ServerConfig config, String id) {
+  public static QueueCommand.RegisterWorker registration(ServerConfig config, String id) {
     List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
     labels.addAll(Containers.labels(config.worker()));
     config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
-    return new Command.RegisterWorker(
+    return new QueueCommand.RegisterWorker(
         new WorkerId(id), config.worker().slots(), JobTestWorker.labels(config, labels));
   }
 

@@ -1,9 +1,9 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.raft.replica.Replica;
@@ -38,7 +38,7 @@ public final class OwnCapabilities {
       Uncaught.watch(
           replica
               .commands()
-              .report(new Command.ReportCapabilities(id, found))
+              .report(new QueueCommand.ReportCapabilities(id, found))
               .whenComplete((_, _) -> reporting.set(false)));
     }
   }

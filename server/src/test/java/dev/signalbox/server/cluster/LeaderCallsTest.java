@@ -1,5 +1,7 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,9 +15,9 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.DecisionCodec;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Log.Origin;
@@ -98,7 +100,7 @@ class LeaderCallsTest {
   private CompletableFuture<Decision> submit(String requestId) {
     LeaderCalls calls = new LeaderCalls("n1", this::leader, channels, threads);
 
-    Command command = new Command.SubmitRun(SUBMISSION.withRequestId(requestId));
+    Command command = new RunCommand.SubmitRun(SUBMISSION.withRequestId(requestId));
     var forwarder = new Forwarder(1, () -> FeatureLevel.L3, calls, Timers.on(threads));
     return forwarder.propose(List.of(command), Origin.CLIENT).getFirst();
   }
@@ -125,7 +127,7 @@ class LeaderCallsTest {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Member dead = new Member("n3", "127.0.0.1:" + notListening.getLocalPort());
       known.addAll(Collections.nCopies(3, Optional.of(dead)));
-      arrived.add(new Command.PassTime()); // So that the other server's answer is not lost.
+      arrived.add(new ClusterCommand.PassTime()); // So that the other server's answer is not lost.
       assertThat(submit("").join()).isEqualTo(DECISION);
       assertThat(arrived).hasSize(2);
     }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,9 +19,8 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.DecisionCodec;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
@@ -143,7 +143,7 @@ final class MemberLinkTest {
 
     var job = JobSpec.of("job", TaskSpec.of("task", new Action.Command(List.of("true"))));
     return new Forwarder(1, () -> FeatureLevel.L3, calls, Timers.on(threads))
-        .propose(List.of(new Command.SubmitRun(Submission.of(job))), Origin.CLIENT)
+        .propose(List.of(new RunCommand.SubmitRun(Submission.of(job))), Origin.CLIENT)
         .getFirst();
   }
 

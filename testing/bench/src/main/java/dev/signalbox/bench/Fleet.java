@@ -1,7 +1,7 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.worker.session.ServerSession;
@@ -32,7 +32,7 @@ final class Fleet implements AutoCloseable {
     String key = new JoiningServer(servers, Optional.empty(), calls).enroll("w", "").getKey();
     for (int i = 0; i < size; i++) {
       var registration =
-          new Command.RegisterWorker(new WorkerId(JoiningServer.newId("w")), slots, List.of());
+          new QueueCommand.RegisterWorker(new WorkerId(JoiningServer.newId("w")), slots, List.of());
       SimulatedWorker worker =
           new SimulatedWorker(
               new ServerSession.Self(registration, new AtomicLong(), outputs), counts);

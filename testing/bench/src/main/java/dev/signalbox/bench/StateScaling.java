@@ -1,5 +1,8 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
@@ -10,8 +13,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +32,7 @@ final class StateScaling {
   private long index;
 
   private StateScaling() {
-    apply(new Command.RegisterWorker(WORKER, 1));
+    apply(new QueueCommand.RegisterWorker(WORKER, 1));
   }
 
   static List<Figure> all() {
@@ -94,15 +97,15 @@ final class StateScaling {
   }
 
   private RunId submit(Submission submission) {
-    return Objects.requireNonNull(apply(new Command.SubmitRun(submission)).run()).id();
+    return Objects.requireNonNull(apply(new RunCommand.SubmitRun(submission)).run()).id();
   }
 
   private void complete(RunId id, int task) {
-    apply(new Command.FillSlots(List.of(WORKER)));
+    apply(new AttemptCommand.FillSlots(List.of(WORKER)));
     Run run = state.run(id).orElseThrow();
     AttemptKey key = run.key(task, run.task(task).last().orElseThrow());
-    apply(new Command.ReportStarted(key, 1));
-    apply(new Command.ReportEnded(key, Outcome.exited(0), 0, 0));
+    apply(new AttemptCommand.ReportStarted(key, 1));
+    apply(new AttemptCommand.ReportEnded(key, Outcome.exited(0), 0, 0));
   }
 
   private Decision.Accepted apply(Command command) {

@@ -1,5 +1,8 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
@@ -12,10 +15,10 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import java.io.ByteArrayOutputStream;
@@ -150,8 +153,8 @@ final class Checker implements SimLog.Witness {
       Decision decision = reference.apply(entryIndex, read.timeMs(), command);
       if (decision instanceof Decision.Accepted accepted) {
         world.trace("  accepted", new Told(command));
-        accepted(accepted, command instanceof Command.LoseWorker);
-        if (hashes != null && command.unwrapped() instanceof Command.ReportEnded end) {
+        accepted(accepted, command instanceof AttemptCommand.LoseWorker);
+        if (hashes != null && command.unwrapped() instanceof AttemptCommand.ReportEnded end) {
           Violation.unless(
               copied.contains(end.key()), "copy", end.key(), " ends, and its output has no copy");
         }
@@ -187,7 +190,7 @@ final class Checker implements SimLog.Witness {
 
     @Override
     public String toString() {
-      return command.unwrapped() instanceof Command.SubmitRun submit
+      return command.unwrapped() instanceof RunCommand.SubmitRun submit
           ? "SubmitRun " + submit.submission().requestId()
           : command.toString();
     }
@@ -198,7 +201,7 @@ final class Checker implements SimLog.Witness {
     Set<RunId> changed = new LinkedHashSet<>();
     for (Event event : accepted.events()) {
       ticks.happened(event);
-      if (event instanceof Event.ValueShared(SharedValue value)) {
+      if (event instanceof ValueEvent.ValueShared(SharedValue value)) {
         Violation.unless(values.add(value.text()), "I13", "a write is applied twice: ", value);
       }
       if (event instanceof Event.OfRun(RunEvent ofRun)) {

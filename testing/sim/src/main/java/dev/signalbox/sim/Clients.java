@@ -1,5 +1,7 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -7,9 +9,8 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.server.raft.replica.Replica;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,7 +110,7 @@ final class Clients {
         node.get()
             .node()
             .commands()
-            .propose(new Command.ShareValue(SharedValue.Kind.VARIABLE, "v", value, ""));
+            .propose(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "v", value, ""));
   }
 
   // ---- submissions ---------------------------------------------------------------------------
@@ -238,7 +239,7 @@ final class Clients {
               node.get()
                   .node()
                   .commands()
-                  .propose(new Command.MarkTask(id, task, state, "by hand"));
+                  .propose(new RunCommand.MarkTask(id, task, state, "by hand"));
           return;
         }
         world.trace("cancel", id);

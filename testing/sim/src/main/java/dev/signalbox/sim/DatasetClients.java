@@ -1,5 +1,10 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
@@ -15,8 +20,8 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,9 +74,9 @@ final class DatasetClients {
     if (!world.faultsOn()) {
       JOBS.stream()
           .filter(state.jobs()::isPaused)
-          .forEach(job -> propose(new Command.PauseJob(job, false)));
+          .forEach(job -> propose(new RegistryCommand.PauseJob(job, false)));
     } else if (!state.level().has(Feature.DATASETS)) {
-      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+      propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     } else if (state.jobs().all().size() < JOBS.size()) {
       change(state, JOBS.stream().filter(job -> state.jobs().get(job).isEmpty()).toList());
     } else if (world.chance(0.3)) {
@@ -86,8 +91,8 @@ final class DatasetClients {
   private void intervene(State state, String consumer) {
     switch (world.below(12)) {
       case 0, 1, 2 -> change(state, List.of(world.pick(JOBS)));
-      case 3, 4, 5 -> propose(new Command.PauseJob(consumer, !state.jobs().isPaused(consumer)));
-      case 6 -> propose(new Command.ChangeDatasets(new DatasetRequest.Discard(consumer)));
+      case 3, 4, 5 -> propose(new RegistryCommand.PauseJob(consumer, !state.jobs().isPaused(consumer)));
+      case 6 -> propose(new ChangeDatasets(new DatasetRequest.Discard(consumer)));
       case 7 -> run(state, consumer);
       case 8 -> backfill(world.pick(DatasetJobs.PRODUCERS));
       default -> {
@@ -101,8 +106,8 @@ final class DatasetClients {
   private void markOrCancel(Run run) {
     propose(
         world.chance(0.3)
-            ? new Command.CancelRun(run.id(), StopCause.CANCEL, "cancelled")
-            : new Command.MarkTask(
+            ? new RunCommand.CancelRun(run.id(), StopCause.CANCEL, "cancelled")
+            : new RunCommand.MarkTask(
                 run.id(), world.pick(run.spec().tasks()).name(), TaskState.SUCCEEDED, "marked"));
   }
 
@@ -113,14 +118,14 @@ final class DatasetClients {
       changes.add(
           new JobChange(name, version, (version > 0 && world.chance(0.2)) ? null : jobs.job(name)));
     }
-    propose(new Command.ChangeJobs(changes, "user"));
+    propose(new RegistryCommand.ChangeJobs(changes, "user"));
   }
 
   private void run(State state, String name) {
     RegisteredJob job = state.jobs().get(name).orElseThrow();
     Map<String, String> params = window().<Map<String, String>>map(Tick::params).orElse(Map.of());
     propose(
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             new Submission(job.spec(), params, 0, 0, Cause.MANUAL, "")
                 .withOrigin(Origin.ofVersion(job.latest().number()))));
   }
@@ -129,7 +134,7 @@ final class DatasetClients {
     int first = world.below(DAYS - 1);
     var order = new BackfillOrder("", job, "", 1, true, List.of(day(first), day(first + 1)));
     propose(
-        new Command.BeginBackfill(
+        new ScheduleCommand.BeginBackfill(
             job.equals(DatasetJobs.PRODUCERS.getFirst()) ? order.withTriggers() : order));
   }
 
@@ -149,7 +154,7 @@ final class DatasetClients {
             .get()
             .node()
             .commands()
-            .propose(new Command.ChangeDatasets(new DatasetRequest.Announce(content, "user", id)))
+            .propose(new ChangeDatasets(new DatasetRequest.Announce(content, "user", id)))
             .thenAccept(
                 decision -> {
                   if (!(decision instanceof Decision.Rejected)) {

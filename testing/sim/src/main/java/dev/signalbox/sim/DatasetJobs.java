@@ -1,9 +1,10 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.registry.JobDefinition;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.jobfile.JobFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,8 +35,8 @@ final class DatasetJobs {
 
   /** Adds the announcement to a worker's report, also of a failure. The fake engine makes none. */
   static Command withAnnouncement(Command command) {
-    return (command instanceof Command.ReportEnded end && end.key().task().equals(ANNOUNCER))
-        ? new Command.ReportEnded(
+    return (command instanceof AttemptCommand.ReportEnded end && end.key().task().equals(ANNOUNCER))
+        ? new AttemptCommand.ReportEnded(
             end.key(),
             end.outcome(),
             end.startedMs(),

@@ -1,5 +1,7 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Dataset;
@@ -14,9 +16,9 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,14 +73,14 @@ final class DatasetRules {
     }
     List<String> expected = new ArrayList<>();
     List<String> recorded = new ArrayList<>();
-    if (command.unwrapped() instanceof Command.ChangeDatasets(DatasetRequest request)) {
+    if (command.unwrapped() instanceof ChangeDatasets(DatasetRequest request)) {
       requested(request, expected);
     }
     for (Event event : accepted.events()) {
       triggers.happened(event);
       if (event instanceof Event.OfRun(RunEvent.TaskEnded end)) {
         expected.addAll(updatesOf(runs.apply(end.run()), end.task()));
-      } else if (event instanceof Event.DatasetsChanged change
+      } else if (event instanceof DatasetsChanged change
           && change.record() instanceof Dataset dataset) {
         recorded.add(recorded(dataset.last()));
       }

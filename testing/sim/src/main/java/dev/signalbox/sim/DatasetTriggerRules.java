@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.registry.DatasetCondition;
@@ -8,7 +9,7 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +89,7 @@ final class DatasetTriggerRules {
 
   void happened(Event event) {
     switch (event) {
-      case Event.JobsChanged change -> {
+      case RegistryEvent.JobsChanged change -> {
         change.gone().forEach(subscribers::remove);
         change.jobs().forEach(this::changed);
       }

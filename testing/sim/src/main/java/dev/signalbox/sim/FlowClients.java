@@ -1,5 +1,12 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -10,9 +17,9 @@ import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.RunNote;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,16 +65,16 @@ final class FlowClients {
       if (!live.isEmpty()) {
         answerOpen(world.pick(live));
         if (state.lines().pools().sizes().getOrDefault(pool, 0) < FlowJobs.WEIGHT_MAX) {
-          propose(new Command.SetPool(pool, FlowJobs.WEIGHT_MAX));
+          propose(new QueueCommand.SetPool(pool, FlowJobs.WEIGHT_MAX));
         }
       }
     } else if (!state.level().has(Feature.POOLS)) {
-      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+      propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     } else if (state.jobs().all().isEmpty()) {
       register();
     } else if (live.isEmpty() || (live.size() < LIVE_RUNS_MAX && world.chance(0.4))) {
       propose(
-          new Command.SubmitRun(
+          new RunCommand.SubmitRun(
               Submission.of(jobs.job(JOB, 2 + world.below(5), FlowJobs.REGISTERED))));
     } else {
       intervene(world.pick(live), pool);
@@ -75,30 +82,30 @@ final class FlowClients {
   }
 
   private void register() {
-    FlowJobs.POOLS.forEach(pool -> propose(new Command.SetPool(pool, FlowJobs.WEIGHT_MAX)));
+    FlowJobs.POOLS.forEach(pool -> propose(new QueueCommand.SetPool(pool, FlowJobs.WEIGHT_MAX)));
     List<JobChange> changes = new ArrayList<>();
     for (String name : FlowJobs.REGISTERED) {
       JobSpec job =
           jobs.job(name, 1 + world.below(2), FlowJobs.REGISTERED.subList(0, changes.size() / 2));
       changes.add(new JobChange(name, 0, new JobDefinition(job, 0, name, "")));
     }
-    propose(new Command.ChangeJobs(changes, "user"));
+    propose(new RegistryCommand.ChangeJobs(changes, "user"));
   }
 
   private void intervene(Run run, String pool) {
     String task = world.pick(run.spec().tasks()).name();
     switch (world.below(20)) {
-      case 0 -> propose(new Command.CancelRun(run.id(), StopCause.CANCEL, "cancelled"));
-      case 1, 2 -> propose(new Command.SetPool(pool, world.below(6)));
+      case 0 -> propose(new RunCommand.CancelRun(run.id(), StopCause.CANCEL, "cancelled"));
+      case 1, 2 -> propose(new QueueCommand.SetPool(pool, world.below(6)));
       case 3, 4 ->
           propose(
-              new Command.SetTaskState(
+              new SetTaskState(
                   new StateKey(JOB, task),
                   Map.of("n", Integer.toString(world.below(1_000))),
                   "user"));
       case 5, 6, 7, 8, 9, 10 ->
           propose(
-              new Command.MarkTask(
+              new RunCommand.MarkTask(
                   run.id(),
                   task,
                   world.chance(0.3) ? TaskState.SKIPPED : TaskState.SUCCEEDED,
@@ -113,7 +120,7 @@ final class FlowClients {
     var note =
         new RunNote(
             run.id(), run.spec().name(), run.createdMs(), "n" + world.below(2), "user", 0, "text");
-    propose(new Command.ChangeNote(world.chance(0.3) ? note.deleted() : note));
+    propose(new ChangeNote(world.chance(0.3) ? note.deleted() : note));
   }
 
   private void answerOpen(Run run) {
@@ -130,7 +137,7 @@ final class FlowClients {
       return;
     }
     var answer =
-        new Command.AnswerApproval(
+        new AnswerApproval(
             run.id(), task, world.chance(0.7), Map.of(), "user" + answers++, "");
     var _ =
         server

@@ -1,5 +1,9 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.OnTimeout;
@@ -15,9 +19,9 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,8 +53,8 @@ final class FlowRules {
   private final Set<Ref> stopped = new HashSet<>();
   private final Set<String> forwarded = new HashSet<>();
   private final Set<Ref> marked = new HashSet<>();
-  private final Map<Ref, Command.AnswerApproval> answers = new HashMap<>();
-  private final List<Command.AnswerApproval> acknowledged = new ArrayList<>();
+  private final Map<Ref, AnswerApproval> answers = new HashMap<>();
+  private final List<AnswerApproval> acknowledged = new ArrayList<>();
 
   /** The runs that no client has submitted, until a task reports that it started them. */
   private final Set<String> unclaimed = new TreeSet<>();
@@ -66,12 +70,12 @@ final class FlowRules {
     return cases;
   }
 
-  void acknowledged(Command.AnswerApproval answer) {
+  void acknowledged(AnswerApproval answer) {
     acknowledged.add(answer);
   }
 
   void atEnd() {
-    for (Command.AnswerApproval answer : acknowledged) {
+    for (AnswerApproval answer : acknowledged) {
       Ref ref = new Ref(answer.run(), answer.task());
       Violation.unless(
           answer.equals(answers.get(ref))
@@ -92,7 +96,7 @@ final class FlowRules {
     Command command = entry.unwrapped();
     boolean abandoned =
         decision instanceof Decision.Rejected late && late.reason() == Decision.Reason.ABANDONED;
-    if (command instanceof Command.AnswerApproval answer && !abandoned) {
+    if (command instanceof AnswerApproval answer && !abandoned) {
       answered(answer, decision instanceof Decision.Accepted);
     }
     if (!(decision instanceof Decision.Accepted accepted)) {
@@ -101,12 +105,12 @@ final class FlowRules {
           decision instanceof Decision.Rejected rejected && rejected.detail().contains("bypass"));
       return;
     }
-    if (command instanceof Command.SetPool set) {
+    if (command instanceof QueueCommand.SetPool set) {
       pools.put(set.name(), set.slots());
       note("pool shrunk below its use", used(set.name()) > set.slots());
-    } else if (command instanceof Command.SetTaskState set) {
+    } else if (command instanceof SetTaskState set) {
       counters.put(set.key(), counter(set.values()));
-    } else if (command instanceof Command.MarkTask mark) {
+    } else if (command instanceof RunCommand.MarkTask mark) {
       Ref ref = new Ref(mark.run(), mark.task());
       Violation.unless(
           !spec(ref).isApproval()
@@ -129,7 +133,7 @@ final class FlowRules {
     Violation.unless(unclaimed.isEmpty(), "started jobs", "no task has started ", unclaimed);
   }
 
-  private void answered(Command.AnswerApproval answer, boolean accepted) {
+  private void answered(AnswerApproval answer, boolean accepted) {
     Ref ref = new Ref(answer.run(), answer.task());
 
     boolean open = spec(ref).isApproval() && live.contains(ref) && !stopped.contains(ref);
@@ -142,7 +146,7 @@ final class FlowRules {
 
   private void happened(RunEvent event, Command command) {
     switch (event) {
-      case RunEvent.RunSubmitted _ when !(command instanceof Command.SubmitRun) ->
+      case RunEvent.RunSubmitted _ when !(command instanceof RunCommand.SubmitRun) ->
           unclaimed.add(event.run().toString());
       case RunEvent.AttemptAssigned e -> assigned(ref(e.run(), e.task()));
       case RunEvent.AttemptStopRequested e -> stopped.add(ref(e.run(), e.task()));
@@ -309,7 +313,7 @@ final class FlowRules {
     TaskSpec spec = spec(ref);
     boolean succeeded = state == TaskState.SUCCEEDED;
     if (spec.isApproval()) {
-      Command.AnswerApproval answer = answers.get(ref);
+      AnswerApproval answer = answers.get(ref);
       boolean mayPass =
           answer != null
               ? answer.approved()

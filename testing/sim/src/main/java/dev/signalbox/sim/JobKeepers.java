@@ -1,5 +1,9 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -18,8 +22,8 @@ import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -74,23 +78,23 @@ final class JobKeepers {
             kept.stream()
                 .map(job -> new JobChange(job.name(), job.latest().number(), null))
                 .toList();
-        ask(new Command.ChangeJobs(away, "keeper"));
+        ask(new RegistryCommand.ChangeJobs(away, "keeper"));
       }
       kept.stream()
           .filter(RegisteredJob::paused)
-          .forEach(job -> ask(new Command.PauseJob(job.name(), false)));
+          .forEach(job -> ask(new RegistryCommand.PauseJob(job.name(), false)));
       node.get().node().backfills().live().stream()
           .filter(backfill -> backfill.phase() == Backfill.Phase.PAUSED)
           .forEach(backfill -> control(backfill, Backfill.Action.RESUME));
     } else if (kept.isEmpty() || world.chance(0.3)) {
       change();
     } else if (world.chance(0.4)) {
-      ask(new Command.PauseJob(world.pick(kept).name(), world.chance(0.5)));
+      ask(new RegistryCommand.PauseJob(world.pick(kept).name(), world.chance(0.5)));
     } else if (world.chance(0.1)) {
       ask(
           world.chance(0.5)
-              ? new Command.SetQueue("small", 1 + world.below(4))
-              : new Command.WeighNamespace("team", 1 + world.below(LimitRules.WEIGHT_MAX)));
+              ? new QueueCommand.SetQueue("small", 1 + world.below(4))
+              : new QueueCommand.WeighNamespace("team", 1 + world.below(LimitRules.WEIGHT_MAX)));
     } else if (world.chance(0.05)) {
       changeIdentity();
     } else if (world.chance(0.2)) {
@@ -107,7 +111,7 @@ final class JobKeepers {
     NodeIdentity next =
         known.map(NodeIdentity::revoke).orElse(new NodeIdentity(id, false, "key", 0, false));
     ask(
-        new Command.ChangeAuth(
+        new ChangeSettings(
             known.isPresent() ? List.of(known.get()) : List.of(), List.of(next)));
   }
 
@@ -126,11 +130,11 @@ final class JobKeepers {
     boolean goesOn = world.chance(0.5);
     int atMost = 1 + world.below(3);
     String id = "backfill " + texts++;
-    ask(new Command.BeginBackfill(new BackfillOrder(id, job.name(), "", atMost, goesOn, ticks)));
+    ask(new ScheduleCommand.BeginBackfill(new BackfillOrder(id, job.name(), "", atMost, goesOn, ticks)));
   }
 
   private void control(Backfill backfill, Backfill.Action action) {
-    ask(new Command.ControlBackfill(backfill.number(), action));
+    ask(new ScheduleCommand.ControlBackfill(backfill.number(), action));
   }
 
   /** One or two jobs at once; sometimes what is expected of one is not so. */
@@ -152,7 +156,7 @@ final class JobKeepers {
       boolean away = version > 0 && world.chance(0.2);
       changes.add(new JobChange(name, late ? version + 1 : version, away ? null : definition));
     }
-    ask(new Command.ChangeJobs(changes, "keeper"));
+    ask(new RegistryCommand.ChangeJobs(changes, "keeper"));
   }
 
   private RunLimits limits() {

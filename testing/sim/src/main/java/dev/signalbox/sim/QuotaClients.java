@@ -1,5 +1,10 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.job.Action;
@@ -13,7 +18,7 @@ import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.state.State;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +61,7 @@ final class QuotaClients {
     if (!world.faultsOn()) {
       leave(state);
     } else if (!state.level().has(Feature.QUOTAS)) {
-      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+      propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     } else if (state.jobs().all().isEmpty()) {
       var often =
           new Schedule(
@@ -69,20 +74,20 @@ final class QuotaClients {
               0,
               Schedule.Overlap.QUEUE);
       propose(
-          new Command.ChangeJobs(
+          new RegistryCommand.ChangeJobs(
               List.of(register(SCHEDULED, often), register(NESTED, Schedule.NONE)), "user"));
     } else if (world.chance(0.1)) {
       setPolicy(state, namespace);
     } else if (world.chance(0.15) && !state.workers().isEmpty()) {
       var found = new TreeMap<>(Map.of(USER, world.chance(0.7) ? "" : "no such account"));
       propose(
-          new Command.ReportCapabilities(
+          new QueueCommand.ReportCapabilities(
               world.pick(List.copyOf(state.workers())).id(), new Capabilities(found)));
     } else if (state.liveRuns() < LIVE_RUNS_MAX) {
       String name = namespace + "/job";
       TaskSpec call = TaskSpec.of("call", new Action.NestedJob(NESTED, Map.of()));
       propose(
-          new Command.SubmitRun(
+          new RunCommand.SubmitRun(
               Submission.of(world.chance(0.3) ? JobSpec.of(name, call) : job(name))));
     }
   }
@@ -108,7 +113,7 @@ final class QuotaClients {
     List<String> any = List.of(NamespacePolicy.ANY);
     var policy = new NamespacePolicy(namespace, USER.name(), any, any, any, any, any, quota, "");
     propose(
-        new Command.ChangeAuth(
+        new ChangeSettings(
             List.copyOf(state.auth().get(NamespacePolicy.KIND, namespace).stream().toList()),
             List.of(policy)));
   }
@@ -128,12 +133,12 @@ final class QuotaClients {
         .ifPresent(
             job ->
                 propose(
-                    new Command.ChangeJobs(
+                    new RegistryCommand.ChangeJobs(
                         List.of(new JobChange(SCHEDULED, job.latest().number(), null)), "user")));
     state
         .auth()
         .all(NamespacePolicy.KIND)
-        .forEach(policy -> propose(new Command.ChangeAuth(List.of(policy), List.of())));
+        .forEach(policy -> propose(new ChangeSettings(List.of(policy), List.of())));
   }
 
   private void propose(Command command) {

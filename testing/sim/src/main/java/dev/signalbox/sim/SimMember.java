@@ -1,10 +1,11 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
@@ -183,7 +184,7 @@ final class SimMember implements Served {
     if (shared.bug() == Bug.LEASES_FORGOTTEN) {
       for (int other = 0; other < SimGroup.SIZE; other++) {
         if (other != number()) {
-          Command lost = new Command.LoseWorker(new WorkerId(name(other)), 0.5, true);
+          Command lost = new AttemptCommand.LoseWorker(new WorkerId(name(other)), 0.5, true);
           node.commands().proposeHere(List.of(lost), Origin.INTERNAL);
         }
       }

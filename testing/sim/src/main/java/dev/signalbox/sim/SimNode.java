@@ -1,12 +1,13 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
@@ -218,15 +219,15 @@ final class SimNode implements Served {
         return command;
       }
       return switch (command) {
-        case Command.ReportStarted(AttemptKey key, long startedMs) ->
-            new Command.ReportStarted(checker.liveKey(key), startedMs);
-        case Command.ReportEnded(
+        case AttemptCommand.ReportStarted(AttemptKey key, long startedMs) ->
+            new AttemptCommand.ReportStarted(checker.liveKey(key), startedMs);
+        case AttemptCommand.ReportEnded(
                 AttemptKey key,
                 Outcome outcome,
                 long startedMs,
                 double random,
                 DatasetReport datasets) ->
-            new Command.ReportEnded(checker.liveKey(key), outcome, startedMs, random, datasets);
+            new AttemptCommand.ReportEnded(checker.liveKey(key), outcome, startedMs, random, datasets);
         default -> command;
       };
     }

@@ -1,8 +1,8 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.log.LogException.Kind;

@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
@@ -7,7 +8,7 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.Backfills;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,7 +44,7 @@ final class TickRules {
     switch (event) {
       case Event.OfRun(RunEvent.RunSubmitted submitted) ->
           submitted(submitted.submitted().submission());
-      case Event.JobsChanged changed -> {
+      case RegistryEvent.JobsChanged changed -> {
         changed.gone().forEach(this::begin);
         changed.jobs().stream()
             .filter(job -> !job.schedule().equals(schedules.put(job.name(), job.schedule())))

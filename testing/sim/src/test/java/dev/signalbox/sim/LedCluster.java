@@ -1,5 +1,7 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptKey;
@@ -9,11 +11,11 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;
@@ -103,7 +105,7 @@ final class LedCluster implements Log {
   void apply(List<JobDefinition> jobs) {
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
-    propose(new Command.ChangeJobs(changes, "test"));
+    propose(new RegistryCommand.ChangeJobs(changes, "test"));
   }
 
   private void propose(Command command) {
@@ -170,7 +172,7 @@ final class LedCluster implements Log {
             ending.end() == AttemptState.SUCCEEDED
                 ? Outcome.exited(0)
                 : new Outcome(ending.end(), -1, 15, "");
-        propose(new Command.ReportEnded(ending.attempt(), outcome, 0, 0));
+        propose(new AttemptCommand.ReportEnded(ending.attempt(), outcome, 0, 0));
       }
       now.renew(SETTINGS.worker(), true);
       now.tick();

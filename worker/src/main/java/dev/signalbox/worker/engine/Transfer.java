@@ -3,7 +3,7 @@ package dev.signalbox.worker.engine;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.files.FilePlan;
 import java.util.Optional;
 
 /**

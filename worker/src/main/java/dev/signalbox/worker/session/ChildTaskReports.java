@@ -1,13 +1,14 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.WholeLines;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.worker.background.Uncaught;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -66,12 +67,12 @@ final class ChildTaskReports implements Reports {
   @Override
   public CompletionStage<Decision> report(Command command) {
     OutputReader reader =
-        command instanceof Command.ReportEnded end ? readers.get(end.key()) : null;
+        command instanceof AttemptCommand.ReportEnded end ? readers.get(end.key()) : null;
     return reader == null
         ? reports.report(command)
         : reader
             .flush()
-            .thenCompose(_ -> reports.report(reader.tables.addTo((Command.ReportEnded) command)));
+            .thenCompose(_ -> reports.report(reader.tables.addTo((AttemptCommand.ReportEnded) command)));
   }
 
   @Override
@@ -134,7 +135,7 @@ final class ChildTaskReports implements Reports {
       CompletionStage<?> sent =
           unreported.isEmpty()
               ? CompletableFuture.completedStage(true)
-              : reports.report(new Command.ReportChildren(key, unreported));
+              : reports.report(new AttemptCommand.ReportChildren(key, unreported));
       return sent.thenRun(unreported::clear).thenComposeAsync(_ -> next(), context.orders());
     }
 

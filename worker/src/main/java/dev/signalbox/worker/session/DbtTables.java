@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
@@ -7,7 +8,6 @@ import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.text.JsonArray;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +48,7 @@ final class DbtTables {
     }
   }
 
-  Command.ReportEnded addTo(Command.ReportEnded end) {
+  AttemptCommand.ReportEnded addTo(AttemptCommand.ReportEnded end) {
     if (source.isEmpty() || end.outcome().state() != AttemptState.SUCCEEDED) {
       return end;
     }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.dataset.DatasetReport;
@@ -7,7 +8,6 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.worker.engine.Announcements;
 
 /** Builds the report of an attempt's end. */
@@ -19,9 +19,9 @@ final class EndReports {
    *
    * @param resumable whether its outputs are reported even if it has failed
    */
-  static Command.ReportEnded of(
+  static AttemptCommand.ReportEnded of(
       AttemptKey key, Outcome outcome, boolean resumable, long startedMs, double random) {
-    var plain = new Command.ReportEnded(key, outcome, startedMs, random);
+    var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A program that continues at its failed statement inherits the announcements as outputs.
     if (outcome.values().isEmpty()
@@ -37,13 +37,13 @@ final class EndReports {
     }
   }
 
-  static Command.ReportEnded with(
-      Command.ReportEnded end, Outcome outcome, DatasetReport datasets) {
-    return new Command.ReportEnded(end.key(), outcome, end.startedMs(), end.random(), datasets);
+  static AttemptCommand.ReportEnded with(
+      AttemptCommand.ReportEnded end, Outcome outcome, DatasetReport datasets) {
+    return new AttemptCommand.ReportEnded(end.key(), outcome, end.startedMs(), end.random(), datasets);
   }
 
   /** A success whose updates cannot be recorded is a failure, because other jobs wait for them. */
-  static Command.ReportEnded refused(Command.ReportEnded end, String why) {
+  static AttemptCommand.ReportEnded refused(AttemptCommand.ReportEnded end, String why) {
     Outcome failed =
         Outcome.failed(
             ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's dataset updates: " + why);

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
@@ -19,9 +20,8 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
@@ -424,7 +424,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
       Outcome told = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
       told = told.withMessage(masks.apply(key, told.message()));
-      Command.ReportEnded end =
+      AttemptCommand.ReportEnded end =
           EndReports.of(
               key, told, resumable.contains(key), started, context.random().getAsDouble());
       Uncaught.watch(
@@ -438,7 +438,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     Uncaught.watch(
         reports
-            .report(new Command.ReportWaiting(key, masks.apply(key, why)))
+            .report(new AttemptCommand.ReportWaiting(key, masks.apply(key, why)))
             .whenComplete(
                 (decision, failure) -> {
                   if (failure != null) {
@@ -453,7 +453,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     Uncaught.watch(
         reports
-            .report(new Command.ReportStarted(key, startedAtMs))
+            .report(new AttemptCommand.ReportStarted(key, startedAtMs))
             .whenComplete(
                 (decision, failure) -> {
                   if (failure != null) {
@@ -486,7 +486,7 @@ public final class Worker implements WorkerPort, AttemptListener {
             });
   }
 
-  private void reportEnded(Command.ReportEnded end) {
+  private void reportEnded(AttemptCommand.ReportEnded end) {
     Uncaught.watch(
         reports
             .report(end)

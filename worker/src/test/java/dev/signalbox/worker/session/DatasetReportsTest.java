@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.dataset.Announcement;
@@ -13,8 +14,8 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.worker.engine.process.ValuesReader;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ final class DatasetReportsTest {
         Outcome.exited(0), outputs.getBytes(StandardCharsets.UTF_8), List.of("top/secret"));
   }
 
-  private static Command.ReportEnded end(String outputs) {
+  private static AttemptCommand.ReportEnded end(String outputs) {
     return EndReports.of(KEY, outcome(outputs), false, 0, 0);
   }
 
@@ -91,7 +92,7 @@ final class DatasetReportsTest {
 
   @Test
   void belowLevel4TheAttemptIsReportedAsFailed() {
-    List<Command.ReportEnded> accepted = new ArrayList<>();
+    List<AttemptCommand.ReportEnded> accepted = new ArrayList<>();
     Reports server =
         new Reports() {
           @Override
@@ -100,7 +101,7 @@ final class DatasetReportsTest {
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(
                     () -> {
-                      accepted.add((Command.ReportEnded) command);
+                      accepted.add((AttemptCommand.ReportEnded) command);
                       return new CompletableFuture<>();
                     });
           }

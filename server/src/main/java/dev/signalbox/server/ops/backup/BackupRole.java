@@ -4,7 +4,7 @@ import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.BackupStatus;
 import dev.signalbox.api.v1.BackupSummary;
-import dev.signalbox.core.auth.BackupPlan;
+import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.rpc.Caller;

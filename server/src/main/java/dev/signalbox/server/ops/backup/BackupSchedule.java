@@ -6,8 +6,8 @@ import dev.signalbox.api.v1.BackupServiceGrpc;
 import dev.signalbox.api.v1.BackupSettings;
 import dev.signalbox.api.v1.BackupStatus;
 import dev.signalbox.api.v1.BackupSummary;
-import dev.signalbox.core.auth.BackupPlan;
-import dev.signalbox.core.auth.BackupProgress;
+import dev.signalbox.core.backup.BackupPlan;
+import dev.signalbox.core.backup.BackupProgress;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.Quoting;
@@ -19,7 +19,7 @@ import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
-import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.server.service.common.SettingStore;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -43,7 +43,7 @@ public final class BackupSchedule {
   private static final int KEEP_MAX = 10_000;
 
   private final Replica replica;
-  private final AuthStore store;
+  private final SettingStore store;
   private final ComponentAlert alert;
   private final S3Config s3;
   private final Function<StoreBackupRequest, BackupSummary> writer;
@@ -54,7 +54,7 @@ public final class BackupSchedule {
     this.s3 = s3;
     this.writer = writer;
     alert = new ComponentAlert(replica, "backup");
-    store = new AuthStore(replica, replica.commands());
+    store = new SettingStore(replica, replica.commands());
   }
 
   void register(OperationTable table) {
@@ -66,7 +66,7 @@ public final class BackupSchedule {
   }
 
   public BackupTimes times() {
-    return BackupTimes.of(store.now(), System.currentTimeMillis());
+    return BackupTimes.of(replica.state().settings(), System.currentTimeMillis());
   }
 
   private BackupStatus status() {

@@ -1,9 +1,9 @@
 package dev.signalbox.server.ops.backup;
 
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.api.v1.Check;
-import dev.signalbox.core.auth.AuthState;
-import dev.signalbox.core.auth.BackupPlan;
-import dev.signalbox.core.auth.BackupProgress;
+import dev.signalbox.core.backup.BackupPlan;
+import dev.signalbox.core.backup.BackupProgress;
 import dev.signalbox.jobfile.schedule.CronRule;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.wire.doctor.Checks;
@@ -19,7 +19,7 @@ public record BackupTimes(BackupPlan plan, BackupProgress progress, long nowMs) 
   private static final long LATE_MS = Duration.ofHours(6).toMillis();
   private static final long CLOCK_SKEW_MS = Duration.ofHours(1).toMillis();
 
-  public static BackupTimes of(AuthState state, long nowMs) {
+  public static BackupTimes of(Settings state, long nowMs) {
     return new BackupTimes(BackupPlan.of(state), BackupProgress.of(state), nowMs);
   }
 

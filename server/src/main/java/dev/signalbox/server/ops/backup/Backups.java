@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.BackupSettings;
 import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.api.v1.MaintenanceGrpc;
-import dev.signalbox.core.auth.BackupPlan;
+import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.CodedIOException;
@@ -98,7 +98,7 @@ public final class Backups {
         throw ApiErrors.badRequest("name an object, as in s3://BUCKET/PATH/nightly.backup");
       }
     }
-    return BackupRole.encrypted(caller, request, BackupPlan.of(replica.state().auth()));
+    return BackupRole.encrypted(caller, request, BackupPlan.of(replica.state().settings()));
   }
 
   private void stream(CallContext call, BackupRequest request, Handler.Sink<BackupChunk> out) {

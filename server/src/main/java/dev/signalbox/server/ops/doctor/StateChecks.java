@@ -34,7 +34,7 @@ final class StateChecks {
     calendars(state, now.toEpochMilli()).ifPresent(checks::add);
 
     AuthState auth = state.auth();
-    BackupTimes.of(auth, now.toEpochMilli()).check().ifPresent(checks::add);
+    BackupTimes.of(state.settings(), now.toEpochMilli()).check().ifPresent(checks::add);
     if (auth.authority().isPresent()) {
       checks.add(tokens(auth.all(ApiToken.KIND).toList(), now.toEpochMilli()));
       List<NodeIdentity> workers =
@@ -82,7 +82,7 @@ final class StateChecks {
     int waiting = 0;
     String example = "";
     for (Run run : state.runs().values()) {
-      Optional<String> lacking = state.lacking(run);
+      Optional<String> lacking = state.lines().lacking(run);
       if (lacking.isPresent() && waiting++ == 0) {
         example = run.id() + ": " + lacking.get();
       }

@@ -6,9 +6,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.platform.runtime.DurationHistogram;
@@ -59,7 +58,7 @@ public final class RunMetrics {
       submitted.incrementAndGet(run.submission().cause().ordinal());
       if (run.submission().cause() == Cause.SCHEDULE) {
         long jitterMs = state.plans().get(run.spec().name()).map(Plan::delayMs).orElse(0L);
-        Tick.timeMsOf(run.submission().params())
+        run.submission().tickMs()
             .ifPresent(tickMs -> scheduleLags.recordMs(run.createdMs() - tickMs - jitterMs));
       }
     } else if (event instanceof RunEvent.RunStarted started) {

@@ -1,8 +1,9 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.state.State;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ final class FillCommands {
   FillCommands(State state, WorkerId own) {
     this.state = state;
     working = List.of(own);
-    current = new Command.FillSlots(working);
+    current = new AttemptCommand.FillSlots(working);
   }
 
   /** May be called by any thread. */
@@ -45,12 +46,12 @@ final class FillCommands {
       chosen.forEach(excluded::remove);
       if (excluded.size() < chosen.size()) {
         current =
-            new Command.FillSlotsExcept(
+            new AttemptCommand.FillSlotsExcept(
                 excluded.stream().sorted(Comparator.comparing(WorkerId::value)).toList());
         return;
       }
     }
-    current = new Command.FillSlots(chosen);
+    current = new AttemptCommand.FillSlots(chosen);
   }
 
   /** Must be called before the registration is proposed. */

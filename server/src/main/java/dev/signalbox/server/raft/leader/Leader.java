@@ -1,5 +1,11 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
@@ -13,9 +19,9 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -96,7 +102,7 @@ public final class Leader {
   public void begin(boolean raiseLevel) {
     clock.leader().begin(state.timeMs(), state.aheadMs());
     if (raiseLevel) {
-      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+      propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     }
     // Before anything that gets a time.
     setClock();
@@ -108,20 +114,20 @@ public final class Leader {
 
   public void applied(Command command, Decision decision) {
     switch (command) {
-      case Command.PassTime passed -> {
+      case ClusterCommand.PassTime passed -> {
         timePasses = false;
         inVain = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
       }
-      case Command.SetClock set -> settingClock = false;
-      case Command.SetLease set -> settingLease = false;
-      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
-      case Command.LoseWorker loss -> losing.remove(loss.worker());
-      case Command.RegisterWorker worker -> fillCommands.registered(worker.worker());
-      case Command.PlanTicks plan -> finding.remove(plan.job());
+      case ClusterCommand.SetClock set -> settingClock = false;
+      case QueueCommand.SetLease set -> settingLease = false;
+      case AttemptCommand.FillSlots _, AttemptCommand.FillSlotsExcept _ -> filling = false;
+      case AttemptCommand.LoseWorker loss -> losing.remove(loss.worker());
+      case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
+      case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
       // Before the client gets its response, and so before any run that it asks for.
-      case Command.ChangeJobs change -> recordZones(change.changes().stream().flatMap(each -> state.jobs().get(each.job()).stream()).map(RegisteredJob::schedule));
-      case Command.RaiseLevel _ -> recordZones(state.plans().all().stream().map(Plan::schedule));
-      case Command.SubmitRun submitted -> {
+      case RegistryCommand.ChangeJobs change -> recordZones(change.changes().stream().flatMap(each -> state.jobs().get(each.job()).stream()).map(RegisteredJob::schedule));
+      case ClusterCommand.RaiseLevel _ -> recordZones(state.plans().all().stream().map(Plan::schedule));
+      case RunCommand.SubmitRun submitted -> {
         if (decision instanceof Decision.Accepted accepted) {
           accepted.events().forEach(this::beginLease);
         }
@@ -160,20 +166,20 @@ public final class Leader {
   /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */
   public void lost(Command command) {
     switch (command) {
-      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
-      case Command.PassTime passed -> timePasses = false;
-      case Command.SetClock set -> settingClock = false;
-      case Command.SetLease set -> settingLease = false;
+      case AttemptCommand.FillSlots _, AttemptCommand.FillSlotsExcept _ -> filling = false;
+      case ClusterCommand.PassTime passed -> timePasses = false;
+      case ClusterCommand.SetClock set -> settingClock = false;
+      case QueueCommand.SetLease set -> settingLease = false;
       // The lease told of its end only once: it begins anew, and tells again.
-      case Command.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
-      case Command.LoseWorker worker -> {
+      case RunCommand.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
+      case AttemptCommand.LoseWorker worker -> {
         losing.remove(worker.worker());
         workerLeases.renew(worker.worker(), true, clock.nanos());
       }
-      case Command.RegisterWorker registered -> configured = false;
-      case Command.ConfigureQueue configure -> configured = false;
-      case Command.ConfigureEngines _, Command.SetTimeZone _ -> configured = false;
-      case Command.PlanTicks plan -> finding.remove(plan.job());
+      case QueueCommand.RegisterWorker registered -> configured = false;
+      case QueueCommand.ConfigureQueue configure -> configured = false;
+      case QueueCommand.ConfigureEngines _, ScheduleCommand.SetTimeZone _ -> configured = false;
+      case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
       default -> {}
     }
   }
@@ -189,7 +195,7 @@ public final class Leader {
     OptionalLong due = state.nextDueMs();
     if (due.isPresent() && !timePasses && due.getAsLong() <= clock.leader().millis()) {
       timePasses = true;
-      propose(new Command.PassTime());
+      propose(new ClusterCommand.PassTime());
     }
     long nowNs = clock.nanos();
     for (RunId run : fetchLeases.expired(nowNs)) {
@@ -212,7 +218,7 @@ public final class Leader {
     for (WorkerId worker : workerLeases.over(nowNs)) {
       if (state.worker(worker).isPresent()) {
         losing.add(worker);
-        propose(new Command.LoseWorker(worker, 0.5, true));
+        propose(new AttemptCommand.LoseWorker(worker, 0.5, true));
       }
     }
   }
@@ -237,7 +243,7 @@ public final class Leader {
     long aheadMs = clock.leader().aheadMs();
     if (!settingClock && Math.abs(aheadMs - state.aheadMs()) >= CLOCK_OFF_MS) {
       settingClock = true;
-      propose(new Command.SetClock(aheadMs));
+      propose(new ClusterCommand.SetClock(aheadMs));
     }
   }
 
@@ -248,13 +254,13 @@ public final class Leader {
       if (finding.add(plan.job())) {
         ScheduleTimes.Found found =
             new ScheduleTimes(plan.schedule()).next(plan, nowMs, TICKS_AHEAD);
-        propose(new Command.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+        propose(new ScheduleCommand.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
       }
     }
   }
 
   private static Command notFetched(Run run) {
-    return new Command.CancelRun(
+    return new RunCommand.CancelRun(
         run.id(),
         StopCause.NOT_FETCHED,
         "no client fetched the run for " + Spans.text(run.submission().fetchTimeoutMs()));
@@ -278,12 +284,12 @@ public final class Leader {
     configured = true;
     settings
         .queues()
-        .forEach((name, concurrency) -> propose(new Command.ConfigureQueue(name, concurrency)));
+        .forEach((name, concurrency) -> propose(new QueueCommand.ConfigureQueue(name, concurrency)));
     state.queues().stream()
         .filter(queue -> !settings.queues().containsKey(queue.name()))
-        .forEach(queue -> propose(new Command.ConfigureQueue(queue.name(), 0)));
+        .forEach(queue -> propose(new QueueCommand.ConfigureQueue(queue.name(), 0)));
     if (!state.lines().engines().equals(settings.engines())) {
-      propose(new Command.ConfigureEngines(settings.engines()));
+      propose(new QueueCommand.ConfigureEngines(settings.engines()));
     }
     register(settings.worker());
     recordZones(state.plans().all().stream().map(Plan::schedule));
@@ -298,10 +304,10 @@ public final class Leader {
             each ->
                 ScheduleTimes.zoneRules(each)
                     .filter(zone -> !state.zones().of(each).equals(Optional.of(zone)))
-                    .ifPresent(zone -> propose(new Command.SetTimeZone(zone))));
+                    .ifPresent(zone -> propose(new ScheduleCommand.SetTimeZone(zone))));
   }
 
-  private void register(Command.RegisterWorker worker) {
+  private void register(QueueCommand.RegisterWorker worker) {
     fillCommands.registering(worker.worker());
     propose(worker);
   }
@@ -314,7 +320,7 @@ public final class Leader {
    * @return false if it is not registered yet, or its loss is being recorded: it asks again in a
    *     moment
    */
-  public boolean renew(Command.RegisterWorker worker, boolean takesNew) {
+  public boolean renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     if (losing.contains(worker.worker())) {
       return false;
     }

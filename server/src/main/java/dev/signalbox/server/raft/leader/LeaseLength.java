@@ -1,7 +1,8 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.state.State;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,6 +45,6 @@ final class LeaseLength {
             && state.level().has(Feature.WORKER_POLICY)
             && state.workers().size() > 1
             && (recorded().compareTo(configured) <= 0 || !inheritedMayLast(nowNs));
-    return due ? Optional.of(new Command.SetLease(configured.toMillis())) : Optional.empty();
+    return due ? Optional.of(new QueueCommand.SetLease(configured.toMillis())) : Optional.empty();
   }
 }

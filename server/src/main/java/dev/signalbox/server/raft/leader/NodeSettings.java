@@ -1,7 +1,7 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.time.Duration;
 import java.util.Map;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param engines where tasks run that do not say it
  */
 public record NodeSettings(
-    Command.RegisterWorker worker,
+    QueueCommand.RegisterWorker worker,
     Limits limits,
     Duration lease,
     Map<String, Integer> queues,
@@ -38,7 +38,7 @@ public record NodeSettings(
   /** With a worker that has no labels of its own. */
   public NodeSettings(
       WorkerId worker, int slots, Limits limits, Duration lease, Map<String, Integer> queues) {
-    this(new Command.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
+    this(new QueueCommand.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
   }
 
   /** The name of this node's own worker. */

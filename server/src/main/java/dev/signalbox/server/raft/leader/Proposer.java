@@ -1,7 +1,7 @@
 package dev.signalbox.server.raft.leader;
 
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.Log.Origin;

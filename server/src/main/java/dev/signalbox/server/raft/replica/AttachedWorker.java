@@ -3,17 +3,17 @@ package dev.signalbox.server.raft.replica;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.queue.TaskRef;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.ListedAssets;
 import dev.signalbox.worker.session.WorkerPort;
@@ -75,11 +75,11 @@ public final class AttachedWorker {
       List<WorkerPort.Held> held = held(state);
       held.forEach(handedOver);
       port.begin(held);
-      Effect.due(state, id).stream()
+      state.dueEffects(id).stream()
           .filter(Effect.StopAttempt.class::isInstance)
           .forEach(stop -> tell(stop, state));
     } else if (!worked) {
-      Effect.due(state, id).forEach(effect -> tell(effect, state));
+      state.dueEffects(id).forEach(effect -> tell(effect, state));
     }
   }
 

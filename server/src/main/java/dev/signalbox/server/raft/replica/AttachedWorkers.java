@@ -4,7 +4,7 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.worker.session.WorkerPort;

@@ -1,13 +1,16 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.leader.NodeSettings;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.Log;
@@ -54,7 +57,7 @@ public final class CommandRouter implements Proposals {
    */
   public CompletionStage<Decision> report(Command command) {
     Command readable =
-        (command instanceof Command.ReportEnded end && !applier.state().level().has(Feature.QUOTAS))
+        (command instanceof AttemptCommand.ReportEnded end && !applier.state().level().has(Feature.QUOTAS))
             ? end.withoutOutputBytes()
             : command;
     return route(List.of(readable), Origin.INTERNAL).getFirst();
@@ -81,7 +84,7 @@ public final class CommandRouter implements Proposals {
     if (refused.isPresent()) {
       return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(refused.get()));
     }
-    List<Command> commands = submissions.stream().<Command>map(Command.SubmitRun::new).toList();
+    List<Command> commands = submissions.stream().<Command>map(RunCommand.SubmitRun::new).toList();
     return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();
   }
 
@@ -108,12 +111,12 @@ public final class CommandRouter implements Proposals {
       // The entry may have to wait for the disk space that this run is using up.
       applier.workers().stopUnwritten(run, cause);
     }
-    return forClient(report(new Command.CancelRun(run, cause, message)));
+    return forClient(report(new RunCommand.CancelRun(run, cause, message)));
   }
 
   @Override
   public CompletionStage<Decision> propose(Command command) {
-    if (command instanceof Command.ChangeJobs change && change.keeps()) {
+    if (command instanceof RegistryCommand.ChangeJobs change && change.keeps()) {
       JobRegistry jobs = applier.state().jobs();
       if (jobs.count() + change.added() > limits.jobs() || jobs.bytes() > limits.bytes()) {
         String message =

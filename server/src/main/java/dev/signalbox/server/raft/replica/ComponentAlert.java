@@ -1,9 +1,9 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.state.Command;
 
 /** Tells the alert channels when a duty of the cluster, such as backups, fails or recovers. */
 public record ComponentAlert(Replica replica, String component) {
@@ -15,7 +15,7 @@ public record ComponentAlert(Replica replica, String component) {
         && !alerts.outboxes().isEmpty()
         && alerts.serversDown().contains(id) != failing) {
       var _ =
-          replica.commands().report(new Command.ReportServer(id, failing, Bounds.message(detail)));
+          replica.commands().report(new AlertCommand.ReportServer(id, failing, Bounds.message(detail)));
     }
   }
 }

@@ -1,9 +1,10 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.log.LogException.Kind;
@@ -127,6 +128,6 @@ public final class Forwarder {
 
   private static boolean isRepeatable(Command command) {
     return command instanceof Command.Forwarded
-        || (command instanceof Command.SubmitRun run && !run.submission().requestId().isEmpty());
+        || (command instanceof RunCommand.SubmitRun run && !run.submission().requestId().isEmpty());
   }
 }

@@ -1,7 +1,7 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.worker.background.Uncaught;
@@ -36,7 +36,7 @@ public final class LeaseGrants {
    * @param takesNew whether it has room for what new tasks write
    * @return the lease, from before the worker asked; zero if this server cannot grant one now
    */
-  public CompletionStage<Duration> renew(Command.RegisterWorker worker, boolean takesNew) {
+  public CompletionStage<Duration> renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     Duration lease = applier.renew(worker, takesNew);
     return lease.isZero()
         ? CompletableFuture.completedStage(lease)

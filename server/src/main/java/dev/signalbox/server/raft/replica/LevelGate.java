@@ -1,8 +1,8 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import java.util.Collections;
 import java.util.Iterator;

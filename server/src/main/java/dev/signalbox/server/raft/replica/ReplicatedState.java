@@ -6,7 +6,7 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Backfills;
-import dev.signalbox.core.state.LevelHistory;
+import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.state.State;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,16 +1,18 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;
@@ -67,7 +69,7 @@ public final class StateApplier implements Applier {
 
   private final AttachedWorkers workers;
   private boolean stopping;
-  private volatile BiConsumer<Command.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
+  private volatile BiConsumer<AttemptCommand.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
   private volatile BiConsumer<State, Decision.Accepted> appliedAsLeader = (_, _) -> {};
 
   public StateApplier(Ports ports, Replay replay) {
@@ -123,7 +125,7 @@ public final class StateApplier implements Applier {
           now.applied(command.unwrapped(), decision);
           if (decision instanceof Decision.Accepted accepted) {
             appliedAsLeader.accept(state, accepted);
-            if (command instanceof Command.LoseWorker loss) {
+            if (command instanceof AttemptCommand.LoseWorker loss) {
               losses.accept(loss, accepted);
             }
           }
@@ -256,7 +258,7 @@ public final class StateApplier implements Applier {
   }
 
   /** The worker's new lease; zero if this member does not lead, or does not know the worker yet. */
-  synchronized Duration renew(Command.RegisterWorker worker, boolean takesNew) {
+  synchronized Duration renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     Leader now = leader;
     return now != null && now.renew(worker, takesNew) ? now.lease() : Duration.ZERO;
   }
@@ -272,7 +274,7 @@ public final class StateApplier implements Applier {
   /**
    * The listener is called for each worker that is lost while this server leads. It must not block.
    */
-  public void onWorkerLost(BiConsumer<Command.LoseWorker, Decision.Accepted> listener) {
+  public void onWorkerLost(BiConsumer<AttemptCommand.LoseWorker, Decision.Accepted> listener) {
     losses = listener;
   }
 

@@ -1,7 +1,17 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.note.NoteChanged;
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.auth.ApiToken;
-import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.JobSpec;
@@ -9,8 +19,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Event;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,51 +93,46 @@ public sealed interface StateChange {
 
     private void add(Event event) {
       switch (event) {
-        case Event.JobsChanged e -> {
+        case RegistryEvent.JobsChanged e -> {
           e.jobs().forEach(job -> add(Topic.JOBS, job.name()));
           e.gone().forEach(job -> add(Topic.JOBS, job));
           e.gone().forEach(job -> add(Topic.BACKFILLS, job));
         }
-        case Event.TickDecided e -> add(Topic.JOBS, e.job());
-        case Event.TickWaits e -> add(Topic.JOBS, e.job());
-        case Event.TicksSkipped e -> add(Topic.JOBS, e.job());
-        case Event.TickReplaced e -> add(Topic.JOBS, e.job());
-        case Event.TickLate e -> add(Topic.JOBS, e.job());
-        case Event.BackfillBegun e -> add(Topic.BACKFILLS, e.order().job());
-        case Event.BackfillChanged e -> addBackfill(e.backfill());
-        case Event.BackfillRan e -> addBackfill(e.backfill());
-        case Event.QueueConfigured e ->
+        case ScheduleEvent.TickDecided e -> add(Topic.JOBS, e.job());
+        case ScheduleEvent.TickWaits e -> add(Topic.JOBS, e.job());
+        case RegistryEvent.TicksSkipped e -> add(Topic.JOBS, e.job());
+        case RegistryEvent.TickReplaced e -> add(Topic.JOBS, e.job());
+        case ScheduleEvent.TickLate e -> add(Topic.JOBS, e.job());
+        case ScheduleEvent.BackfillBegun e -> add(Topic.BACKFILLS, e.order().job());
+        case ScheduleEvent.BackfillChanged e -> addBackfill(e.backfill());
+        case ScheduleEvent.BackfillRan e -> addBackfill(e.backfill());
+        case QueueEvent.QueueConfigured e ->
             add(Topic.QUEUES, e.name().equals(JobSpec.QUEUE_DEFAULT) ? SHARED : e.name());
-        case Event.PoolConfigured e -> add(Topic.QUEUES, e.name());
-        case Event.TaskStateStored e -> add(Topic.JOBS, e.state().key().job());
-        case Event.DatasetsChanged e -> add(Topic.DATASETS, e.record().name());
-        case Event.NoteChanged e -> add(Topic.NOTES, e.note().job());
-        case Event.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
-        case Event.ValueShared e -> add(Topic.VALUES, e.value().name());
-        case Event.ValueGone e -> add(Topic.VALUES, e.value().name());
-        case Event.AuthChanged e -> {
+        case QueueEvent.PoolConfigured e -> add(Topic.QUEUES, e.name());
+        case TaskStateStored e -> add(Topic.JOBS, e.state().key().job());
+        case DatasetsChanged e -> add(Topic.DATASETS, e.record().name());
+        case NoteChanged e -> add(Topic.NOTES, e.note().job());
+        case QueueEvent.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
+        case ValueEvent.ValueShared e -> add(Topic.VALUES, e.value().name());
+        case ValueEvent.ValueGone e -> add(Topic.VALUES, e.value().name());
+        case SettingsChanged e -> {
           e.removed().forEach(this::add);
           e.added().forEach(this::add);
         }
-        case Event.WorkerRegistered _,
-            Event.WorkerLost _,
-            Event.EnginesConfigured _,
-            Event.LevelRaised _,
-            Event.CapabilitiesChanged _,
-            Event.OutputExpired _,
-            Event.PolicyChanged _ ->
+        case QueueEvent.WorkerRegistered _,
+            QueueEvent.WorkerLost _,
+            QueueEvent.EnginesConfigured _,
+            ClusterEvent.LevelRaised _,
+            QueueEvent.CapabilitiesChanged _,
+            QueueEvent.OutputExpired _,
+            QueueEvent.PolicyChanged _ ->
             add(Topic.CLUSTER, SHARED);
-        case Event.AlertsChanged _ -> add(Topic.CLUSTER, CLUSTER_WIDE);
-        case Event.OfRun _,
-            Event.TicksFound _, Event.TimeZoneSet _,
-            Event.ClockSet _,
-            Event.LineageOutboxChanged _,
-            Event.RequestsForgotten _,
-            Event.RequestRecorded _ -> {}
+        case AlertsChanged _ -> add(Topic.CLUSTER, CLUSTER_WIDE);
+        default -> {}
       }
     }
 
-    private void add(AuthRecord record) {
+    private void add(Setting record) {
       add(Topic.AUTH, CLUSTER_WIDE);
       if (record instanceof ApiToken token) {
         token.holder().grants().roles().keySet().forEach(each -> add(Topic.AUTH, each + "/"));

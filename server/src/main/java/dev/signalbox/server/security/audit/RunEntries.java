@@ -8,7 +8,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ExecutionObserver;
 import dev.signalbox.worker.session.WorkerPort;

@@ -1,13 +1,12 @@
 package dev.signalbox.server.security.auth;
 
+import dev.signalbox.server.service.common.SettingStore;
+import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
-import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.service.common.ListQueries;
 import java.util.List;
@@ -17,40 +16,15 @@ import java.util.function.UnaryOperator;
 
 /** Reads and changes the replicated security settings. */
 public record AuthStore(ReplicatedState replica, Proposals proposals) {
-  private static final int TRIES_MAX = 5;
-
   /** This server's copy. A handler's call has passed the read barrier already. */
   public AuthState now() {
     return replica.state().auth();
   }
 
-  /**
-   * Changes one record, and returns its new value once this server has applied it. Blocks.
-   *
-   * @param change from the present value to the new one, with empty for none; may be called again
-   */
+  /** See {@link SettingStore#update}. */
   public <T extends AuthRecord> Optional<T> update(
-      AuthRecord.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
-    for (int tries = 1; ; tries++) {
-      boolean fresh = replica.barrier().await();
-      Optional<T> before = now().get(kind, key);
-      Optional<T> after = change.apply(before);
-      if (after.equals(before) && fresh) {
-        return after;
-      }
-      Decision decision =
-          proposals
-              .propose(new Command.ChangeAuth(list(before), list(after)))
-              .toCompletableFuture()
-              .join();
-      if (!(decision instanceof Decision.Rejected rejected)) {
-        replica.barrier().await();
-        return after;
-      }
-      if (rejected.reason() != Decision.Reason.AUTH_CHANGED || tries == TRIES_MAX) {
-        throw ApiErrors.rejected(rejected);
-      }
-    }
+      Setting.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    return new SettingStore(replica, proposals).update(kind, key, change);
   }
 
   /** A page of records, and the token of the next one; empty after the last page. */
@@ -58,7 +32,7 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
 
   /** Lists one kind of record in the order of their keys, each converted to its message. */
   public <T extends AuthRecord, M> Page<M> page(
-      AuthRecord.Kind<T> kind, int pageSize, String token, Function<T, M> message) {
+      Setting.Kind<T> kind, int pageSize, String token, Function<T, M> message) {
     int size = ListQueries.pageSize(pageSize, ListQueries.PAGE_MAX);
     List<T> found =
         now().all(kind).filter(each -> each.key().compareTo(token) > 0).limit(size + 1L).toList();
@@ -74,9 +48,5 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
             () ->
                 AuthErrors.conflict(
                     "the cluster has no authentication yet; run: signalbox auth init"));
-  }
-
-  private static List<AuthRecord> list(Optional<? extends AuthRecord> record) {
-    return record.isPresent() ? List.of(record.get()) : List.of();
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.rotation;
 
+import dev.signalbox.core.access.ValueCommand;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.AuthGrpc;
@@ -10,8 +11,7 @@ import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.SecretKeyRing;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -142,7 +142,7 @@ public final class KeyRotation {
         String text = Reencryption.text(value, secrets::reencrypt);
         if (!text.equals(value.text())) {
           var command =
-              new Command.ReencryptValue(
+              new ValueCommand.ReencryptValue(
                   value.kind(), value.name(), Reencryption.version(value), text);
           decisions.add(store.proposals().propose(command).toCompletableFuture());
         }

@@ -1,10 +1,10 @@
 package dev.signalbox.server.security.rotation;
 
+import dev.signalbox.core.setting.ChangeSettings;
 import com.google.protobuf.ByteString;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.SecretKeyRing;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.tls.Pem;
@@ -120,7 +120,7 @@ public final class SecretKeys implements SecretSeal.Keys {
           state.apply(
               state.index(),
               state.timeMs(),
-              new Command.ChangeAuth(List.of(before.get()), List.of(after)));
+              new ChangeSettings(List.of(before.get()), List.of(after)));
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot create the server's private key", e);
     }

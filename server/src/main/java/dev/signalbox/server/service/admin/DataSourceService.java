@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.admin;
 
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.api.v1.DataSource;
 import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DeleteDataSourceRequest;
@@ -18,8 +19,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
@@ -82,14 +82,14 @@ public record DataSourceService(
           ErrorCode.POLICY_DENIED, ErrorCode.Status.FORBIDDEN, forbidden.get());
     }
     String author = Roles.author(caller, request.getAuthor());
-    change(new Command.ShareValue(Kind.DATA_SOURCE, name, source.text(), author));
+    change(new ValueCommand.ShareValue(Kind.DATA_SOURCE, name, source.text(), author));
     return message(
         new SharedValue(Kind.DATA_SOURCE, name, source.text(), author, System.currentTimeMillis()));
   }
 
   DataSource delete(Caller caller, DeleteDataSourceRequest request) {
     String name = editable(caller, request.getName());
-    change(new Command.ShareValue(Kind.DATA_SOURCE, name, null, ""));
+    change(new ValueCommand.ShareValue(Kind.DATA_SOURCE, name, null, ""));
     return named(name).build();
   }
 
@@ -133,7 +133,7 @@ public record DataSourceService(
                 .formatted(FullName.namespace(name), Quoting.quote(entries.getFirst())));
   }
 
-  private void change(Command.ShareValue command) {
+  private void change(ValueCommand.ShareValue command) {
     if (proposals.propose(command).toCompletableFuture().join()
         instanceof Decision.Rejected rejected) {
       throw rejected.reason() == Decision.Reason.UNKNOWN_VALUE

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.admin;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.v1.DeleteQueueRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListNamespacesResponse;
@@ -21,8 +22,8 @@ import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
@@ -56,7 +57,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
           "a queue's concurrency must be from 1 to %d, not %d"
               .formatted(Bounds.CONCURRENCY_MAX, concurrency));
     }
-    change(new Command.SetQueue(name, concurrency));
+    change(new QueueCommand.SetQueue(name, concurrency));
     return queue(name);
   }
 
@@ -76,7 +77,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
                 + "; give it another queue first");
       }
     }
-    change(new Command.SetQueue(name, 0));
+    change(new QueueCommand.SetQueue(name, 0));
     return Queue.newBuilder().setName(name).build();
   }
 
@@ -111,7 +112,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
       throw ApiErrors.badRequest(
           "weight " + weight + " must be from 1 to " + NamespaceLine.WEIGHT_MAX);
     }
-    change(new Command.WeighNamespace(name, weight));
+    change(new QueueCommand.WeighNamespace(name, weight));
     return Namespace.newBuilder().setName(name).setWeight(weight).build();
   }
 

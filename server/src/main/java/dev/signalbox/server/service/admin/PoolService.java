@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.admin;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.v1.DeletePoolRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListPoolsRequest;
@@ -13,8 +14,7 @@ import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
@@ -101,7 +101,7 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
 
   private void change(String name, int slots) {
     Decision decision =
-        proposals.propose(new Command.SetPool(name, slots)).toCompletableFuture().join();
+        proposals.propose(new QueueCommand.SetPool(name, slots)).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }

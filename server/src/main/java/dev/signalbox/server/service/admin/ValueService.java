@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.admin;
 
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.api.v1.DeleteValueRequest;
 import dev.signalbox.api.v1.ListValuesRequest;
 import dev.signalbox.api.v1.ListValuesResponse;
@@ -12,8 +13,8 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
@@ -79,7 +80,7 @@ public final class ValueService {
             why -> {
               throw refused("the value of " + Quoting.quote(name) + " " + why);
             });
-    change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
+    change(new ValueCommand.ShareValue(kind, name, kept.apply(name, value), author));
     return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
   }
 
@@ -101,7 +102,7 @@ public final class ValueService {
   public dev.signalbox.api.v1.SharedValue delete(Caller caller, DeleteValueRequest request) {
     String name = name(request.getName());
     Roles.require(caller, Role.EDITOR, name);
-    change(new Command.ShareValue(kind, name, null, ""));
+    change(new ValueCommand.ShareValue(kind, name, null, ""));
     return dev.signalbox.api.v1.SharedValue.newBuilder().setName(name).build();
   }
 

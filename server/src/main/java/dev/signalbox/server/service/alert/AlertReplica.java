@@ -2,8 +2,8 @@ package dev.signalbox.server.service.alert;
 
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.replica.Replica;
 import java.util.concurrent.CompletionStage;
 

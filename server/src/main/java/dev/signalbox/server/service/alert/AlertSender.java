@@ -1,12 +1,13 @@
 package dev.signalbox.server.service.alert;
 
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -73,7 +74,7 @@ public final class AlertSender {
       // After a failure, the next round tries again.
       configuring =
           replica
-              .report(new Command.ConfigureAlerts(wanted))
+              .report(new AlertCommand.ConfigureAlerts(wanted))
               .handle((decision, failure) -> true)
               .toCompletableFuture();
     }
@@ -155,9 +156,9 @@ public final class AlertSender {
       }
       // A partial delivery stays owed, and so survives a restart, until it holds up another one.
       if (delivery.isPartial() && !box.gathering().isEmpty()) {
-        return Optional.of(new Command.AlertTried(name, number, ""));
+        return Optional.of(new AlertCommand.AlertTried(name, number, ""));
       }
-      Command.AlertTried tried = new Command.AlertTried(name, number, delivery.error());
+      AlertCommand.AlertTried tried = new AlertCommand.AlertTried(name, number, delivery.error());
       boolean newError = !tried.error().isEmpty() && !tried.error().equals(box.error());
       return delivery.isFinished() || newError ? Optional.of(tried) : Optional.empty();
     }

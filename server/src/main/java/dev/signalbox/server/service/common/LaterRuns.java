@@ -15,7 +15,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.NameFilter;
 import dev.signalbox.server.raft.search.RunFilter;
@@ -92,7 +91,7 @@ public final class LaterRuns {
           origin.retried(),
           run.state(),
           submission.cause(),
-          Tick.timeMsOf(submission.params()).orElse(-1),
+          submission.tickMs().orElse(-1),
           origin.impliedWindow(),
           Hashing.sha256().hashUnencodedChars(params + command + updates).asLong(),
           origin.version() > 0,

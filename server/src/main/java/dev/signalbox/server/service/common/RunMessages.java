@@ -14,7 +14,7 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;

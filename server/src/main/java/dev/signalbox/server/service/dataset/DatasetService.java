@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.dataset;
 
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DeleteDatasetResponse;
@@ -21,9 +22,8 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.DatasetTriggers;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -153,7 +153,7 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
 
   private Decision change(DatasetRequest request) {
     Decision decision =
-        proposals.propose(new Command.ChangeDatasets(request)).toCompletableFuture().join();
+        proposals.propose(new ChangeDatasets(request)).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }

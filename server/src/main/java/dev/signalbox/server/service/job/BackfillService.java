@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -27,9 +28,9 @@ import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Reasons;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
@@ -155,7 +156,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
   private dev.signalbox.api.v1.Backfill begin(BackfillOrder order, BackfillRequest request) {
     boolean triggers = request.getDownstream() && replica.levels().latest().has(Feature.DATASETS);
     return done(
-        new Command.BeginBackfill(triggers ? order.withTriggers() : order),
+        new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
         () ->
             replica.backfills().ofRequest(order.requestId()).orElseThrow(ApiErrors::notAppliedYet));
   }
@@ -291,7 +292,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
     }
     var action = Backfill.Action.valueOf(request.getAction());
     return done(
-        new Command.ControlBackfill(backfill.number(), action),
+        new ScheduleCommand.ControlBackfill(backfill.number(), action),
         () -> replica.backfills().get(backfill.number()).orElse(backfill));
   }
 

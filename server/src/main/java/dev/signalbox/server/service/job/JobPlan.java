@@ -25,7 +25,7 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.ByteString;
@@ -26,12 +27,12 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Delay;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.DatasetTriggers;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.state.JobResult;
-import dev.signalbox.core.state.ScheduleCommands;
+import dev.signalbox.core.registry.JobResult;
+import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -172,7 +173,7 @@ public record JobService(
       plan.refuseDisorder();
     }
     Command command =
-        new Command.ChangeJobs(
+        new RegistryCommand.ChangeJobs(
             plan.changes().stream().map(this::storable).toList(), Roles.author(caller, author));
     int bytes = Entry.encode(command).length;
     if (bytes > Proposals.COMMAND_BYTES_MAX) {
@@ -213,7 +214,7 @@ public record JobService(
       throw ApiErrors.badRequest("skip_missed applies only when a job is resumed");
     }
     return proposals
-        .propose(new Command.PauseJob(job.name(), !request.getResume(), request.getSkipMissed()))
+        .propose(new RegistryCommand.PauseJob(job.name(), !request.getResume(), request.getSkipMissed()))
         .thenCompose(
             decision -> done(decision, () -> brief(job).setPaused(!request.getResume()).build()));
   }
@@ -355,7 +356,7 @@ public record JobService(
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(
-        state -> ScheduleCommands.delay(state, job.name(), Math.max(nowMs, state.clockMs())));
+        state -> ScheduleDecisions.delay(state, job.name(), Math.max(nowMs, state.clockMs())));
   }
 
   private dev.signalbox.api.v1.KeptJob.Builder brief(RegisteredJob job) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.AuditEntry;
@@ -19,7 +20,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.Upload;
@@ -60,12 +61,12 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
 
   /** Returns the report to send instead. After a failure, the worker repeats its report. */
   public CompletionStage<Command> applied(Command report) {
-    if (report instanceof Command.ReportEnded end
+    if (report instanceof AttemptCommand.ReportEnded end
         && end.outcome().state() == AttemptState.SUCCEEDED
         && end.outcome().values().has(GitSync.COMMIT)) {
       return CompletableFuture.supplyAsync(
           () ->
-              new Command.ReportEnded(
+              new AttemptCommand.ReportEnded(
                   end.key(),
                   outcome(end.key(), end.outcome()),
                   end.startedMs(),

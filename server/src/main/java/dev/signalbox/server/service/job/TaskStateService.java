@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.api.v1.ClearTaskStateRequest;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
@@ -14,9 +15,9 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.StateKey;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.TaskStates;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
@@ -79,7 +80,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     }
     TaskValues.check(request.getValuesMap(), ErrorCode.REQUEST_INVALID);
     change(
-        new Command.SetTaskState(
+        new SetTaskState(
             key, request.getValuesMap(), Roles.author(caller, request.getAuthor())));
     OwnWrites.await(replica);
     return message(states(key.job()).getOrDefault(key.task(), unset(key)));
@@ -88,7 +89,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   private TaskStateValues clear(Caller caller, ClearTaskStateRequest request) {
     StateKey key = new StateKey(request.getJob(), request.getTask());
     var _ = editableNames(caller, key);
-    change(new Command.SetTaskState(key, Map.of(), ""));
+    change(new SetTaskState(key, Map.of(), ""));
     return message(unset(key));
   }
 

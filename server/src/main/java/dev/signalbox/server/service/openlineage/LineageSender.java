@@ -1,10 +1,10 @@
 package dev.signalbox.server.service.openlineage;
 
+import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.openlineage.LineageEvent;
 import dev.signalbox.core.openlineage.LineageOutbox;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.platform.config.OpenLineageConfig;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.raft.replica.ReplicatedState;
@@ -44,7 +44,7 @@ public final class LineageSender {
   private volatile boolean busy;
 
   /** Ahead of the state until it has been recorded there. */
-  private Command.LineageSent progress = new Command.LineageSent(0, false);
+  private LineageCommand.LineageSent progress = new LineageCommand.LineageSent(0, false);
 
   private int failures;
   private int ambiguousAnswers;
@@ -74,7 +74,7 @@ public final class LineageSender {
     if (decides && outbox.enabled() != config.hasEndpoint()) {
       busy = true;
       leader
-          .report(new Command.EnableLineage(config.hasEndpoint()))
+          .report(new LineageCommand.EnableLineage(config.hasEndpoint()))
           .whenComplete((_, _) -> busy = false);
     } else if (config.hasEndpoint() && outbox.pending() > 0 && isDue()) {
       busy = true;
@@ -149,7 +149,7 @@ public final class LineageSender {
   }
 
   private void advance(long next, boolean dropped) {
-    progress = new Command.LineageSent(next, dropped);
+    progress = new LineageCommand.LineageSent(next, dropped);
     failures = 0;
     ambiguousAnswers = 0;
   }

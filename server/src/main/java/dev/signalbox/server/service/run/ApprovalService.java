@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.run.ApprovalOutcomes;
+import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.SignalboxGrpc;
@@ -10,11 +12,9 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -56,7 +56,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     Map<String, String> inputs = approved ? request.getInputsMap() : Map.of();
     TaskValues.check(inputs, ErrorCode.APPROVAL_INVALID);
     var answer =
-        new Command.AnswerApproval(
+        new AnswerApproval(
             run.id(),
             request.getTask(),
             approved,
@@ -78,14 +78,14 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
   }
 
   /** Clients repeat an answer whose response was lost. */
-  private static boolean isRecorded(Command.AnswerApproval answer, Run run, int task) {
+  private static boolean isRecorded(AnswerApproval answer, Run run, int task) {
     if (!(run.taskSpec(task).action() instanceof Action.Approval approval)) {
       return false;
     }
     Outcome outcome =
         answer.approved()
-            ? Approvals.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), FeatureLevel.CURRENT)
-            : Approvals.rejected(answer.by(), answer.reason());
+            ? ApprovalOutcomes.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), FeatureLevel.CURRENT)
+            : ApprovalOutcomes.rejected(answer.by(), answer.reason());
     return run.task(task)
             .last()
             .filter(last -> last.state() == outcome.state())

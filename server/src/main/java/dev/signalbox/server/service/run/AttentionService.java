@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.ListFailuresRequest;
 import dev.signalbox.api.v1.ListFailuresResponse;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
-import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.replica.RunHistory;

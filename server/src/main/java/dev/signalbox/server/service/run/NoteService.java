@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.note.ChangeNote;
 import com.google.common.hash.Hashing;
 import dev.signalbox.api.v1.AddNoteRequest;
 import dev.signalbox.api.v1.DeleteNoteRequest;
@@ -11,10 +12,9 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.RunNote;
-import dev.signalbox.core.state.RunNotes;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.RunNote;
+import dev.signalbox.core.note.RunNotes;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -97,7 +97,7 @@ public record NoteService(RunFinder runs, Proposals proposals) {
 
   private void change(RunNote note) {
     Decision decision =
-        proposals.propose(new Command.ChangeNote(note)).toCompletableFuture().join();
+        proposals.propose(new ChangeNote(note)).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }

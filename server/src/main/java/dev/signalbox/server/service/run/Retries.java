@@ -104,8 +104,8 @@ final class Retries {
   private Submission withDetails(Submission plain) {
     Submission retry =
         options.getLatest()
-            ? RunMetadata.withCommit(plain, jobs)
-            : RunMetadata.withCommitOf(before, plain);
+            ? jobs.withCommit(plain)
+            : RunMetadata.withCommit(plain, RunMetadata.of(before).commit());
     return runs.replica().levels().latest().has(Feature.DATASETS)
         ? RunMetadata.repeating(before, retry)
         : retry;

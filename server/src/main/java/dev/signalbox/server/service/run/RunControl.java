@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.MarkRequest;
@@ -10,8 +11,8 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -120,7 +121,7 @@ public record RunControl(
                     caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
 
     Command mark =
-        new Command.MarkTask(
+        new RunCommand.MarkTask(
             reference.run(),
             Bounds.cut(request.getTask(), Bounds.NAME_CHARS_MAX),
             state,

@@ -16,7 +16,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
@@ -12,9 +13,8 @@ import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.state.ScheduleCommands;
+import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
@@ -62,7 +62,7 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
     var context =
         new RunContext(
             replica.jobs(), replica.state().values()::variable, replica.levels().latest());
-    Submission dated = replica.read(state -> ScheduleCommands.withLatest(state, next));
+    Submission dated = replica.read(state -> ScheduleDecisions.withLatest(state, next));
     Plan plan = RetryPlanner.plan(dated, new EarlierResults(earlier, context), selection, context);
     String owner =
         earlier.isEmpty() ? "job " + next.spec().name() : "run " + earlier.getFirst().id();
@@ -97,7 +97,7 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
 
   /** The reused outputs travel through the log together with the job. */
   static Submission checkSize(Submission submission) {
-    if (Entry.encode(new Command.SubmitRun(submission)).length > Proposals.COMMAND_BYTES_MAX) {
+    if (Entry.encode(new RunCommand.SubmitRun(submission)).length > Proposals.COMMAND_BYTES_MAX) {
       throw rejected(
           "tasks", "the job and the reused results exceed 3 MiB together; run all tasks");
     }

@@ -22,7 +22,7 @@ import dev.signalbox.core.registry.Webhook;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.RequestLookup;
+import dev.signalbox.core.request.RequestLookup;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.platform.metrics.Scrape;

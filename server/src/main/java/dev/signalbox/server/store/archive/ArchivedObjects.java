@@ -1,9 +1,9 @@
 package dev.signalbox.server.store.archive;
 
+import dev.signalbox.core.setting.Settings;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import dev.signalbox.core.auth.ArchiveOwner;
-import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.server.platform.bucket.Bucket;
 import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.platform.disk.ReadableFile;
@@ -51,12 +51,12 @@ public final class ArchivedObjects {
   }
 
   private final @Nullable Connection connection;
-  private final Supplier<AuthState> state;
+  private final Supplier<Settings> state;
   private final ReadBarrier barrier;
   private volatile boolean caughtUp;
 
   /** The bucket is null if this server has none. */
-  public ArchivedObjects(@Nullable Bucket bucket, Supplier<AuthState> state, ReadBarrier barrier) {
+  public ArchivedObjects(@Nullable Bucket bucket, Supplier<Settings> state, ReadBarrier barrier) {
     this.connection = bucket == null ? null : Connection.to(bucket);
     this.state = state;
     this.barrier = barrier;
@@ -64,7 +64,7 @@ public final class ArchivedObjects {
 
   public static ArchivedObjects none() {
     return new ArchivedObjects(
-        null, () -> AuthState.NONE, _ -> CompletableFuture.completedFuture(true));
+        null, () -> Settings.NONE, _ -> CompletableFuture.completedFuture(true));
   }
 
   /** Whether a missing file may have moved. */

@@ -1,13 +1,13 @@
 package dev.signalbox.server.worker.session;
 
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.Begin;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.worker.session.WorkerPort;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * it; messages are made and sent on a thread of their own, for who tells holds the state's lock.
  */
 final class ConnectedWorker implements WorkerPort {
-  private final Command.RegisterWorker worker;
+  private final QueueCommand.RegisterWorker worker;
   private final ServerCallStreamObserver<WorkResponse> stream;
   private final LongSupplier index;
   private final UnaryOperator<TaskSecrets> opening;
@@ -45,7 +45,7 @@ final class ConnectedWorker implements WorkerPort {
    * @param opening opens the secrets of an attempt, for which the worker has no key
    */
   ConnectedWorker(
-      Command.RegisterWorker worker,
+      QueueCommand.RegisterWorker worker,
       ServerCallStreamObserver<WorkResponse> stream,
       LongSupplier index,
       UnaryOperator<TaskSecrets> opening) {
@@ -55,7 +55,7 @@ final class ConnectedWorker implements WorkerPort {
     this.opening = opening;
   }
 
-  Command.RegisterWorker worker() {
+  QueueCommand.RegisterWorker worker() {
     return worker;
   }
 

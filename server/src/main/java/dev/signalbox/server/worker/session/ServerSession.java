@@ -1,5 +1,7 @@
 package dev.signalbox.server.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
@@ -16,9 +18,9 @@ import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capability;
 import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.DecisionCodec;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Builds;
@@ -76,12 +78,12 @@ public final class ServerSession implements Reports, AutoCloseable {
    * @param intervalMs the last renewal interval that a server has given it, or 0
    */
   public record Self(
-      Command.RegisterWorker worker,
+      QueueCommand.RegisterWorker worker,
       AtomicLong seen,
       Path outputs,
       AtomicLong intervalMs,
       CapabilityChecks capabilities) {
-    public Self(Command.RegisterWorker worker, AtomicLong seen, Path outputs) {
+    public Self(QueueCommand.RegisterWorker worker, AtomicLong seen, Path outputs) {
       this(worker, seen, outputs, new AtomicLong(), CapabilityChecks.passing());
     }
   }
@@ -192,7 +194,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     Capabilities found = self.capabilities().poll();
     if (found.results().size() == wanted.size() || !found.equals(reported)) {
       reported = found;
-      var _ = report(new Command.ReportCapabilities(self.worker().worker(), found));
+      var _ = report(new QueueCommand.ReportCapabilities(self.worker().worker(), found));
     }
   }
 
@@ -333,14 +335,14 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   @Override
   public CompletionStage<Decision> report(Command command) {
-    if (oldServer && command instanceof Command.ReportEnded end && !end.datasets().isNone()) {
+    if (oldServer && command instanceof AttemptCommand.ReportEnded end && !end.datasets().isNone()) {
       // The server would fail to decode it, however often it is repeated.
       return CompletableFuture.completedStage(
           new Decision.Rejected(
               Decision.Reason.FEATURE_LEVEL, "datasets need feature level 4; upgrade the servers"));
     }
     Command readable =
-        (oldServer && command instanceof Command.ReportEnded end)
+        (oldServer && command instanceof AttemptCommand.ReportEnded end)
             ? end.withoutOutputBytes()
             : command;
     CompletableFuture<Decision> decided = new CompletableFuture<>();
@@ -357,7 +359,7 @@ public final class ServerSession implements Reports, AutoCloseable {
               public void onNext(ReportResponse answer) {
                 Decision decision = DecisionCodec.decode(answer.getDecision().toByteArray());
                 if (decision instanceof Decision.Rejected
-                    && command instanceof Command.ReportEnded end) {
+                    && command instanceof AttemptCommand.ReportEnded end) {
                   uploads.forget(end.key());
                 }
                 decided.complete(decision);

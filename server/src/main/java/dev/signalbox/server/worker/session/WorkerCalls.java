@@ -1,5 +1,7 @@
 package dev.signalbox.server.worker.session;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.CheckIdentityResponse;
 import dev.signalbox.api.members.v1.GoOnRequest;
@@ -25,8 +27,8 @@ import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.DecisionCodec;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
@@ -161,7 +163,7 @@ public final class WorkerCalls implements AutoCloseable {
     WorkerId id = new WorkerId(request.getWorker());
     ConnectedWorker worker =
         new ConnectedWorker(
-            new Command.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
+            new QueueCommand.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
             stream,
             replica::index,
             decrypt);
@@ -294,11 +296,11 @@ public final class WorkerCalls implements AutoCloseable {
     Command command = Entry.decodeCommand(request.getCommand().toByteArray());
     Caller caller = call.caller();
     switch (command) {
-      case Command.ReportChildren report -> requireOwn(caller, report.key());
-      case Command.ReportWaiting report -> requireOwn(caller, report.key());
-      case Command.ReportStarted report -> requireOwn(caller, report.key());
-      case Command.ReportEnded report -> requireOwn(caller, report.key());
-      case Command.ReportCapabilities report -> requireSelf(caller, report.worker().value());
+      case AttemptCommand.ReportChildren report -> requireOwn(caller, report.key());
+      case AttemptCommand.ReportWaiting report -> requireOwn(caller, report.key());
+      case AttemptCommand.ReportStarted report -> requireOwn(caller, report.key());
+      case AttemptCommand.ReportEnded report -> requireOwn(caller, report.key());
+      case QueueCommand.ReportCapabilities report -> requireSelf(caller, report.worker().value());
       default ->
           throw Status.INVALID_ARGUMENT.withDescription("not a worker's report").asException();
     }

@@ -3,8 +3,8 @@ package dev.signalbox.server.ops.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.core.auth.BackupPlan;
-import dev.signalbox.core.auth.BackupProgress;
+import dev.signalbox.core.backup.BackupPlan;
+import dev.signalbox.core.backup.BackupProgress;
 import dev.signalbox.server.platform.config.S3Config;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,10 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -14,8 +19,8 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Metrics;
 import dev.signalbox.server.platform.metrics.Scrape;
@@ -49,7 +54,7 @@ class StateMetricsTest {
   }
 
   private void register(List<String> names) {
-    apply(new Command.ChangeJobs(names.stream().map(StateMetricsTest::scheduled).toList(), ""));
+    apply(new RegistryCommand.ChangeJobs(names.stream().map(StateMetricsTest::scheduled).toList(), ""));
   }
 
   private static JobChange scheduled(String name) {
@@ -60,12 +65,12 @@ class StateMetricsTest {
   private void planTickIn(String job, long inMs) {
     long knownMs = state.plans().get(job).orElseThrow().knownMs();
     Tick tick = new Tick(nowMs + inMs, nowMs, 0);
-    apply(new Command.PlanTicks(job, knownMs, List.of(tick), tick.timeMs()));
+    apply(new ScheduleCommand.PlanTicks(job, knownMs, List.of(tick), tick.timeMs()));
   }
 
   private void submit(String queue) {
     apply(
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(new JobSpec("file", Map.of(), queue, 0, List.of(TASK)))));
   }
 
@@ -86,11 +91,11 @@ class StateMetricsTest {
   @Test
   void aQueueIsAsOldAsItsOldestRunThatIsNotPaused() {
     register(List.of("paused"));
-    apply(new Command.PauseJob("paused", true));
+    apply(new RegistryCommand.PauseJob("paused", true));
     apply(
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("paused", TASK)).withOrigin(Origin.ofVersion(1))));
-    apply(new Command.ConfigureQueue("etl", 3));
+    apply(new QueueCommand.ConfigureQueue("etl", 3));
     for (String queue : List.of("default", "default", "etl")) {
       nowMs += 10_000;
       submit(queue);
@@ -119,7 +124,7 @@ class StateMetricsTest {
             "signalbox_schedule_overdue_seconds{job_name=\"job\"} 90",
             "signalbox_schedules_overdue 1");
 
-    apply(new Command.PassTime());
+    apply(new ClusterCommand.PassTime());
     nowMs += 7_000;
     assertThat(series(1_000))
         .contains(
@@ -134,11 +139,11 @@ class StateMetricsTest {
   @Test
   void removedJobsAndQueuesHaveNoSeries() {
     register(List.of("gone"));
-    apply(new Command.ConfigureQueue("gone", 1));
+    apply(new QueueCommand.ConfigureQueue("gone", 1));
     assertThat(series(1_000)).filteredOn(line -> line.contains("gone")).hasSize(7);
 
-    apply(new Command.ChangeJobs(List.of(new JobChange("gone", 1, null)), ""));
-    apply(new Command.ConfigureQueue("gone", 0));
+    apply(new RegistryCommand.ChangeJobs(List.of(new JobChange("gone", 1, null)), ""));
+    apply(new QueueCommand.ConfigureQueue("gone", 0));
 
     assertThat(series(1_000)).noneMatch(line -> line.contains("gone"));
   }
@@ -147,8 +152,8 @@ class StateMetricsTest {
   void beyondTheLimitWhatNeedsAttentionStaysAndTheRestIsCounted() {
     register(IntStream.range(0, 10_000).mapToObj(n -> "job-" + n).toList());
     for (int n = 0; n < 900; n++) {
-      apply(new Command.ConfigureQueue("queue-" + n, 1));
-      apply(new Command.RegisterWorker(new WorkerId("w" + n), 2));
+      apply(new QueueCommand.ConfigureQueue("queue-" + n, 1));
+      apply(new QueueCommand.RegisterWorker(new WorkerId("w" + n), 2));
     }
     submit("queue-99");
     planTickIn("job-9999", 1_000);
@@ -201,7 +206,7 @@ class StateMetricsTest {
               List.of(new JobDatasets.MaxAge("orders", ageMs)));
       String name = "j" + ageMs;
       apply(
-          new Command.ChangeJobs(
+          new RegistryCommand.ChangeJobs(
               List.of(
                   new JobChange(
                       name,
@@ -211,7 +216,7 @@ class StateMetricsTest {
               ""));
     }
     nowMs += 7_000;
-    apply(new Command.PassTime());
+    apply(new ClusterCommand.PassTime());
     assertThat(series(1_000))
         .contains(
             "signalbox_datasets_stale 1",

@@ -1,10 +1,11 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.State;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -16,7 +17,7 @@ class FillCommandsTest {
 
   private static FillCommands at(FeatureLevel level) {
     State state = new State(level);
-    WORKERS.forEach(worker -> state.apply(1, 0, new Command.RegisterWorker(worker, 1)));
+    WORKERS.forEach(worker -> state.apply(1, 0, new QueueCommand.RegisterWorker(worker, 1)));
     return new FillCommands(state, WORKERS.getFirst());
   }
 
@@ -26,7 +27,7 @@ class FillCommandsTest {
 
     commands.choose(WORKERS.subList(2, 100));
 
-    assertThat(commands.current()).isEqualTo(new Command.FillSlotsExcept(WORKERS.subList(0, 2)));
+    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlotsExcept(WORKERS.subList(0, 2)));
   }
 
   @Test
@@ -35,7 +36,7 @@ class FillCommandsTest {
 
     commands.choose(WORKERS.subList(0, 20));
 
-    assertThat(commands.current()).isEqualTo(new Command.FillSlots(WORKERS.subList(0, 20)));
+    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlots(WORKERS.subList(0, 20)));
   }
 
   @Test
@@ -46,9 +47,9 @@ class FillCommandsTest {
 
     commands.registering(added);
 
-    assertThat(commands.current()).isEqualTo(new Command.FillSlotsExcept(List.of(added)));
+    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlotsExcept(List.of(added)));
     commands.choose(WORKERS);
-    assertThat(commands.current()).isEqualTo(new Command.FillSlotsExcept(List.of(added)));
+    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlotsExcept(List.of(added)));
   }
 
   @Test
@@ -57,6 +58,6 @@ class FillCommandsTest {
 
     commands.choose(WORKERS);
 
-    assertThat(commands.current()).isEqualTo(new Command.FillSlots(WORKERS));
+    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlots(WORKERS));
   }
 }

@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.State;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -15,8 +15,8 @@ class LeaseLengthTest {
 
   private static State withTwoWorkers(FeatureLevel level) {
     State state = new State(level);
-    state.apply(1, 0, new Command.RegisterWorker(new WorkerId("a"), 1));
-    state.apply(2, 0, new Command.RegisterWorker(new WorkerId("b"), 1));
+    state.apply(1, 0, new QueueCommand.RegisterWorker(new WorkerId("a"), 1));
+    state.apply(2, 0, new QueueCommand.RegisterWorker(new WorkerId("b"), 1));
     return state;
   }
 
@@ -37,7 +37,7 @@ class LeaseLengthTest {
     assertThat(length.inheritedMayLast(s(67))).isTrue();
     assertThat(length.due(s(67))).as("the next leader must wait as long").isEmpty();
     assertThat(length.inheritedMayLast(s(68))).isFalse();
-    assertThat(length.due(s(68))).contains(new Command.SetLease(SHORT.toMillis()));
+    assertThat(length.due(s(68))).contains(new QueueCommand.SetLease(SHORT.toMillis()));
   }
 
   @Test

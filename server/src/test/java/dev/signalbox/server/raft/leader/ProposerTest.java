@@ -1,10 +1,12 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.Log.Origin;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ProposerTest {
-  private static final Command SMALL = new Command.PassTime();
+  private static final Command SMALL = new ClusterCommand.PassTime();
 
   private final AtomicLong nowNs = new AtomicLong();
   private final FakeLog log = new FakeLog();
@@ -46,7 +48,7 @@ final class ProposerTest {
 
   @Test
   void aCommandThatNoEntryHasRoomForIsRefusedAtOnce() {
-    Command large = new Command.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX), 1);
+    Command large = new QueueCommand.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX), 1);
     assertThatThrownBy(() -> proposer.propose(large, Origin.INTERNAL))
         .isInstanceOf(IllegalArgumentException.class);
     proposer.propose(SMALL, Origin.INTERNAL);
@@ -55,7 +57,7 @@ final class ProposerTest {
 
   @Test
   void whatWaitsSharesEntriesThatTheLogTakes() {
-    Command third = new Command.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX / 3), 1);
+    Command third = new QueueCommand.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX / 3), 1);
     for (int i = 0; i < 9; i++) {
       proposer.propose(third, i % 2 == 0 ? Origin.INTERNAL : Origin.CLIENT);
     }

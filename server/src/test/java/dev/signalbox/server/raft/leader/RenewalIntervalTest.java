@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.State;
 import java.time.Duration;
 import java.util.List;
@@ -16,9 +16,9 @@ class RenewalIntervalTest {
   private static State state(FeatureLevel level, int workers, long leaseMs) {
     State state = new State(level);
     for (int i = 0; i < workers; i++) {
-      state.apply(1, 0, new Command.RegisterWorker(new WorkerId("w" + i), 1));
+      state.apply(1, 0, new QueueCommand.RegisterWorker(new WorkerId("w" + i), 1));
     }
-    state.apply(2, 0, new Command.SetLease(leaseMs));
+    state.apply(2, 0, new QueueCommand.SetLease(leaseMs));
     return state;
   }
 

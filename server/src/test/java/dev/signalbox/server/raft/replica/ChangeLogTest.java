@@ -1,5 +1,9 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -10,7 +14,7 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.state.State;
 import java.time.Duration;
 import java.util.List;
@@ -66,14 +70,14 @@ class ChangeLogTest {
 
   @Test
   void onlyAVisibleChangeWakesAReader() throws Exception {
-    Command worker = new Command.RegisterWorker(new WorkerId("w1"), 1);
+    Command worker = new QueueCommand.RegisterWorker(new WorkerId("w1"), 1);
     log.append(1, apply(1, worker));
     var _ = reader.after(1);
 
-    log.append(2, apply(2, worker, new Command.PassTime(), new Command.FillSlots(List.of())));
+    log.append(2, apply(2, worker, new ClusterCommand.PassTime(), new AttemptCommand.FillSlots(List.of())));
     assertThat(waiter.await(Duration.ZERO)).isFalse();
 
-    log.append(3, apply(3, new Command.SetQueue("etl/load", 2)));
+    log.append(3, apply(3, new QueueCommand.SetQueue("etl/load", 2)));
     assertThat(waiter.await(Duration.ZERO)).isTrue();
   }
 
@@ -85,8 +89,8 @@ class ChangeLogTest {
     List<StateChange> changes =
         apply(
             7,
-            new Command.SubmitRun(Submission.of(job)),
-            new Command.CancelRun(id, StopCause.CANCEL, ""));
+            new RunCommand.SubmitRun(Submission.of(job)),
+            new RunCommand.CancelRun(id, StopCause.CANCEL, ""));
 
     assertThat(changes).endsWith(new StateChange.OfRun(7, "etl/load", id, RunState.CANCELLED));
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,8 +12,8 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
@@ -60,7 +62,7 @@ final class ForwarderTest {
   }
 
   private static Command set(String value) {
-    return new Command.ShareValue(SharedValue.Kind.VARIABLE, "x", value, "");
+    return new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", value, "");
   }
 
   private static void assertFails(CompletableFuture<Decision> outcome, Kind kind) {
@@ -83,7 +85,7 @@ final class ForwarderTest {
 
   @Test
   void submissionWithoutAnIdIsResentAndRunsOnce() {
-    var outcome = forward(new Command.SubmitRun(SUBMISSION), Kind.OUTCOME_UNKNOWN);
+    var outcome = forward(new RunCommand.SubmitRun(SUBMISSION), Kind.OUTCOME_UNKNOWN);
     timers.advance(100);
     assertThat(outcome).isCompletedWithValue(new Decision.Existing(new RunId(1)));
     assertThat(state.liveRuns()).isOne();
@@ -102,7 +104,7 @@ final class ForwarderTest {
   void withOlderServersASubmissionIsResentIfItHasAnId() {
     state = new State(FeatureLevel.L3);
     var outcome =
-        forward(new Command.SubmitRun(SUBMISSION.withRequestId("a")), Kind.OUTCOME_UNKNOWN);
+        forward(new RunCommand.SubmitRun(SUBMISSION.withRequestId("a")), Kind.OUTCOME_UNKNOWN);
     timers.advance(100);
     assertThat(outcome).isCompletedWithValue(new Decision.Existing(new RunId(1)));
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -8,8 +10,8 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -17,9 +19,9 @@ import org.junit.jupiter.api.Test;
 class LevelGateTest {
   @Test
   void aRejectedItemStaysOutOfTheLogAndKeepsItsPlaceInTheBatch() {
-    Command old = new Command.PassTime();
+    Command old = new ClusterCommand.PassTime();
     Action sql = new Action.Sql("select 1", "default", "", false, true);
-    Command recent = new Command.SubmitRun(Submission.of(JobSpec.of("j", TaskSpec.of("t", sql))));
+    Command recent = new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", TaskSpec.of("t", sql))));
     Decision logged = new Decision.Existing(new RunId(1));
 
     var outcomes =

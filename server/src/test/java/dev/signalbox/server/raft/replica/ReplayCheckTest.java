@@ -1,5 +1,7 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -9,8 +11,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.store.history.HistoryArchive;
 import dev.signalbox.server.store.history.HistoryConfig;
@@ -24,15 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReplayCheckTest {
   /** Stands for a command that the replay rejects. */
-  private static final Command DROPPED = new Command.PassTime();
+  private static final Command DROPPED = new ClusterCommand.PassTime();
 
   private static Command submit(String name) {
-    return new Command.SubmitRun(
+    return new RunCommand.SubmitRun(
         Submission.of(JobSpec.of(name, TaskSpec.of("t", new Action.Fake("succeed")))));
   }
 
   private static Command cancel(long run) {
-    return new Command.CancelRun(new RunId(run), StopCause.CANCEL, "");
+    return new RunCommand.CancelRun(new RunId(run), StopCause.CANCEL, "");
   }
 
   private static void apply(List<Command> log, BiConsumer<State, List<Run>> after) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.run.AttemptKey;
@@ -8,8 +9,7 @@ import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
@@ -63,7 +63,7 @@ public final class StateApplierTest {
 
   @Test
   void aLeaderThatNobodyAnswersLetsNoWorkerGoOn() {
-    Command.RegisterWorker other = new Command.RegisterWorker(new WorkerId("w2"), 4);
+    QueueCommand.RegisterWorker other = new QueueCommand.RegisterWorker(new WorkerId("w2"), 4);
     group.confirmed = true;
     lead();
     replica.leases().renew(other, true);
@@ -84,7 +84,7 @@ public final class StateApplierTest {
 
   @Test
   void workerGetsNoLeaseWhileItsLossIsInTheLog() {
-    Command.RegisterWorker other = new Command.RegisterWorker(new WorkerId("w2"), 4);
+    QueueCommand.RegisterWorker other = new QueueCommand.RegisterWorker(new WorkerId("w2"), 4);
     group.confirmed = true;
     lead();
     replica.leases().renew(other, true);

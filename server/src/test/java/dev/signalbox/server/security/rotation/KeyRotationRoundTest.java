@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.rotation;
 
+import dev.signalbox.core.access.ValueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +9,6 @@ import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.SecretKeyRing;
-import dev.signalbox.core.state.Command;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.platform.tls.TlsDirectory;
@@ -48,7 +48,7 @@ class KeyRotationRoundTest {
   }
 
   private void set(Kind kind, String name, String text) {
-    var _ = store.proposals().propose(new Command.ShareValue(kind, name, text, "etl-user"));
+    var _ = store.proposals().propose(new ValueCommand.ShareValue(kind, name, text, "etl-user"));
   }
 
   private String stored(Kind kind, String name) {

@@ -1,5 +1,7 @@
 package dev.signalbox.server.security.sso;
 
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +12,6 @@ import dev.signalbox.api.v1.ListGroupsResponse;
 import dev.signalbox.api.v1.ProviderInfo;
 import dev.signalbox.api.v1.ProviderSettings;
 import dev.signalbox.api.v1.TokenInfo;
-import dev.signalbox.core.auth.AuthCodec;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.server.rpc.ServiceException;
@@ -84,7 +85,7 @@ final class ProviderCallsTest {
   @Test
   void theSecretIsStoredEncryptedAndStaysWithItsClient() {
     ProviderInfo info = sso.settings.set(sso.request().setClientSecret("s3cret").build());
-    assertThat(info.toString() + sso.store.now().all()).doesNotContain("s3cret");
+    assertThat(info.toString() + sso.store.replica().state().settings().all()).doesNotContain("s3cret");
     var _ = sso.settings.set(sso.request().setKeepClientSecret(true).build());
     assertThat(deviceRequest().authorization()).isEqualTo("Basic c2lnbmFsYm94OnMzY3JldA==");
     provider.respond(
@@ -128,9 +129,9 @@ final class ProviderCallsTest {
   void theRecordsSurviveEncoding() {
     var _ = sso.settings.set(sso.request().setClientSecret("s3cret").build());
     ByteWriter out = new ByteWriter(0);
-    AuthCodec.write(sso.store.now().all(), out);
-    assertThat(AuthCodec.read(new ByteReader(out.toByteArray())))
-        .isEqualTo(sso.store.now().all())
+    SettingCodec.write(sso.store.replica().state().settings().all(), out);
+    assertThat(Entry.SETTINGS.read(new ByteReader(out.toByteArray())))
+        .isEqualTo(sso.store.replica().state().settings().all())
         .hasSize(3);
   }
 

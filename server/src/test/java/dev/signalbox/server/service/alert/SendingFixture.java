@@ -1,13 +1,14 @@
 package dev.signalbox.server.service.alert;
 
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.platform.config.AlertConfig;
 import dev.signalbox.server.platform.config.MailConfig;
 import java.util.List;
@@ -86,7 +87,7 @@ final class SendingFixture implements AlertSender.Port {
 
   @Override
   public CompletionStage<Decision> report(Command command) {
-    Command.AlertTried tried = (Command.AlertTried) command;
+    AlertCommand.AlertTried tried = (AlertCommand.AlertTried) command;
     alerts = alerts.tried(tried.channel(), tried.number(), tried.error(), nowMs, level);
     return CompletableFuture.completedStage(null);
   }

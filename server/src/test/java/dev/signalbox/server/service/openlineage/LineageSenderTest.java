@@ -1,5 +1,8 @@
 package dev.signalbox.server.service.openlineage;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,8 +22,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.platform.config.OpenLineageConfig;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.alert.AlertSender;
@@ -58,7 +61,7 @@ final class LineageSenderTest implements AlertSender.Port {
     endpoint.start();
     sender = sender("http://127.0.0.1:" + endpoint.getAddress().getPort());
     pass(1);
-    apply(new Command.RegisterWorker(WORKER, 1));
+    apply(new QueueCommand.RegisterWorker(WORKER, 1));
   }
 
   @AfterEach
@@ -103,7 +106,7 @@ final class LineageSenderTest implements AlertSender.Port {
             .with(TaskOption.DATASETS, new DatasetUse(List.of("raw"), List.of("orders")));
     RunId id = new RunId(replica.state().nextRun());
     apply(
-        new Command.SubmitRun(
+        new RunCommand.SubmitRun(
             Submission.of(JobSpec.of("etl/load", task))
                 .withParams(
                     Map.of(
@@ -113,9 +116,9 @@ final class LineageSenderTest implements AlertSender.Port {
                         "2026-01-30T00:00:00Z",
                         "window_end",
                         "2026-01-31T00:00:00Z"))));
-    apply(new Command.AssignAttempt(id, 0, 1, WORKER));
+    apply(new AttemptCommand.AssignAttempt(id, 0, 1, WORKER));
     Run run = replica.state().run(id).orElseThrow();
-    apply(new Command.ReportEnded(run.key(0, run.liveAttempt(0)), Outcome.exited(exitCode), 0, 0));
+    apply(new AttemptCommand.ReportEnded(run.key(0, run.liveAttempt(0)), Outcome.exited(exitCode), 0, 0));
   }
 
   private List<String> types() {

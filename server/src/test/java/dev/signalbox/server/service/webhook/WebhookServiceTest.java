@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.webhook;
 
+import dev.signalbox.core.submission.RunCommand;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,8 +14,8 @@ import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.Caller;
@@ -55,7 +56,7 @@ final class WebhookServiceTest {
 
     @Override
     public CompletionStage<Decision> submit(Submission run) {
-      return propose(new Command.SubmitRun(run));
+      return propose(new RunCommand.SubmitRun(run));
     }
 
     @Override
@@ -65,7 +66,7 @@ final class WebhookServiceTest {
 
     @Override
     public CompletionStage<Decision> cancel(RunId id, StopCause cause, String message) {
-      return propose(new Command.CancelRun(id, cause, message));
+      return propose(new RunCommand.CancelRun(id, cause, message));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.signalbox.e2e.cluster;
 
+import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.members.v1.Held;
@@ -7,8 +8,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
-import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ThreeServers;
@@ -87,7 +87,7 @@ class FleetFailoverTest {
     List<String> seeds = List.of(servers.get(0).address());
     String key = new JoiningServer(seeds, Optional.empty(), CALLS).enroll("w", "").getKey();
     for (int i = 0; i < WORKERS; i++) {
-      var registration = new Command.RegisterWorker(new WorkerId("w" + i), SLOTS, List.of());
+      var registration = new QueueCommand.RegisterWorker(new WorkerId("w" + i), SLOTS, List.of());
       var self = new ServerSession.Self(registration, new AtomicLong(), outputs);
       List<String> addresses = List.of(servers.addresses(i).split(",", -1));
       IdleWorker worker = new IdleWorker();

@@ -13,7 +13,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.Script;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command.RegisterWorker;
+import dev.signalbox.core.queue.QueueCommand.RegisterWorker;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.e2e.support.Await;

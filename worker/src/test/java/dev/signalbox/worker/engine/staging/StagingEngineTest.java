@@ -8,7 +8,7 @@ import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.files.BlobPort;

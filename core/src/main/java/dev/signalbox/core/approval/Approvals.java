@@ -1,0 +1,83 @@
+package dev.signalbox.core.approval;
+
+import dev.signalbox.core.run.JobLookup;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Triggers;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The rules of approvals. An open approval is a live wait-for attempt, which an answer ends, so
+ * timeouts, cancellation and lost workers need no rules of their own.
+ */
+public final class Approvals {
+  private Approvals() {}
+
+  /** Whether the task can be answered now. */
+  public static boolean isOpen(Run run, int task) {
+    return run.taskSpec(task).isApproval()
+        && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent();
+  }
+
+  /** The question with its references replaced; as written if one has no value. */
+  public static String question(Action.Approval approval, Resolver resolver) {
+    try {
+      return resolver.text(approval.question());
+    } catch (ExpressionException e) {
+      return approval.question();
+    }
+  }
+
+  /** Whether the task is an approval, or would get one when it is expanded. */
+  public static boolean isOrContains(TaskSpec task, JobLookup jobs) {
+    return isOrContains(task, jobs, new TreeSet<>());
+  }
+
+  private static boolean isOrContains(TaskSpec task, JobLookup jobs, Set<String> seen) {
+    return task.isApproval()
+        || (task.action() instanceof Action.NestedJob nested
+            && !nested.begun()
+            && seen.add(nested.name())
+            && jobs.called(nested.name()).stream()
+                .flatMap(job -> job.spec().tasks().stream())
+                .anyMatch(inner -> isOrContains(inner, jobs, seen)));
+  }
+
+  /** The missing approval that a mark of the task would skip, or let later tasks overtake. */
+  public static Optional<String> bypassedByMark(
+      Run run, int task, TaskState mark, JobLookup jobs) {
+    BitSet affected = run.spec().tasks().upstream(task);
+    affected.set(task);
+    if (mark == TaskState.SKIPPED) {
+      affected.or(run.spec().tasks().downstream(task));
+    }
+    return affected.stream()
+        .filter(
+            each ->
+                !run.task(each).state().terminal()
+                    || (mark == TaskState.SUCCEEDED && isWithheld(run, each)))
+        .mapToObj(run::taskSpec)
+        .filter(each -> isOrContains(each, jobs))
+        .map(TaskSpec::name)
+        .findFirst();
+  }
+
+  /** Whether an approval has ended without success, and not by its own condition. */
+  private static boolean isWithheld(Run run, int task) {
+    Task ended = run.task(task);
+    return ended.state().failure()
+        || (ended.state() == TaskState.SKIPPED
+            && (!ended.attempts().isEmpty()
+                || Reuse.resultOf(run, task).isPresent()
+                || !(Triggers.byRule(run, task) instanceof Triggers.Verdict.Start)));
+  }
+}

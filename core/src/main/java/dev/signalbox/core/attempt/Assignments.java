@@ -1,0 +1,123 @@
+package dev.signalbox.core.attempt;
+
+import dev.signalbox.core.approval.ApprovalDecisions;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.DetachedJobs;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.queue.Placement;
+import dev.signalbox.core.queue.Requirements;
+import dev.signalbox.core.queue.RunGroup;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.machine.Decision.Reason;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** Assigns ready tasks to workers, and starts the kinds that need none. */
+final class Assignments {
+  /** Bounds one entry's work for tasks that take no slot. The rest is assigned with the next. */
+  private static final int WAITS_MAX = 1_000;
+
+  private Assignments() {}
+
+  static Decision fillSlots(Step<? extends AttemptView> step, List<WorkerId> workers) {
+    return fill(step, () -> Placement.next(step.state().lines(), workers));
+  }
+
+  static Decision fillSlotsExcept(Step<? extends AttemptView> step, List<WorkerId> excluded) {
+    Set<WorkerId> skipped = new TreeSet<>(Comparator.comparing(WorkerId::value));
+    skipped.addAll(excluded);
+    return fill(step, () -> Placement.nextExcept(step.state().lines(), skipped));
+  }
+
+  private static Decision fill(Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
+    Optional<Placement.Choice> next = placement.get();
+    int waits = 0;
+    while (next.isPresent() && waits < WAITS_MAX) {
+      TaskRef ref = next.get().task();
+      Run run = step.state().run(ref);
+      waits += Requirements.of(run.taskSpec(ref.task())).slot() ? 0 : 1;
+      if (run.task(ref.task()).state() == TaskState.READY) {
+        assign(step, run, ref.task(), next.get().worker().id());
+      } else {
+        // The first task of a queued run was skipped, and its other tasks can start now.
+        step.emit(new RunEvent.RunStarted(run.id(), step.state().clockMs()));
+      }
+      next = placement.get();
+    }
+    return step.accepted();
+  }
+
+  static Decision assign(Step<? extends AttemptView> step, AttemptCommand.AssignAttempt assign) {
+    AttemptView state = step.state();
+    Optional<Run> found = state.run(assign.run());
+    if (found.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_RUN, assign.run().toString());
+    }
+    Run run = found.get();
+    if (state.held(run)
+        || !mayStart(run, assign)
+        || !Requirements.of(run, assign.task()).claims().stream()
+            .allMatch(state.lines().pools()::hasRoom)) {
+      return Step.rejected(Reason.TASK_NOT_READY, run.id() + "/" + assign.task());
+    }
+    Optional<WorkerSlots> worker = state.worker(assign.worker());
+    if (worker.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_WORKER, assign.worker().value());
+    }
+    if (!state.lines().admits(run, assign.task(), worker.get())) {
+      return Step.rejected(Reason.TASK_NOT_READY, run.id() + "/" + assign.task());
+    }
+    if (worker.get().free() == 0 && Requirements.of(run.taskSpec(assign.task())).slot()) {
+      return Step.rejected(Reason.WORKER_FULL, assign.worker().value());
+    }
+    if (run.state() == RunState.QUEUED
+        && (state.queue(run.spec().queue()).filter(q -> q.free() > 0).isEmpty()
+            || state.lines().group(run.submission()).filter(RunGroup::full).isPresent())) {
+      return Step.rejected(Reason.QUEUE_FULL, run.spec().queue());
+    }
+    assign(step, run, assign.task(), assign.worker());
+    return step.accepted(run.id());
+  }
+
+  private static void assign(Step<? extends AttemptView> step, Run run, int task, WorkerId worker) {
+    AttemptView state = step.state();
+    if (run.state() == RunState.QUEUED) {
+      step.emit(new RunEvent.RunStarted(run.id(), state.clockMs()));
+    }
+    if (!TaskStateDecisions.read(step, run, task)) {
+      return;
+    }
+    step.emit(
+        new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
+    switch (run.taskSpec(task).action()) {
+      case Action.DetachedJob call -> DetachedJobs.start(step, run, task, call);
+      case Action.Approval approval when run.task(task).attempts().isEmpty() -> ApprovalDecisions.opened(step, run, task, approval);
+      case Action.DatasetWait _ -> step.checkWait(new TaskRef(run.id().value(), task));
+      default -> {}
+    }
+  }
+
+  private static boolean mayStart(Run run, AttemptCommand.AssignAttempt assign) {
+    if (assign.task() < 0 || assign.task() >= run.tasks().size() || run.stopped(assign.task())) {
+      return false;
+    }
+    Task task = run.task(assign.task());
+    return task.state() == TaskState.READY
+        && task.notBeforeMs() == 0
+        && task.attempts().size() + 1 == assign.attempt();
+  }
+
+}

@@ -1,0 +1,185 @@
+package dev.signalbox.core.attempt;
+
+import java.util.ArrayList;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.level.Feature;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.WorkerId;
+/** Assignments by the leader, and reports of workers. */
+public sealed interface AttemptCommand extends Command {
+  /** Assigns one task. It names the number that the attempt will get, so a repeat changes nothing. */
+  record AssignAttempt(RunId run, int task, int attempt, WorkerId worker) implements AttemptCommand {
+    private static final int TAG = 3;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).varint(run.value()).varint(task).varint(attempt).string(worker.value());
+    }
+  }
+
+  /** Assigns ready tasks to the free slots of these workers. The leader ends each entry with it, so that a task starts in the entry that makes it ready. */
+  record FillSlots(List<WorkerId> workers) implements AttemptCommand {
+    private static final int TAG = 10;
+
+    public FillSlots {
+      workers = List.copyOf(workers);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      writeIds(workers, out.u8(TAG));
+    }
+  }
+
+  /** The same as {@link FillSlots} with all other registered workers, sorted by id. */
+  record FillSlotsExcept(List<WorkerId> excluded) implements AttemptCommand {
+    private static final int TAG = 39;
+
+    public FillSlotsExcept {
+      excluded = List.copyOf(excluded);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      writeIds(excluded, out.uses(Feature.LARGE_CLUSTERS).u8(TAG));
+    }
+  }
+
+  /** Why an attempt does not run yet. */
+  record ReportWaiting(AttemptKey key, String why) implements AttemptCommand {
+    private static final int TAG = 30;
+
+    public ReportWaiting {
+      why = Bounds.message(why);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      writeKey(key, out.u8(TAG)).string(why);
+    }
+  }
+
+  /** The child tasks of a live attempt that have changed. */
+  record ReportChildren(AttemptKey key, List<ChildTask> children) implements AttemptCommand {
+    private static final int TAG = 44;
+
+    public ReportChildren {
+      children = List.copyOf(children);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      ChildTask.write(children, writeKey(key, out.uses(Feature.PYTHON_TASKS).u8(TAG)));
+    }
+  }
+
+  /** An attempt has started to run. */
+  record ReportStarted(AttemptKey key, long startedMs) implements AttemptCommand {
+    private static final int TAG = 4;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      writeKey(key, out.u8(TAG)).varint(startedMs);
+    }
+  }
+
+  /** An attempt has ended, and none of its processes is alive.
+ *
+ * @param startedMs when it started, if that may not have been reported; else 0
+ * @param random 0 to 1, for the jitter of a retry
+ */
+  record ReportEnded(
+      AttemptKey key, Outcome outcome, long startedMs, double random, DatasetReport datasets)
+      implements AttemptCommand {
+    private static final int TAG = 5;
+    private static final int WITH_DATASETS = 46;
+
+    public ReportEnded(AttemptKey key, Outcome outcome, long startedMs, double random) {
+      this(key, outcome, startedMs, random, DatasetReport.NONE);
+    }
+
+    /** For a cluster or server below level 4. */
+    public ReportEnded withoutOutputBytes() {
+      return new ReportEnded(key, outcome.withOutputBytes(0), startedMs, random, datasets);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      RunCodec.writeOutcome(outcome, writeKey(key, out.u8(datasets.isNone() ? TAG : WITH_DATASETS)));
+out.varint(startedMs).f64(random);
+if (!datasets.isNone()) {
+datasets.write(out);
+}
+    }
+  }
+
+  /** A worker's lease has expired, so its attempts are LOST. */
+  record LoseWorker(WorkerId worker, double random, boolean handsOverPods) implements AttemptCommand {
+    private static final int TAG = 8;
+    private static final int HANDING_OVER = 31;
+
+    /** As older logs have it, whose replay must decide as it did then: pods are lost, too. */
+    public LoseWorker(WorkerId worker, double random) {
+      this(worker, random, false);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(handsOverPods ? HANDING_OVER : TAG).string(worker.value()).f64(random);
+    }
+  }
+
+  /** Null if the tag belongs to another command. */
+  static @Nullable Command read(int tag, ByteReader in) {
+    return switch (tag) {
+      case AssignAttempt.TAG -> new AssignAttempt(new RunId(in.varint()), in.count(Integer.MAX_VALUE), in.count(Integer.MAX_VALUE), new WorkerId(in.string()));
+      case FillSlots.TAG -> new FillSlots(readIds(in));
+      case FillSlotsExcept.TAG -> new FillSlotsExcept(readIds(in));
+      case ReportWaiting.TAG -> new ReportWaiting(readKey(in), in.string());
+      case ReportChildren.TAG -> new ReportChildren(readKey(in), ChildTask.read(in));
+      case ReportStarted.TAG -> new ReportStarted(readKey(in), in.varint());
+      case ReportEnded.TAG, ReportEnded.WITH_DATASETS -> new ReportEnded(readKey(in), RunCodec.readOutcome(in), in.varint(), in.f64(), tag == ReportEnded.TAG ? DatasetReport.NONE : DatasetReport.read(in));
+      case LoseWorker.TAG, LoseWorker.HANDING_OVER -> new LoseWorker(new WorkerId(in.string()), in.f64(), tag != LoseWorker.TAG);
+      default -> null;
+    };
+  }
+
+  private static void writeIds(List<WorkerId> workers, ByteWriter out) {
+    out.varint(workers.size());
+    workers.forEach(worker -> out.string(worker.value()));
+  }
+
+  private static List<WorkerId> readIds(ByteReader in) {
+    int count = in.count(in.remaining());
+    List<WorkerId> workers = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      workers.add(new WorkerId(in.string()));
+    }
+    return workers;
+  }
+
+  private static ByteWriter writeKey(AttemptKey key, ByteWriter out) {
+    return out.varint(key.run().value())
+        .string(key.task())
+        .varint(key.number())
+        .varint(key.fence());
+  }
+
+  private static AttemptKey readKey(ByteReader in) {
+    return new AttemptKey(
+        new RunId(in.varint()), in.string(), in.count(Integer.MAX_VALUE), in.varint());
+  }
+
+}

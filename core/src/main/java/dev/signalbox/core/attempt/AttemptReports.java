@@ -1,0 +1,130 @@
+package dev.signalbox.core.attempt;
+
+import dev.signalbox.core.queue.QueueEvent;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunRules;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.validation.Engines;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the reports of workers. A report with a stale fence changes nothing. */
+public final class AttemptReports {
+  private AttemptReports() {}
+
+  public static Decision decide(Step<? extends AttemptView> step, AttemptCommand command) {
+    return switch (command) {
+      case AttemptCommand.AssignAttempt c -> Assignments.assign(step, c);
+      case AttemptCommand.FillSlots c -> Assignments.fillSlots(step, c.workers());
+      case AttemptCommand.FillSlotsExcept c -> Assignments.fillSlotsExcept(step, c.excluded());
+      case AttemptCommand.ReportWaiting c -> waiting(step, c.key(), c.why());
+      case AttemptCommand.ReportChildren c -> children(step, c);
+      case AttemptCommand.ReportStarted c -> started(step, c.key(), c.startedMs());
+      case AttemptCommand.ReportEnded c -> ended(step, c);
+      case AttemptCommand.LoseWorker c -> lose(step, c);
+    };
+  }
+
+  static Decision lose(Step<? extends AttemptView> step, AttemptCommand.LoseWorker loss) {
+    WorkerId id = loss.worker();
+    Optional<WorkerSlots> worker = step.state().worker(id);
+    if (worker.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_WORKER, id.value());
+    }
+    double jitter = loss.random();
+    for (TaskRef ref : List.copyOf(worker.get().held())) {
+      Run run = step.state().run(ref);
+      if (loss.handsOverPods() && mayHandOver(run, ref.task())) {
+        step.rulesOf(run.id()).handOver(ref.task());
+        continue;
+      }
+      // If the worker returns, it must stop the attempts that it has lost.
+      AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
+      step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
+      String why = "worker " + id + step.state().level().wording(" was lost", " is gone");
+      step.rulesOf(new RunId(ref.run())).attemptEnded(ref.task(), Outcome.lost(why), jitter);
+      // The golden ratio spreads the retries of attempts that were lost together.
+      jitter = (jitter + 0.618033988749895) % 1;
+    }
+    step.emit(new QueueEvent.WorkerLost(id));
+    return step.accepted();
+  }
+
+  private static boolean mayHandOver(Run run, int task) {
+    return Engines.isInPod(run.taskSpec(task))
+        && !run.liveAttempt(task).stop().requested()
+        && run.taskSpec(task).hasRoomAfter(run.task(task).attempts().size());
+  }
+
+  static Decision waiting(Step<? extends AttemptView> step, AttemptKey key, String why) {
+    int task = liveTask(step.state(), key);
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, key.toString());
+    }
+    step.rulesOf(key.run()).attemptWaiting(task, why);
+    return step.accepted(key.run());
+  }
+
+  static Decision children(Step<? extends AttemptView> step, AttemptCommand.ReportChildren report) {
+    int task = liveTask(step.state(), report.key());
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, report.key().toString());
+    }
+    step.rulesOf(report.key().run()).childrenReported(task, report.children());
+    return step.accepted();
+  }
+
+  static Decision started(Step<? extends AttemptView> step, AttemptKey key, long startedMs) {
+    int task = liveTask(step.state(), key);
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, key.toString());
+    }
+    step.rulesOf(key.run()).attemptStarted(task, startedMs);
+    return step.accepted(key.run());
+  }
+
+  static Decision ended(Step<? extends AttemptView> step, AttemptCommand.ReportEnded report) {
+    AttemptKey key = report.key();
+    int task = liveTask(step.state(), key);
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, key.toString());
+    }
+    RunRules rules = step.rulesOf(key.run());
+    if (report.startedMs() > 0) {
+      rules.attemptStarted(task, report.startedMs());
+    }
+    Run run = step.state().run(key.run()).orElseThrow();
+    Outcome checked = TaskStateDecisions.checked(step.state(), run, task, report.outcome());
+    rules.attemptEnded(
+        task, checked.withOutputBytes(report.outcome().outputBytes()), report.random());
+    return step.accepted(key.run());
+  }
+
+  /** The index of the task whose live attempt has exactly this key, or -1. */
+  private static int liveTask(AttemptView state, AttemptKey key) {
+    Optional<Run> run = state.run(key.run());
+    if (run.isEmpty()) {
+      return -1;
+    }
+    int task = run.get().spec().indexOf(key.task());
+    boolean live =
+        task >= 0
+            && run.get()
+                .task(task)
+                .live()
+                .filter(a -> a.number() == key.number() && a.fence() == key.fence())
+                .isPresent();
+    return live ? task : -1;
+  }
+}

@@ -1,0 +1,85 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.registry.JobDatasets;
+import dev.signalbox.core.text.Spans;
+import java.util.List;
+import java.util.Optional;
+
+/** Alerts once when a dataset exceeds a job's maximum age, and once when it is fresh again. */
+public final class FreshnessAlerts {
+  /** Bounds the work of one entry. The rest is due with the next. */
+  private static final int LIMITS_MAX = 1_000;
+
+  private FreshnessAlerts() {}
+
+  static void configure(
+      Step<? extends DatasetView> step, String job, List<JobDatasets.MaxAge> before, List<JobDatasets.MaxAge> after) {
+    Datasets datasets = step.state().datasets();
+    long nowMs = step.state().clockMs();
+    for (JobDatasets.MaxAge old : before) {
+      if (after.stream().noneMatch(each -> each.dataset().equals(old.dataset()))) {
+        datasets.limit(old.dataset(), job).ifPresent(limit -> DatasetsChanged.remove(step, limit));
+      }
+    }
+    for (JobDatasets.MaxAge limit : after) {
+      Optional<Freshness> old = datasets.limit(limit.dataset(), job);
+      long sinceMs =
+          old.map(Freshness::sinceMs)
+              .or(() -> datasets.get(limit.dataset()).map(dataset -> dataset.last().timeMs()))
+              .orElse(nowMs);
+      DatasetsChanged.store(step, 
+          new Freshness(
+              limit.dataset(),
+              job,
+              limit.ageMs(),
+              sinceMs,
+              old.filter(Freshness::stale).isPresent() && sinceMs + limit.ageMs() <= nowMs));
+    }
+  }
+
+  static void updated(Step<? extends DatasetView> step, String dataset) {
+    long nowMs = step.state().clockMs();
+    for (Freshness limit : step.state().datasets().limits(dataset)) {
+      DatasetsChanged.store(step, new Freshness(dataset, limit.job(), limit.maxAgeMs(), nowMs, false));
+      if (limit.stale()) {
+        alert(step, AlertEvent.RECOVERY, limit.job(), "dataset " + dataset + " is fresh again");
+      }
+    }
+  }
+
+  public static void passTime(Step<? extends DatasetView> step) {
+    DatasetView state = step.state();
+    for (int i = 0; i < LIMITS_MAX; i++) {
+      Freshness limit = state.datasets().nextStale().orElse(null);
+      if (limit == null || limit.dueMs() > state.clockMs()) {
+        return;
+      }
+      DatasetsChanged.store(step, new Freshness(limit.name(), limit.job(), limit.maxAgeMs(), limit.sinceMs(), true));
+      alert(
+          step,
+          AlertEvent.STALE,
+          limit.job(),
+          "dataset "
+              + limit.name()
+              + state.lineage().producedBy(limit.name())
+              + ", has not been updated for "
+              + Spans.text(limit.maxAgeMs()));
+    }
+  }
+
+  static void alert(Step<? extends DatasetView> step, AlertEvent event, String job, String detail) {
+    DatasetView state = step.state();
+    step.emit(
+        new AlertsChanged(
+            state
+                .alerts()
+                .about(
+                    state.jobs().get(job).orElseThrow(),
+                    new Incident(event, job, 0, state.clockMs(), detail),
+                    state.timeMs())));
+  }
+}

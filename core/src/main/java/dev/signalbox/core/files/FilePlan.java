@@ -1,0 +1,100 @@
+package dev.signalbox.core.files;
+
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobVersion;
+import dev.signalbox.core.validation.Engines;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * What a worker must know about the rest of the run to move the files of one task.
+ *
+ * @param inputs the artifacts that the task receives, each after those that it may replace
+ * @param inPlace whether all of them were written in the task's own directory on its own worker
+ * @param upstream all upstream tasks that have passed on files, received or not
+ * @param outputNames the task outputs that later tasks read. One that names a file passes it on.
+ */
+public record FilePlan(
+    List<Artifact> inputs,
+    boolean inPlace,
+    List<String> upstream,
+    List<String> outputNames,
+    SharedDirectory shared) {
+  public static final FilePlan NONE =
+      new FilePlan(List.of(), false, List.of(), List.of(), SharedDirectory.NONE);
+
+  public FilePlan {
+    inputs = List.copyOf(inputs);
+    upstream = List.copyOf(upstream);
+    outputNames = List.copyOf(outputNames);
+  }
+
+  /**
+   * The plan for the next attempt of a task.
+   *
+   * @param listsAssets whether a version's job file names its assets by path
+   */
+  public static FilePlan of(
+      Run run, int task, JobRegistry jobs, Predicate<JobVersion> listsAssets) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!Engines.isProgram(spec)) {
+      return NONE;
+    }
+    List<Artifact> all = Artifacts.upstreamOf(run, task);
+    List<Artifact> inputs = Artifacts.wantedBy(run, spec, all);
+    boolean inPlace =
+        !inputs.isEmpty() && inputs.stream().allMatch(each -> isInPlace(run, task, each));
+    return new FilePlan(
+        inputs,
+        inPlace,
+        all.stream().map(Artifact::task).toList(),
+        Artifacts.outputNames(run, task),
+        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs, listsAssets)
+            .withReused(ReusedFiles.of(run, task, inputs)));
+  }
+
+  private static boolean isInPlace(Run run, int task, Artifact artifact) {
+    int producer = run.spec().indexOf(artifact.task());
+    TaskSpec spec = run.taskSpec(task);
+    return producer >= 0
+        && !spec.workdir().isEmpty()
+        && spec.workdir().equals(run.taskSpec(producer).workdir())
+        && !Engines.isInContainer(spec)
+        && !Engines.isInContainer(run.taskSpec(producer))
+        && run.task(task)
+            .last()
+            .map(Attempt::worker)
+            .equals(run.task(producer).last().map(Attempt::worker));
+  }
+
+  /** Empty for {@link #NONE}. */
+  public byte[] toBytes() {
+    ByteWriter out = new ByteWriter(64);
+    if (!equals(NONE)) {
+      Artifact.write(inputs, out);
+      out.bool(inPlace).strings(upstream, upstream.size()).strings(outputNames, outputNames.size());
+      // Workers of release 0.3.0 read no further, and its servers write no more.
+      shared.write(out);
+    }
+    return out.toByteArray();
+  }
+
+  public static FilePlan fromBytes(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    return bytes.length == 0
+        ? NONE
+        : new FilePlan(
+            Artifact.read(in),
+            in.bool(),
+            in.strings(),
+            in.strings(),
+            in.remaining() == 0 ? SharedDirectory.NONE : SharedDirectory.read(in));
+  }
+}

@@ -1,0 +1,48 @@
+package dev.signalbox.core.machine;
+
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
+/**
+ * A request to the state machine. Every server decides it in the same way when it applies the log.
+ * Each feature declares its own commands, whose encoding starts with a tag that is never reused.
+ */
+public interface Command {
+  /** Writes the tag and the fields, and marks what is new with {@link ByteWriter#uses}. */
+  void write(ByteWriter out);
+
+  /** The command inside a {@link Forwarded}; any other command is returned as it is. */
+  default Command unwrapped() {
+    return this;
+  }
+
+  /**
+   * A command that a server has sent to the leader. It takes effect once, however often it is sent.
+   *
+   * @param sender identifies one process of that server
+   * @param sequence numbers the sender's commands
+   * @param oldestPending the sender no longer waits for any command with a lower number
+   */
+  record Forwarded(long sender, long sequence, long oldestPending, Command command)
+      implements Command {
+    public static final int TAG = 40;
+
+    /** The most that the wrapper adds to the encoded command. */
+    public static final int OVERHEAD_BYTES = 32;
+
+    public Forwarded {
+      if (command instanceof Forwarded || oldestPending < 0 || sequence < oldestPending) {
+        throw new IllegalArgumentException("an invalid forwarded command");
+      }
+    }
+
+    @Override
+    public Command unwrapped() {
+      return command;
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      command.write(out.uses(Feature.FORWARDED_COMMANDS).u8(TAG).i64(sender).varint(sequence).varint(oldestPending));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.signalbox.core.machine;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.machine.Decision.Reason;
+import java.util.List;
+
+/**
+ * The bytes of a decision, for a member that asked another one for it: what came of the command,
+ * without the events and effects, which every member has from the log itself.
+ */
+public final class DecisionCodec {
+  private static final int ACCEPTED = 1;
+  private static final int ACCEPTED_WITH_RUN = 2;
+  private static final int EXISTING = 3;
+  private static final int REJECTED = 4;
+
+  private DecisionCodec() {}
+
+  public static byte[] encode(Decision decision) {
+    ByteWriter out = new ByteWriter(128);
+    switch (decision) {
+      case Decision.Accepted accepted -> {
+        Run run = accepted.run();
+        if (run == null) {
+          out.u8(ACCEPTED);
+        } else {
+          out.u8(ACCEPTED_WITH_RUN);
+          RunCodec.write(run.withAssets(Assets::reference), out);
+        }
+      }
+      case Decision.Existing existing -> out.u8(EXISTING).varint(existing.run().value());
+      case Decision.Rejected rejected ->
+          out.u8(REJECTED).u8(rejected.reason().ordinal()).string(rejected.detail());
+    }
+    return out.toByteArray();
+  }
+
+  /**
+   * Reads what {@link #encode} wrote.
+   *
+   * @throws MalformedException if the bytes are no decision
+   */
+  public static Decision decode(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    int kind = in.u8();
+    return switch (kind) {
+      case ACCEPTED -> new Decision.Accepted(List.of(), List.of(), null, List.of());
+      case ACCEPTED_WITH_RUN ->
+          new Decision.Accepted(List.of(), List.of(), RunCodec.read(in), List.of());
+      case EXISTING -> new Decision.Existing(new RunId(in.varint()));
+      case REJECTED -> new Decision.Rejected(in.oneOf(Reason.values()), in.string());
+      default -> throw new MalformedException("a decision of kind " + kind);
+    };
+  }
+}

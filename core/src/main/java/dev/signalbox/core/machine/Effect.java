@@ -1,0 +1,73 @@
+package dev.signalbox.core.machine;
+
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.WorkerId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the world must be told. At least once; idempotent by the attempt's key, which holds the
+ * fence.
+ */
+public sealed interface Effect {
+  AttemptKey key();
+
+  WorkerId worker();
+
+  /** What follows from an event. */
+  static Optional<Effect> of(RunEvent event, Run after) {
+    return switch (event) {
+      case RunEvent.AttemptAssigned e -> Optional.of(start(after, e.task()));
+      case RunEvent.AttemptStopRequested e -> Optional.of(stop(after, e.task()));
+      case RunEvent.AttemptEnded e -> {
+        Attempt attempt = after.task(e.task()).last().orElseThrow();
+        // Who forgets an attempt removes its pod.
+        yield Adoption.isHandedOver(attempt)
+            ? Optional.empty()
+            : Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  /** What is due for a live attempt, whatever was told before. */
+  static List<Effect> due(Run run, int task) {
+    List<Effect> effects = new ArrayList<>(2);
+    Attempt attempt = run.liveAttempt(task);
+    if (attempt.state() == AttemptState.ASSIGNED) {
+      effects.add(start(run, task));
+    }
+    if (attempt.stop().requested()) {
+      effects.add(stop(run, task));
+    }
+    return effects;
+  }
+
+  private static Effect start(Run run, int task) {
+    Attempt attempt = run.liveAttempt(task);
+    return new StartAttempt(run.key(task, attempt), task, attempt.worker());
+  }
+
+  private static Effect stop(Run run, int task) {
+    Attempt attempt = run.liveAttempt(task);
+    long graceMs = run.taskSpec(task).graceMs();
+    return new StopAttempt(run.key(task, attempt), attempt.worker(), attempt.stop(), graceMs);
+  }
+
+  /** The worker must start it; {@code task} is its index. */
+  record StartAttempt(AttemptKey key, int task, WorkerId worker) implements Effect {}
+
+  /** The worker must stop it. */
+  record StopAttempt(AttemptKey key, WorkerId worker, StopCause cause, long graceMs)
+      implements Effect {}
+
+  /** Its end is recorded: the worker need not remember it. */
+  record ForgetAttempt(AttemptKey key, WorkerId worker) implements Effect {}
+}

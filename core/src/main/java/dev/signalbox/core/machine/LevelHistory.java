@@ -1,0 +1,79 @@
+package dev.signalbox.core.machine;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.RunId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The feature levels of a cluster over time. A run stores no level, so its id tells under which
+ * level it was submitted.
+ *
+ * @param first the level at which the log starts
+ * @param raises oldest first
+ */
+public record LevelHistory(FeatureLevel first, List<Raise> raises) {
+  /** The level applies to this run and all later ones. */
+  public record Raise(FeatureLevel level, long firstRun) {}
+
+  public LevelHistory {
+    raises = List.copyOf(raises);
+  }
+
+  public static LevelHistory startingAt(FeatureLevel level) {
+    return new LevelHistory(level, List.of());
+  }
+
+  public FeatureLevel active() {
+    return raises.isEmpty() ? first : raises.getLast().level();
+  }
+
+  /** The level at which the run was submitted. */
+  public FeatureLevel of(RunId run) {
+    for (Raise raise : raises.reversed()) {
+      if (run.value() >= raise.firstRun()) {
+        return raise.level();
+      }
+    }
+    return first;
+  }
+
+  public LevelHistory raised(FeatureLevel level, long firstRun) {
+    List<Raise> all = new ArrayList<>(raises);
+    all.add(new Raise(level, firstRun));
+    return new LevelHistory(first, all);
+  }
+
+  public void write(ByteWriter out) {
+    out.varint(first.number()).varint(raises.size());
+    raises.forEach(raise -> out.varint(raise.level().number()).varint(raise.firstRun()));
+  }
+
+  public static LevelHistory read(ByteReader in) {
+    LevelHistory history = startingAt(readLevel(in));
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      history = history.raised(readLevel(in), in.varint());
+    }
+    return history;
+  }
+
+  static FeatureLevel readLevel(ByteReader in) {
+    long number = in.varint();
+    return FeatureLevel.of(number)
+        .orElseThrow(
+            () ->
+                new MalformedException(
+                    ErrorCode.UPGRADE_LEVEL_UNSUPPORTED.message(
+                        "the cluster is at feature level %d, but this server supports levels up to %d. Install the release that the other servers run"
+                            .formatted(number, FeatureLevel.CURRENT.number()))));
+  }
+
+  /** The cluster's level now. */
+  public FeatureLevel latest() {
+    return raises.isEmpty() ? first : raises.getLast().level();
+  }
+}

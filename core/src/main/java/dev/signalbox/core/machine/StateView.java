@@ -1,0 +1,40 @@
+package dev.signalbox.core.machine;
+
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.Optional;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.TaskRef;
+import java.util.NavigableMap;
+/** What every feature can read. A feature extends this with the parts of the state that it needs. */
+public interface StateView {
+  /** More live runs are rejected. */
+  int LIVE_RUNS_MAX = 1_000_000;
+
+  /** The active feature level. Any thread may read it. */
+  FeatureLevel level();
+
+  /** The time of the last entry. It never goes back, like the monotonic clocks of leaders. */
+  long timeMs();
+
+  /** The wall time of the last entry, in milliseconds since 1970. All times in runs are of this clock. */
+  long clockMs();
+
+  /** The live runs by number. Any thread may read them. */
+  NavigableMap<Long, Run> runs();
+
+  int liveRuns();
+
+  long nextRun();
+
+  long nextFence();
+
+  default Optional<Run> run(RunId id) {
+    return Optional.ofNullable(runs().get(id.value()));
+  }
+
+  /** The task's run must be live. */
+  default Run run(TaskRef task) {
+    return run(new RunId(task.run())).orElseThrow();
+  }
+}

@@ -1,0 +1,58 @@
+package dev.signalbox.core.machine;
+
+import java.util.function.Consumer;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunRules;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.validation.Variables;
+/**
+ * One command while it is decided. Its events change the state at once, so the next rule sees them.
+ *
+ * @param <S> the part of the state that the deciding feature reads
+ */
+public interface Step<S extends StateView> {
+  S state();
+
+  void emit(Event event);
+
+  /** Returns the run after the event. */
+  Run emit(RunEvent event);
+
+  /** Adds an instruction for a worker that does not follow from an event. */
+  void tell(Effect effect);
+
+  RunContext context();
+
+  RunRules rulesOf(RunId run);
+
+  /** Starts a run, and evaluates the conditions of its first tasks. */
+  RunId submit(Submission submission, Variables variables);
+
+  /**
+   * Starts a run that no client has asked for. If it lacks a variable, it fails.
+   *
+   * @param begun gets the run before it can end, which may be at once
+   */
+  RunId submit(Submission submission, Consumer<RunId> begun);
+
+  /** Checks a task that waits for a dataset, once the command's own rules are done. */
+  void checkWait(TaskRef task);
+
+  Decision accepted();
+
+  /** With the run that the command was about, as it is now or as it has ended. */
+  Decision accepted(RunId id);
+
+  static Decision rejected(Decision.Reason reason, String detail) {
+    return new Decision.Rejected(reason, detail);
+  }
+
+  static Decision rejected(ErrorCode code, String text) {
+    return rejected(Decision.Reason.CODED, code.message(text));
+  }
+}

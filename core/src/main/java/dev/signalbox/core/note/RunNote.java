@@ -1,0 +1,58 @@
+package dev.signalbox.core.note;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.RunId;
+
+/**
+ * A user's note on a run. Finished runs are not in the state, so it repeats two facts of its run.
+ *
+ * @param job the run's full name, whose namespace the note counts against
+ * @param runCreatedMs retention cannot delete the run until this time has expired
+ * @param id unique within the run
+ * @param text empty in the command that deletes the note
+ */
+public record RunNote(
+    RunId run, String job, long runCreatedMs, String id, String author, long timeMs, String text) {
+  public static final int TEXT_BYTES_MAX = 4096;
+  private static final int OVERHEAD_BYTES = 256;
+
+  public RunNote {
+    author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
+    if (Bounds.bytes(text) > TEXT_BYTES_MAX) {
+      throw new IllegalArgumentException("a note of " + Bounds.bytes(text) + " bytes");
+    }
+  }
+
+  public RunNote deleted() {
+    return new RunNote(run, job, runCreatedMs, id, author, timeMs, "");
+  }
+
+  /** Its size in memory, roughly. */
+  long bytes() {
+    return (long) OVERHEAD_BYTES + job.length() + Bounds.bytes(author) + Bounds.bytes(text);
+  }
+
+  void write(ByteWriter out) {
+    out.uses(Feature.RUN_NOTES).varint(run.value()).string(job).zigzag(runCreatedMs);
+    out.string(id).string(author).zigzag(timeMs).string(text);
+  }
+
+  static RunNote read(ByteReader in) {
+    try {
+      return new RunNote(
+          new RunId(in.varint()),
+          in.string(),
+          in.zigzag(),
+          in.string(),
+          in.string(),
+          in.zigzag(),
+          in.string());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("an invalid note", e);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.signalbox.core.note;
+
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.RunId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/**
+ * The notes of live and finished runs. They are in the state because the history never changes a
+ * run. Any thread may read them.
+ */
+public final class RunNotes {
+  private static final int PER_RUN_MAX = 50;
+  private static final long NAMESPACE_BYTES_MAX = 4 << 20;
+  private static final long BYTES_MAX = 16 << 20;
+
+  private final Map<RunId, List<RunNote>> byRun = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> namespaceBytes = new TreeMap<>();
+  private long bytes;
+
+  /** Oldest first. */
+  public List<RunNote> of(RunId run) {
+    return byRun.getOrDefault(run, List.of());
+  }
+
+  public Optional<RunNote> find(RunId run, String id) {
+    return of(run).stream().filter(note -> note.id().equals(id)).findFirst();
+  }
+
+  /** In the order of their runs. */
+  public Stream<RunNote> all() {
+    return byRun.values().stream().flatMap(List::stream);
+  }
+
+  /** A repeated addition or deletion changes nothing. */
+  public Decision decide(Step<? extends StateView> step, RunNote note) {
+    boolean adds = !note.text().isEmpty();
+    if (adds == find(note.run(), note.id()).isPresent()) {
+      return step.accepted();
+    }
+    Optional<String> limit = adds ? exceededLimit(note) : Optional.empty();
+    if (limit.isPresent()) {
+      return Step.rejected(
+          ErrorCode.NOTES_FULL, limit.get() + "; delete some with: signalbox note RUN --delete ID");
+    }
+    step.emit(new NoteChanged(note));
+    return step.accepted();
+  }
+
+  private Optional<String> exceededLimit(RunNote note) {
+    if (of(note.run()).size() >= PER_RUN_MAX) {
+      return Optional.of("run " + note.run() + " already has " + PER_RUN_MAX + " notes");
+    }
+    String namespace = FullName.namespace(note.job());
+    if (namespaceBytes.getOrDefault(namespace, 0L) + note.bytes() > NAMESPACE_BYTES_MAX) {
+      return Optional.of("the notes of namespace " + namespace + " would exceed 4 MiB");
+    }
+    return bytes + note.bytes() > BYTES_MAX
+        ? Optional.of("the notes of all runs would exceed 16 MiB")
+        : Optional.empty();
+  }
+
+  public void change(RunNote note) {
+    List<RunNote> notes = new ArrayList<>(of(note.run()));
+    find(note.run(), note.id())
+        .ifPresent(
+            old -> {
+              notes.remove(old);
+              count(old.job(), -old.bytes());
+            });
+    if (!note.text().isEmpty()) {
+      notes.add(note);
+      count(note.job(), note.bytes());
+    }
+    if (notes.isEmpty()) {
+      byRun.remove(note.run());
+    } else {
+      byRun.put(note.run(), List.copyOf(notes));
+    }
+  }
+
+  private void count(String job, long addedBytes) {
+    bytes += addedBytes;
+    namespaceBytes.merge(FullName.namespace(job), addedBytes, Long::sum);
+    namespaceBytes.remove(FullName.namespace(job), 0L);
+  }
+
+  public boolean isEmpty() {
+    return byRun.isEmpty();
+  }
+
+  public void write(ByteWriter out) {
+    all().forEach(note -> note.write(out));
+  }
+
+  public void read(ByteReader in) {
+    while (in.remaining() > 0) {
+      change(RunNote.read(in));
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.signalbox.core.openlineage;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.level.Feature;
+import org.jspecify.annotations.Nullable;
+/** Controls the outbox of OpenLineage events. */
+public sealed interface LineageCommand extends Command {
+  /** Starts or stops collecting events. */
+  record EnableLineage(boolean enabled) implements LineageCommand {
+    private static final int TAG = 47;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.OPEN_LINEAGE).u8(TAG).bool(enabled);
+    }
+  }
+
+  /** The events before this number are done. If {@code dropped}, the last of them was given up. */
+  record LineageSent(long next, boolean dropped) implements LineageCommand {
+    private static final int TAG = 48;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.OPEN_LINEAGE).u8(TAG).varint(next).bool(dropped);
+    }
+  }
+
+  /** Null if the tag belongs to another command. */
+  static @Nullable Command read(int tag, ByteReader in) {
+    return switch (tag) {
+      case EnableLineage.TAG -> new EnableLineage(in.bool());
+      case LineageSent.TAG -> new LineageSent(in.varint(), in.bool());
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,173 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.job.FullName;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.run.WorkerId;
+/** Settings of workers, queues, pools and namespaces. */
+public sealed interface QueueCommand extends Command {
+  /** Adds a worker, or changes its slots and labels. */
+  record RegisterWorker(WorkerId worker, int slots, List<String> labels) implements QueueCommand {
+    private static final int TAG = 7;
+    private static final int WITH_LABELS = 12;
+
+    /** The labels of a server's own worker, unless it is given more. */
+    public static final List<String> SERVER = List.of(Labels.SERVER);
+
+    public RegisterWorker {
+      labels = List.copyOf(labels);
+    }
+
+    public RegisterWorker(WorkerId worker, int slots) {
+      this(worker, slots, SERVER);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      boolean plain = labels.equals(SERVER);
+out.u8(plain ? TAG : WITH_LABELS).string(worker.value()).varint(slots);
+if (!plain) {
+out.strings(labels, labels.size());
+}
+    }
+  }
+
+  /** A worker has checked what the policies need of its machine. */
+  record ReportCapabilities(WorkerId worker, Capabilities capabilities) implements QueueCommand {
+    private static final int TAG = 50;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      capabilities.write(out.u8(TAG).string(worker.value()));
+    }
+  }
+
+  /** Stops or resumes giving new tasks to a worker. */
+  record DrainWorker(WorkerId worker, boolean drained) implements QueueCommand {
+    private static final int TAG = 34;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.WORKER_POLICY).u8(TAG).string(worker.value()).bool(drained);
+    }
+  }
+
+  /** Records the longest lease that a worker may hold. */
+  record SetLease(long leaseMs) implements QueueCommand {
+    private static final int TAG = 35;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.WORKER_POLICY).u8(TAG).varint(leaseMs);
+    }
+  }
+
+  /** Retention has deleted runs, so their output no longer counts for quotas. */
+  record ExpireOutput(StoredOutput.Expiry expiry) implements QueueCommand {
+    private static final int TAG = 51;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      expiry.write(out.u8(TAG));
+    }
+  }
+
+  /** A queue of the configuration file, unless a user has set it. Concurrency 0 removes it once it is empty. */
+  record ConfigureQueue(String name, int concurrency) implements QueueCommand {
+    private static final int TAG = 9;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).string(name).varint(concurrency);
+    }
+  }
+
+  /** A user creates or changes a queue. Concurrency 0 deletes it, if it has no runs. */
+  record SetQueue(String name, int concurrency) implements QueueCommand {
+    private static final int TAG = 25;
+
+    public SetQueue {
+      FullName.require("queue", name);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).string(name).varint(concurrency);
+    }
+  }
+
+  /** Sets the engines for tasks that name none. */
+  record ConfigureEngines(DefaultEngines engines) implements QueueCommand {
+    private static final int TAG = 32;
+
+
+    @Override
+    public void write(ByteWriter out) {
+      engines.write(out.u8(TAG));
+    }
+  }
+
+  /** Sets a namespace's weight in the fair share. */
+  record WeighNamespace(String name, int weight) implements QueueCommand {
+    private static final int TAG = 26;
+
+    public WeighNamespace {
+      Bounds.requireName("namespace", name);
+      if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
+        throw new IllegalArgumentException("a namespace of weight " + weight);
+      }
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).string(name).varint(weight);
+    }
+  }
+
+  /** Creates or resizes a pool. With 0 slots none of its tasks start, and -1 deletes it. */
+  record SetPool(String name, int slots) implements QueueCommand {
+    private static final int TAG = 41;
+
+    public SetPool {
+      FullName.require("pool", name);
+      if (slots < -1 || slots > PoolUse.SLOTS_MAX) {
+        throw new IllegalArgumentException("a pool of " + slots + " slots");
+      }
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.POOLS).u8(TAG).string(name).zigzag(slots);
+    }
+  }
+
+  /** Null if the tag belongs to another command. */
+  static @Nullable Command read(int tag, ByteReader in) {
+    return switch (tag) {
+      case RegisterWorker.TAG -> new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE));
+      case RegisterWorker.WITH_LABELS -> new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
+      case ReportCapabilities.TAG -> new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
+      case DrainWorker.TAG -> new DrainWorker(new WorkerId(in.string()), in.bool());
+      case SetLease.TAG -> new SetLease(in.varint());
+      case ExpireOutput.TAG -> new ExpireOutput(StoredOutput.Expiry.read(in));
+      case ConfigureQueue.TAG -> new ConfigureQueue(in.string(), in.count(Integer.MAX_VALUE));
+      case SetQueue.TAG -> new SetQueue(in.string(), in.count(Integer.MAX_VALUE));
+      case ConfigureEngines.TAG -> new ConfigureEngines(DefaultEngines.read(in));
+      case WeighNamespace.TAG -> new WeighNamespace(in.string(), in.count(Integer.MAX_VALUE));
+      case SetPool.TAG -> new SetPool(in.string(), in.zigzagInt());
+      default -> null;
+    };
+  }
+}

@@ -1,0 +1,151 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.DefaultEngines;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** Which queues there are, and how many of their runs may go on at a time. */
+public final class QueueDecisions {
+  /** A choice of what runs next looks at each queue in which something waits. */
+  public static final int QUEUES_MAX = 10_000;
+
+  /** Of namespaces that want something or weigh more than others. */
+  static final int WEIGHTS_MAX = 10_000;
+
+  private QueueDecisions() {}
+
+  public static Decision decide(Step<? extends QueueView> step, QueueCommand command) {
+    return switch (command) {
+      case QueueCommand.RegisterWorker c -> register(step, c);
+      case QueueCommand.ReportCapabilities c -> capabilities(step, c);
+      case QueueCommand.DrainWorker c -> drain(step, c);
+      case QueueCommand.SetLease c -> setLease(step, c.leaseMs());
+      case QueueCommand.ExpireOutput c -> expireOutput(step, c.expiry());
+      case QueueCommand.ConfigureQueue c -> configure(step, c.name(), c.concurrency());
+      case QueueCommand.SetQueue c -> set(step, c.name(), c.concurrency());
+      case QueueCommand.ConfigureEngines c -> configure(step, c.engines());
+      case QueueCommand.WeighNamespace c -> weigh(step, c.name(), c.weight());
+      case QueueCommand.SetPool c -> setPool(step, c);
+    };
+  }
+
+  static Decision configure(Step<? extends QueueView> step, String name, int concurrency) {
+    Optional<QueueLine> now = step.state().queue(name);
+    if (now.filter(queue -> queue.own() || queue.concurrency() == concurrency).isEmpty()) {
+      step.emit(new QueueEvent.QueueConfigured(name, concurrency, false));
+    }
+    return step.accepted();
+  }
+
+  static Decision configure(Step<? extends QueueView> step, DefaultEngines engines) {
+    if (!step.state().lines().engines().equals(engines)) {
+      step.emit(new QueueEvent.EnginesConfigured(engines));
+    }
+    return step.accepted();
+  }
+
+  static Decision weigh(Step<? extends QueueView> step, String namespace, int weight) {
+    Namespaces namespaces = step.state().lines().namespaces();
+    if (weight != NamespaceLine.WEIGHT_DEFAULT && namespaces.all().size() >= WEIGHTS_MAX) {
+      return Step.rejected(Reason.TOO_MANY_NAMESPACES, Integer.toString(WEIGHTS_MAX));
+    }
+    if (namespaces.weight(namespace) != weight) {
+      step.emit(new QueueEvent.NamespaceWeighed(namespace, weight));
+    }
+    return step.accepted();
+  }
+
+  static Decision set(Step<? extends QueueView> step, String name, int concurrency) {
+    QueueView state = step.state();
+    Optional<QueueLine> now = state.queue(name);
+    if (concurrency == 0) {
+      if (!state.hasQueue(name)) {
+        return Step.rejected(Reason.UNKNOWN_QUEUE, name);
+      }
+      if (state.runs().values().stream().anyMatch(run -> run.spec().queue().equals(name))) {
+        return Step.rejected(Reason.QUEUE_USED, name);
+      }
+    } else if (!state.hasQueue(name) && state.queues().size() >= QUEUES_MAX) {
+      return Step.rejected(Reason.TOO_MANY_QUEUES, Integer.toString(QUEUES_MAX));
+    }
+    boolean own = concurrency > 0;
+    if (now.filter(q -> q.own() == own && q.concurrency() == concurrency).isEmpty()) {
+      step.emit(new QueueEvent.QueueConfigured(name, concurrency, own));
+    }
+    return step.accepted();
+  }
+
+  static Decision setPool(Step<? extends QueueView> step, QueueCommand.SetPool set) {
+    Map<String, Integer> pools = step.state().lines().pools().sizes();
+    if (set.slots() < 0 && !pools.containsKey(set.name())) {
+      return Step.rejected(
+          ErrorCode.POOL_NOT_FOUND, "pool " + Quoting.quote(set.name()) + " does not exist");
+    }
+    if (set.slots() < 0
+        && step.state().runs().values().stream().anyMatch(run -> needsPool(run, set.name()))) {
+      return Step.rejected(
+          ErrorCode.POOL_IN_USE,
+          "unfinished tasks use pool "
+              + Quoting.quote(set.name())
+              + "; wait for their runs, or cancel them");
+    }
+    if (!pools.containsKey(set.name()) && pools.size() >= Pools.COUNT_MAX) {
+      return Step.rejected(
+          ErrorCode.TOO_MANY_POOLS,
+          "the cluster has " + Pools.COUNT_MAX + " pools; delete unused ones");
+    }
+    step.emit(new QueueEvent.PoolConfigured(set.name(), set.slots()));
+    return step.accepted();
+  }
+
+  private static boolean needsPool(Run run, String pool) {
+    return IntStream.range(0, run.tasks().size())
+        .anyMatch(
+            task ->
+                !run.task(task).state().terminal()
+                    && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
+  }
+
+  static Decision expireOutput(Step<? extends QueueView> step, StoredOutput.Expiry expiry) {
+    step.emit(new QueueEvent.OutputExpired(expiry));
+    return step.accepted();
+  }
+
+  static Decision register(Step<? extends QueueView> step, QueueCommand.RegisterWorker worker) {
+    if (!step.state().registered(worker)) {
+      step.emit(new QueueEvent.WorkerRegistered(worker.worker(), worker.slots(), worker.labels()));
+    }
+    return step.accepted();
+  }
+
+  static Decision capabilities(Step<? extends QueueView> step, QueueCommand.ReportCapabilities report) {
+    if (step.state().worker(report.worker()).isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_WORKER, report.worker().value());
+    }
+    step.emit(new QueueEvent.CapabilitiesChanged(report.worker(), report.capabilities()));
+    return step.accepted();
+  }
+
+  static Decision drain(Step<? extends QueueView> step, QueueCommand.DrainWorker drain) {
+    return change(step, step.state().lines().policy().withDrained(drain.worker(), drain.drained()));
+  }
+
+  static Decision setLease(Step<? extends QueueView> step, long leaseMs) {
+    return change(step, step.state().lines().policy().withLeaseMs(leaseMs));
+  }
+
+  private static Decision change(Step<? extends QueueView> step, WorkerPolicy policy) {
+    if (!policy.equals(step.state().lines().policy())) {
+      step.emit(new QueueEvent.PolicyChanged(policy));
+    }
+    return step.accepted();
+  }
+}

@@ -1,0 +1,28 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.core.machine.Event;
+import java.util.List;
+import dev.signalbox.core.run.WorkerId;
+/** Changes of workers, queues, pools and namespaces. */
+public sealed interface QueueEvent extends Event {
+  record WorkerRegistered(WorkerId worker, int slots, List<String> labels) implements QueueEvent {}
+
+  record WorkerLost(WorkerId worker) implements QueueEvent {}
+
+  record CapabilitiesChanged(WorkerId worker, Capabilities capabilities) implements QueueEvent {}
+
+  record PolicyChanged(WorkerPolicy policy) implements QueueEvent {}
+
+  record OutputExpired(StoredOutput.Expiry expiry) implements QueueEvent {}
+
+  /** Concurrency 0 removes the queue after its last run. */
+  record QueueConfigured(String name, int concurrency, boolean own) implements QueueEvent {}
+
+  record EnginesConfigured(DefaultEngines engines) implements QueueEvent {}
+
+  record NamespaceWeighed(String name, int weight) implements QueueEvent {}
+
+  /** A negative size deletes the pool. */
+  record PoolConfigured(String name, int slots) implements QueueEvent {}
+}

@@ -1,0 +1,51 @@
+package dev.signalbox.core.queue;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import dev.signalbox.core.machine.Effect;
+import java.util.List;
+import java.util.Optional;
+import dev.signalbox.core.registry.RegistryView;
+import dev.signalbox.core.run.WorkerId;
+/** The part of the state that this package reads. */
+public interface QueueView extends RegistryView {
+  ReadyQueues lines();
+
+  default Collection<QueueLine> queues() {
+    return lines().queues();
+  }
+
+  default Optional<QueueLine> queue(String name) {
+    return lines().queue(name);
+  }
+
+  default Collection<WorkerSlots> workers() {
+    return lines().workers();
+  }
+
+  default Optional<WorkerSlots> worker(WorkerId id) {
+    return lines().worker(id);
+  }
+
+  /** Whether the worker is registered with these slots and labels. */
+  default boolean registered(QueueCommand.RegisterWorker worker) {
+    return worker(worker.worker())
+        .filter(known -> known.offers(worker.slots(), worker.labels()))
+        .isPresent();
+  }
+
+  /** Whether runs may wait in this queue. May be called by any thread. */
+  @Override
+  default boolean hasQueue(String name) {
+    return queue(name).filter(queue -> queue.concurrency() > 0).isPresent();
+  }
+
+  /** The effects that are due for the live attempts of one worker. */
+  default List<Effect> dueEffects(WorkerId id) {
+    List<Effect> effects = new ArrayList<>();
+    worker(id).stream()
+        .flatMap(worker -> worker.held().stream())
+        .forEach(ref -> effects.addAll(Effect.due(run(ref), ref.task())));
+    return effects;
+  }
+}

@@ -1,0 +1,289 @@
+package dev.signalbox.core.reason;
+
+import dev.signalbox.core.schedule.BackfillDecisions;
+import dev.signalbox.core.dataset.DatasetWaits;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.Claim;
+import dev.signalbox.core.queue.Pools;
+import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.Requirements;
+import dev.signalbox.core.queue.RunGroup;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Spans;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Says of a live run what it waits for. */
+public final class Reasons {
+  /** Of a list of names in a sentence. */
+  private static final int NAMES_MAX = 5;
+
+  private final State state;
+  private final Run run;
+  private final Predicate<String> visible;
+  private final List<Reason> reasons = new ArrayList<>();
+  private String slot = "";
+
+  private Reasons(State state, Run run, Predicate<String> visible) {
+    this.visible = visible;
+    this.state = state;
+    this.run = run;
+  }
+
+  /** The reasons name runs of other jobs only if those jobs are visible. */
+  public static List<Reason> of(State state, Run run, Predicate<String> visible) {
+    Reasons reasons = new Reasons(state, run, visible);
+    if (run.stop().requested()) {
+      reasons.add("", "is being stopped: " + run.message());
+    } else if (run.isLate()) {
+      reasons.add("", run.message());
+    }
+    if (run.state() == RunState.QUEUED) {
+      reasons.queued();
+    } else {
+      for (int task = 0; task < run.tasks().size(); task++) {
+        reasons.task(task);
+      }
+    }
+    return reasons.reasons;
+  }
+
+  /** Describes the upstream run that a backfill's next run waits for. */
+  public static Optional<String> of(State state, Backfill backfill) {
+    if (state.jobs().isPaused(backfill.job()) && backfill.next().isPresent()) {
+      return Optional.of("the paused job " + backfill.job() + " to be resumed");
+    }
+    return BackfillDecisions.waitsFor(state, backfill);
+  }
+
+  private void add(String task, String text) {
+    reasons.add(new Reason(task, text, 0, false));
+  }
+
+  private void addRoutine(String task, String text) {
+    reasons.add(new Reason(task, text, 0, true));
+  }
+
+  private void queued() {
+    String job = run.spec().name();
+    String name = run.spec().queue();
+    Optional<QueueLine> queue = state.queue(name).filter(q -> q.concurrency() > 0);
+    if (state.held(run)) {
+      add("", "its job is paused; to resume it, run: signalbox job resume " + job);
+    } else if (queue.isEmpty()) {
+      add(
+          "",
+          "its queue "
+              + name
+              + " no longer exists; to create it again, run: signalbox queue set "
+              + name
+              + " --concurrency N");
+    } else if (queue.get().free() == 0) {
+      String by = names(inQueue(name, RunState.RUNNING));
+      add(
+          "",
+          "its queue "
+              + name
+              + " is at its concurrency limit with "
+              + queue.get().running()
+              + " running: "
+              + by);
+    } else {
+      Optional<RunGroup> group = state.lines().group(run.submission()).filter(RunGroup::full);
+      add(
+          "",
+          group
+              .map(this::full)
+              .or(
+                  () ->
+                      IntStream.range(0, run.tasks().size())
+                          .filter(task -> run.task(task).state() == TaskState.READY)
+                          .mapToObj(this::limit)
+                          .flatMap(Optional::stream)
+                          .findFirst())
+              .orElseGet(this::slot));
+    }
+  }
+
+  private String full(RunGroup group) {
+    String key = state.lines().concurrencyKey(run.submission());
+    String runs = names(group.running().stream().map(id -> new RunId(id).toString()));
+    return "waits for %s: the concurrency limit is %d for job %s%s"
+        .formatted(
+            runs,
+            group.atMost(),
+            run.spec().name(),
+            key.isEmpty() ? "" : " and key " + Quoting.quote(key));
+  }
+
+  private Stream<String> inQueue(String queue, RunState now) {
+    return state.runs().values().stream()
+        .filter(other -> other.state() == now && other.spec().queue().equals(queue))
+        .map(
+            other ->
+                visible.test(other.spec().name())
+                    ? other.id() + " " + other.spec().name()
+                    : "runs of other namespaces")
+        .distinct();
+  }
+
+  /** What tasks lack that may start; the same for all of them. */
+  private String slot() {
+    if (slot.isEmpty()) {
+      slot = findSlot();
+    }
+    return slot;
+  }
+
+  private String findSlot() {
+    int slots = state.workers().stream().mapToInt(WorkerSlots::slots).sum();
+    int free = state.workers().stream().mapToInt(WorkerSlots::free).sum();
+    return state
+        .lines().lacking(run)
+        .orElse(
+            free > 0
+                ? "is about to start, or waits for a free slot on a matching worker"
+                : "waits for a worker: all " + slots + " slots are in use");
+  }
+
+  private void task(int index) {
+    Task task = run.task(index);
+    String name = run.taskSpec(index).name();
+    if (task.state() == TaskState.WAITING) {
+      String needs =
+          names(
+              run.taskSpec(index).needs().stream()
+                  .filter(need -> !run.task(run.spec().indexOf(need)).state().terminal()));
+      int atMost = run.taskSpec(index).fanOut().atMost();
+      addRoutine(
+          name,
+          needs.isEmpty()
+              ? (atMost == 0
+                  ? "waits for the tasks of its group"
+                  : "waits for other items: at most " + atMost + " run at a time")
+              : "waits for " + needs);
+    } else if (task.notBeforeMs() > 0 && Adoption.tries(task) == 0) {
+      reasons.add(
+          new Reason(
+              name,
+              "repeats until its condition holds; attempt " + (task.attempts().size() + 1),
+              task.notBeforeMs(),
+              false));
+    } else if (task.state() == TaskState.READY && task.notBeforeMs() > 0) {
+      String last = task.last().map(attempt -> attempt.message()).orElse("");
+      String text =
+          "waits for a retry"
+              + (last.isEmpty() ? "" : ", after: " + last)
+              + "; attempt "
+              + (Adoption.tries(task) + 1)
+              + " of "
+              + run.taskSpec(index).attemptsMax();
+      reasons.add(new Reason(name, text, task.notBeforeMs(), false));
+    } else if (task.state() == TaskState.READY) {
+      add(name, limit(index).orElseGet(this::slot));
+    } else if (task.state() == TaskState.RUNNING) {
+      running(index);
+    }
+  }
+
+  /** The pool or other limit that has no room for the task. */
+  private Optional<String> limit(int task) {
+    Optional<String> quota = state.lines().quotas().lacksForTask(run, task);
+    if (quota.isPresent()) {
+      return quota.map("waits for "::concat);
+    }
+    List<Claim> claims = Requirements.of(run, task).claims();
+    boolean hasWorker =
+        !claims.isEmpty()
+            && state.lines().lacking(run, task).isEmpty()
+            && state.workers().stream().anyMatch(worker -> worker.free() > 0);
+    return claims.stream()
+        .filter(claim -> !state.lines().pools().hasRoom(claim))
+        .findFirst()
+        .or(
+            () ->
+                claims.stream()
+                    .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
+                    .findFirst())
+        .map(
+            claim ->
+                switch (claim.kind()) {
+                  case JOB ->
+                      "waits for other tasks: at most "
+                          + claim.slots()
+                          + " of its job run at a time";
+                  case STATE -> "waits for the same task of another run, which uses its state";
+                  case POOL -> pool(claim);
+                });
+  }
+
+  private String pool(Claim claim) {
+    Pools pools = state.lines().pools();
+    String advice = "; run: signalbox pool set " + claim.name() + " --slots N";
+    if (!pools.sizes().containsKey(claim.name())) {
+      return "its pool " + claim.name() + " does not exist" + advice;
+    }
+    if (pools.hasRoom(claim)) {
+      return "waits behind other tasks of pool " + claim.name() + ", or for a matching worker";
+    }
+    return "waits for pool %s: it needs %d, and %d of %d slots are in use"
+            .formatted(claim.name(), claim.weight(), pools.used(claim), pools.slots(claim))
+        + (claim.weight() > pools.slots(claim) ? advice : "");
+  }
+
+  private String describe(int task, Action.Wait wait, String worker) {
+    return switch (wait) {
+      case Action.Approval _ ->
+          "waits for approval: %s To answer, run: signalbox approve|reject %s %s"
+              .formatted(wait.subject(), run.id(), run.taskSpec(task).name());
+      case Action.Until _ -> "waits until " + wait.subject();
+      case Action.Probe probe ->
+          "waits for %s; %s checks every %s and writes the results to the task's log"
+              .formatted(wait.subject(), worker, Spans.text(probe.everyMs()));
+      default -> DatasetWaits.describe(state, run, task).orElse("waits for " + wait.subject());
+    };
+  }
+
+  private void running(int task) {
+    TaskSpec spec = run.taskSpec(task);
+    String worker = "worker " + run.liveAttempt(task).worker();
+    if (!(spec.action() instanceof Action.Wait)) {
+      String why = run.liveAttempt(task).message();
+      if (why.isEmpty()) {
+        addRoutine(spec.name(), "runs on " + worker);
+      } else {
+        add(spec.name(), "has not started yet on " + worker + ": " + why);
+      }
+      return;
+    }
+    try {
+      if (run.resolver(task).action(spec.action()) instanceof Action.Wait wait) {
+ add(spec.name(), describe(task, wait, worker));
+      }
+    } catch (ExpressionException e) {
+      add(spec.name(), "is about to fail: " + e.getMessage());
+    }
+  }
+
+  private static String names(Stream<String> all) {
+    List<String> some = all.limit(NAMES_MAX + 1L).toList();
+    return some.size() <= NAMES_MAX
+        ? String.join(", ", some)
+        : String.join(", ", some.subList(0, NAMES_MAX)) + " and others";
+  }
+}

@@ -1,0 +1,113 @@
+package dev.signalbox.core.registry;
+
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.machine.Decision.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Changes of the jobs that the cluster keeps: all of a command or nothing of it. */
+public final class RegistryDecisions {
+  private RegistryDecisions() {}
+
+  public static Decision decide(Step<? extends RegistryView> step, RegistryCommand command) {
+    return switch (command) {
+      case RegistryCommand.ChangeJobs c -> change(step, c);
+      case RegistryCommand.PauseJob c -> pause(step, c);
+    };
+  }
+
+  static Decision change(Step<? extends RegistryView> step, RegistryCommand.ChangeJobs command) {
+    JobRegistry jobs = step.state().jobs();
+    List<RegisteredJob> changed = new ArrayList<>();
+    List<String> gone = new ArrayList<>();
+    for (JobChange change : command.changes()) {
+      if (!change.source().isNone() && !isCurrent(step.state(), change.source())) {
+        return Step.rejected(
+            ErrorCode.SYNC_INVALID, "the sync was stopped or changed while it ran");
+      }
+      Optional<RegisteredJob> now = jobs.get(change.job());
+      JobDefinition definition = change.definition();
+      boolean done =
+          definition == null
+              ? now.isEmpty()
+              : now.filter(job -> job.is(definition, change.source())).isPresent();
+      if (done) {
+        continue;
+      }
+      if (now.map(job -> job.latest().number()).orElse(0) != change.version()) {
+        return Step.rejected(Reason.JOB_CHANGED, change.job());
+      }
+      if (definition == null) {
+        gone.add(change.job());
+        continue;
+      }
+      String queue = definition.spec().queue();
+      if (!step.state().hasQueue(queue)) {
+        return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
+      }
+      changed.add(
+          jobs.changed(definition, command.author(), step.state().clockMs(), change.source()));
+    }
+    if (changed.isEmpty() && gone.isEmpty()) {
+      return step.accepted();
+    }
+    JobRegistry after = jobs.with(changed, gone);
+    if (after.count() > JobRegistry.COUNT_MAX) {
+      return Step.rejected(Reason.TOO_MANY_JOBS, Integer.toString(JobRegistry.COUNT_MAX));
+    }
+    Optional<String> problem = after.problem(step.state().level());
+    if (problem.isPresent()) {
+      return Step.rejected(Reason.JOB_ORDER, problem.get());
+    }
+    gone.forEach(job -> cancelHeld(step, job));
+    step.emit(new RegistryEvent.JobsChanged(changed, gone));
+    return step.accepted();
+  }
+
+  /** A lost attempt may still send its commit, after a later attempt has applied a newer one. */
+  private static boolean isCurrent(RegistryView state, GitSource source) {
+    int version = state.jobs().get(source.sync()).map(job -> job.latest().number()).orElse(-1);
+    return state
+        .run(new RunId(source.run()))
+        .filter(run -> run.submission().origin().version() == version)
+        .flatMap(run -> run.task(0).live())
+        .filter(attempt -> attempt.fence() == source.fence() && !attempt.stop().requested())
+        .isPresent();
+  }
+
+  /** Nobody has let them go on: without their job, which is paused, they would. */
+  private static void cancelHeld(Step<? extends RegistryView> step, String job) {
+    RegistryView state = step.state();
+    if (state.jobs().isPaused(job)) {
+      List<Run> held =
+          state.runs().values().stream()
+              .filter(run -> run.spec().name().equals(job) && state.held(run))
+              .toList();
+      for (Run run : held) {
+        step.rulesOf(run.id()).stop(StopCause.CANCEL, "its job was deleted while it was paused");
+      }
+    }
+  }
+
+  static Decision pause(Step<? extends RegistryView> step, RegistryCommand.PauseJob command) {
+    String name = command.job();
+    boolean paused = command.paused();
+    Optional<RegisteredJob> job = step.state().jobs().get(name);
+    if (job.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_JOB, name);
+    }
+    if (job.get().paused() != paused) {
+      if (command.skipMissed()) {
+        step.emit(new RegistryEvent.TicksSkipped(name));
+      }
+      step.emit(new RegistryEvent.JobsChanged(List.of(job.get().paused(paused)), List.of()));
+    }
+    return step.accepted();
+  }
+}

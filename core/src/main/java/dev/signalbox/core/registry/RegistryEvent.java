@@ -1,0 +1,15 @@
+package dev.signalbox.core.registry;
+
+import dev.signalbox.core.machine.Event;
+import java.util.List;
+/** Changes of registered jobs. */
+public sealed interface RegistryEvent extends Event {
+  /** These jobs were created or updated, and those in {@code gone} were deleted. */
+  record JobsChanged(List<RegisteredJob> jobs, List<String> gone) implements RegistryEvent {}
+
+  /** None of the job's scheduled times up to now will run. */
+  record TicksSkipped(String job) implements RegistryEvent {}
+
+  /** A newer run has replaced the run for this scheduled time, so no job waits for it. */
+  record TickReplaced(String job, long timeMs) implements RegistryEvent {}
+}

@@ -1,0 +1,17 @@
+package dev.signalbox.core.registry;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.machine.StateView;
+/** The part of the state that this package reads. */
+public interface RegistryView extends StateView {
+  /** Any thread may read them. */
+  JobRegistry jobs();
+
+  /** Whether the queue accepts runs. Any thread may ask. */
+  boolean hasQueue(String name);
+
+  /** Whether the run waits because its job is paused. */
+  default boolean held(Run run) {
+    return jobs().holds(run);
+  }
+}

@@ -1,0 +1,126 @@
+package dev.signalbox.core.request;
+
+import dev.signalbox.core.run.RunId;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Request ids in the order of their time, in a ring, with a table to find them by. There may be
+ * millions, so each is five longs and two places in the table, and no object.
+ */
+public final class RequestRing {
+  private static final int LONGS = 5;
+
+  private final long rememberedMs;
+  private long[] ring = new long[16 * LONGS];
+
+  // Places in the ring, counted from 1, each as near as possible to where its hash belongs.
+  private int[] table = new int[32];
+  private int first;
+  private int size;
+
+  public RequestRing(long rememberedMs) {
+    this.rememberedMs = rememberedMs;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  Optional<Requests.Entry> find(long high, long low, long nowMs) {
+    int place = table[slot(high, low)];
+    return place == 0
+        ? Optional.empty()
+        : Optional.of(entry(place - 1)).filter(entry -> entry.timeMs() + rememberedMs > nowMs);
+  }
+
+  /** The newest one. Of two with the same id, this one is found from now on. */
+  public void add(Requests.Entry entry) {
+    if (size * LONGS == ring.length) {
+      grow();
+    }
+    int place = (first + size) & (ring.length / LONGS - 1);
+    int at = place * LONGS;
+    ring[at] = entry.high();
+    ring[at + 1] = entry.low();
+    ring[at + 2] = entry.run().value();
+    ring[at + 3] = entry.bodyHash();
+    ring[at + 4] = entry.timeMs();
+    table[slot(entry.high(), entry.low())] = place + 1;
+    size++;
+  }
+
+  boolean anyOld(long nowMs) {
+    return size > 0 && ring[first * LONGS + 4] + rememberedMs <= nowMs;
+  }
+
+  void forgetOld(long nowMs) {
+    while (anyOld(nowMs)) {
+      int slot = slot(ring[first * LONGS], ring[first * LONGS + 1]);
+      // Not if the same id has come again since.
+      if (table[slot] == first + 1) {
+        clear(slot);
+      }
+      first = (first + 1) & (ring.length / LONGS - 1);
+      size--;
+    }
+  }
+
+  /** All of them, oldest first, for somebody who reads them later. */
+  public RequestRing copy() {
+    RequestRing copy = new RequestRing(rememberedMs);
+    copy.ring = ring.clone();
+    copy.first = first;
+    copy.size = size;
+    return copy;
+  }
+
+  /** The entry that came as the n-th of those that are here. */
+  public Requests.Entry get(int n) {
+    return entry((first + n) & (ring.length / LONGS - 1));
+  }
+
+  private Requests.Entry entry(int place) {
+    int at = place * LONGS;
+    RunId run = new RunId(ring[at + 2]);
+    return new Requests.Entry(ring[at], ring[at + 1], run, ring[at + 3], ring[at + 4]);
+  }
+
+  /** Where in the table the id is, or else where it would go. */
+  private int slot(long high, long low) {
+    int slot = (int) high & (table.length - 1);
+    while (table[slot] != 0) {
+      int at = (table[slot] - 1) * LONGS;
+      if (ring[at] == high && ring[at + 1] == low) {
+        break;
+      }
+      slot = (slot + 1) & (table.length - 1);
+    }
+    return slot;
+  }
+
+  /** Empties a slot; those after it that would be missed for that move up. */
+  private void clear(int slot) {
+    int mask = table.length - 1;
+    int gap = slot;
+    for (int next = (gap + 1) & mask; table[next] != 0; next = (next + 1) & mask) {
+      int home = (int) ring[(table[next] - 1) * LONGS] & mask;
+      if (((next - home) & mask) >= ((next - gap) & mask)) {
+        table[gap] = table[next];
+        gap = next;
+      }
+    }
+    table[gap] = 0;
+  }
+
+  private void grow() {
+    RequestRing old = copy();
+    ring = Arrays.copyOf(ring, ring.length * 2);
+    table = new int[table.length * 2];
+    first = 0;
+    size = 0;
+    for (int n = 0; n < old.size; n++) {
+      add(old.get(n));
+    }
+  }
+}

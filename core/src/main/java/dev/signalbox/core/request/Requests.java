@@ -1,0 +1,126 @@
+package dev.signalbox.core.request;
+
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The request ids of the last day and what they stand for. The command line makes up an id for each
+ * call and needs it only for minutes, so those ids expire early when there are very many.
+ */
+public final class Requests {
+  /** How long a request id is remembered. */
+  public static final long REMEMBERED_MS = 24L * 3600 * 1000;
+
+  /** How long one that begins with {@link #OF_ONE_CALL} is. */
+  public static final long OF_ONE_CALL_REMEMBERED_MS = 10L * 60 * 1000;
+
+  static final String OF_ONE_CALL = "cli-";
+
+  /** More of either kind are refused rather than forgotten early. */
+  public static final int COUNT_MAX = 2_000_000;
+
+  private final RequestRing ofTheDay = new RequestRing(REMEMBERED_MS);
+  private final RequestRing ofOneCall = new RequestRing(OF_ONE_CALL_REMEMBERED_MS);
+
+  /**
+   * What is known of a request id.
+   *
+   * @param high half of the id's hash, as is low: no two ids have the same
+   * @param run that it stands for
+   * @param bodyHash of the submission without the id
+   */
+  public record Entry(long high, long low, RunId run, long bodyHash, long timeMs) {
+    public static Entry of(String requestId, RunId run, long bodyHash, long timeMs) {
+      ByteBuffer hash = hash(requestId);
+      return new Entry(hash.getLong(), hash.getLong(), run, bodyHash, timeMs);
+    }
+  }
+
+  /**
+   * The earlier submission with this one's request id. One without a caller counts only if it is
+   * the same, so that a client that has got a token in between can still repeat it.
+   */
+  public Optional<Entry> find(Submission submission, long nowMs) {
+    Optional<Entry> found = find(submission.requestKey(), nowMs);
+    return found.isPresent() || submission.origin().startedBy().isEmpty()
+        ? found
+        : find(submission.requestId(), nowMs)
+            .filter(entry -> entry.bodyHash() == RunCodec.bodyHash(submission));
+  }
+
+  public Optional<Entry> find(String requestId, long nowMs) {
+    ByteBuffer hash = hash(requestId);
+    long high = hash.getLong();
+    long low = hash.getLong();
+    return ofTheDay.find(high, low, nowMs).or(() -> ofOneCall.find(high, low, nowMs));
+  }
+
+  public boolean full(String requestId, long nowMs, FeatureLevel level) {
+    RequestRing ring = ring(requestId, level);
+    return ring.size() >= COUNT_MAX && !ring.anyOld(nowMs);
+  }
+
+  public void remember(String requestId, Entry entry, FeatureLevel level) {
+    ring(requestId, level).add(entry);
+  }
+
+  public void remember(Run run, long nowMs, FeatureLevel level) {
+    Submission submission = run.submission();
+    if (!submission.requestId().isEmpty()) {
+      remember(
+          submission.requestId(),
+          Entry.of(submission.requestKey(), run.id(), RunCodec.bodyHash(submission), nowMs),
+          level);
+    }
+  }
+
+  public void remember(RequestEvent.RequestRecorded request, long nowMs, FeatureLevel level) {
+    remember(
+        request.id(),
+        Entry.of(request.key(), new RunId(request.result()), request.bodyHash(), nowMs),
+        level);
+  }
+
+  boolean anyOld(long nowMs) {
+    return ofTheDay.anyOld(nowMs) || ofOneCall.anyOld(nowMs);
+  }
+
+  public void forgetOld(long nowMs) {
+    ofTheDay.forgetOld(nowMs);
+    ofOneCall.forgetOld(nowMs);
+  }
+
+  /** Always in the same order: a snapshot has them so. */
+  public List<RequestRing> rings() {
+    return List.of(ofTheDay, ofOneCall);
+  }
+
+  private RequestRing ring(String requestId, FeatureLevel level) {
+    boolean early =
+        level.has(Feature.FULL_DAY_REQUEST_IDS)
+            ? ofTheDay.size() >= COUNT_MAX / 2
+            : level.has(Feature.SHORT_REQUEST_IDS);
+    return early && requestId.startsWith(OF_ONE_CALL) ? ofOneCall : ofTheDay;
+  }
+
+  private static ByteBuffer hash(String requestId) {
+    return ByteBuffer.wrap(Hashes.sha256().digest(requestId.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Forgets the ids that are too old. */
+  public static void expire(Step<? extends RequestView> step) {
+    if (step.state().requests().anyOld(step.state().timeMs())) {
+      step.emit(new RequestEvent.RequestsForgotten(step.state().timeMs()));
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package dev.signalbox.core.schedule;
+
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.machine.Decision.Reason;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Runs for ticks that are past. A tick and its run are in one entry, as those of schedules are: so
+ * each has one run, whoever leads.
+ */
+public final class BackfillDecisions {
+  /** So that one entry's work stays bounded; the rest is due with the next. */
+  private static final int RUNS_MAX = 1_000;
+
+  private BackfillDecisions() {}
+
+  static Decision begin(Step<? extends ScheduleView> step, BackfillOrder order) {
+    ScheduleView state = step.state();
+    if (state.backfills().ofRequest(order.requestId()).isPresent()) {
+      return step.accepted();
+    }
+    Optional<RegisteredJob> job = state.jobs().get(order.job());
+    if (job.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_JOB, order.job());
+    }
+    String queue = queueOf(order, job.get());
+    if (!state.hasQueue(queue)) {
+      return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
+    }
+    Optional<Backfill> other = state.backfills().overlapping(order);
+    if (other.isPresent()) {
+      return Step.rejected(Reason.BACKFILL_OVERLAPS, other.get().id());
+    }
+    Optional<Run> live = liveRun(state, order);
+    if (live.isPresent()) {
+      return Step.rejected(Reason.TICK_LIVE, live.get().id().toString());
+    }
+    if (state.backfills().live().size() >= Backfills.LIVE_MAX) {
+      return Step.rejected(Reason.TOO_MANY_BACKFILLS, Integer.toString(Backfills.LIVE_MAX));
+    }
+    step.emit(new ScheduleEvent.BackfillBegun(order));
+    passTicks(step);
+    return step.accepted();
+  }
+
+  /** A run of one of the ticks, whoever began it. */
+  private static Optional<Run> liveRun(ScheduleView state, BackfillOrder order) {
+    TreeSet<String> times = new TreeSet<>();
+    order.ticks().forEach(tick -> times.add(tick.text()));
+    return state.runs().values().stream()
+        .filter(run -> run.spec().name().equals(order.job()))
+        .filter(run -> times.contains(run.submission().params().getOrDefault("tick", "")))
+        .findFirst();
+  }
+
+  static Decision control(Step<? extends ScheduleView> step, long number, Backfill.Action action) {
+    Optional<Backfill> found = step.state().backfills().get(number);
+    if (found.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_BACKFILL, Backfill.id(number));
+    }
+    if (found.get().phase().ended()) {
+      return action == Backfill.Action.CANCEL
+          ? step.accepted()
+          : Step.rejected(Reason.BACKFILL_ENDED, found.get().id());
+    }
+    step.emit(new ScheduleEvent.BackfillChanged(number, action));
+    if (action == Backfill.Action.CANCEL) {
+      pauseFollowers(step, found.get());
+      for (Backfill.Ran ran : found.get().live()) {
+        RunId run = new RunId(ran.run());
+        if (!step.state().run(run).orElseThrow().stop().requested()) {
+          step.rulesOf(run)
+              .stop(StopCause.CANCEL, "backfill " + found.get().id() + " was cancelled");
+        }
+      }
+    }
+    passTicks(step);
+    return step.accepted();
+  }
+
+  /** They would run without the data that they have waited for. */
+  private static void pauseFollowers(Step<? extends ScheduleView> step, Backfill cancelled) {
+    for (Backfill other : step.state().backfills().live()) {
+      List<String> datasets =
+          step.state()
+              .jobs()
+              .get(other.job())
+              .map(job -> job.schedule().datasets().after())
+              .orElse(List.of());
+      if (step.state().jobs().needs(other.job()).contains(cancelled.job())
+          || step.state().sourcesOf(datasets).contains(cancelled.job())) {
+        step.emit(new ScheduleEvent.BackfillChanged(other.number(), Backfill.Action.PAUSE));
+      }
+    }
+  }
+
+  /** Begins what may begin. What finds no place now is begun later. */
+  public static void passTicks(Step<? extends ScheduleView> step) {
+    int runs = 0;
+    for (Backfill backfill : step.state().backfills().live()) {
+      while (runs < RUNS_MAX && beginNext(step, backfill.number())) {
+        runs++;
+      }
+    }
+  }
+
+  private static boolean beginNext(Step<? extends ScheduleView> step, long number) {
+    ScheduleView state = step.state();
+    Optional<Backfill> found = state.backfills().get(number).filter(each -> mayGoOn(state, each));
+    if (found.isEmpty() || state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
+      return false;
+    }
+    Backfill backfill = found.get();
+    RegisteredJob job = state.jobs().get(backfill.job()).orElseThrow();
+    String queue = queueOf(backfill.order(), job);
+    if (!state.hasQueue(queue)) {
+      return false;
+    }
+    Tick tick = backfill.next().orElseThrow();
+    JobSpec spec = job.spec().as(job.name(), queue, job.spec().timeoutMs());
+    Submission submission =
+        new Submission(
+            spec,
+            backfill.order().paramsFor(tick),
+            // Behind all that belongs to the present.
+            -Bounds.PRIORITY_MAX,
+            0,
+            Cause.BACKFILL,
+            "",
+            new Origin(job.latest().number(), null, number)
+                .withStartedBy(backfill.order().startedBy()));
+    step.submit(
+        backfill.order().triggers() ? RunMetadata.triggering(submission) : submission,
+        id -> step.emit(new ScheduleEvent.BackfillRan(number, id.value())));
+    return true;
+  }
+
+  private static String queueOf(BackfillOrder order, RegisteredJob job) {
+    return order.queue().isEmpty() ? job.spec().queue() : order.queue();
+  }
+
+  /** Whether the backfill itself allows its next run to start. */
+  public static boolean mayGoOn(ScheduleView state, Backfill backfill) {
+    return !state.jobs().isPaused(backfill.job())
+        && backfill.next().isPresent()
+        && waitsFor(state, backfill).isEmpty();
+  }
+
+  /** Describes the upstream run or the quota that the backfill's next run waits for. */
+  public static Optional<String> waitsFor(ScheduleView state, Backfill backfill) {
+    List<String> upstream = state.jobs().needs(backfill.job());
+    Optional<Tick> next = backfill.next();
+    if (next.isEmpty()) {
+      return Optional.empty();
+    }
+    RegisteredJob own = state.jobs().get(backfill.job()).orElseThrow();
+    Dependency dependency = Dependency.of(next.get(), own.schedule(), state.level());
+    boolean scheduledToo = state.level().has(Feature.WINDOW_DEPENDENCIES);
+    return upstream.stream()
+        .flatMap(
+            job ->
+                state
+                    .backfills()
+                    .lacks(job, dependency, scheduledToo ? 0 : backfill.beganMs())
+                    .or(
+                        () ->
+                            scheduledToo ? state.plans().lacks(job, dependency) : Optional.empty())
+                    .stream())
+        .findFirst()
+        .or(() -> state.datasetWork(own, next.get()))
+        .or(() -> state.lines().quotas().lacksForRun(backfill.job()));
+  }
+}

@@ -1,0 +1,201 @@
+package dev.signalbox.core.schedule;
+
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.JobLimits;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.text.Spans;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Runs that begin by themselves. A tick and its run are in one entry: so each tick has one run at
+ * most, whoever leads, and however often time is told.
+ */
+public final class ScheduleDecisions {
+  /** So that one entry's work stays bounded; the rest is due with the next. */
+  private static final int PLANS_MAX = 1_000;
+
+  private ScheduleDecisions() {}
+
+  public static Decision decide(Step<? extends ScheduleView> step, ScheduleCommand command) {
+    return switch (command) {
+      case ScheduleCommand.PlanTicks c -> plan(step, c);
+      case ScheduleCommand.SetTimeZone c -> setZone(step, c.zone());
+      case ScheduleCommand.BeginBackfill c -> BackfillDecisions.begin(step, c.order());
+      case ScheduleCommand.ControlBackfill c -> BackfillDecisions.control(step, c.backfill(), c.action());
+    };
+  }
+
+  static Decision plan(Step<? extends ScheduleView> step, ScheduleCommand.PlanTicks found) {
+    boolean asked =
+        step.state().plans().get(found.job()).filter(p -> p.knownMs() == found.afterMs()).isPresent();
+    if (asked && found.untilMs() > found.afterMs()) {
+      step.emit(new ScheduleEvent.TicksFound(found.job(), found.ticks(), found.untilMs()));
+    }
+    return step.accepted();
+  }
+
+  public static void passTicks(Step<? extends ScheduleView> step) {
+    ScheduleView state = step.state();
+    for (Plan due :
+        state.plans().due(state.clockMs(), PLANS_MAX, each -> heldUntilMs(state, each))) {
+      Optional<Plan> plan = Optional.of(due);
+      while (plan.isPresent() && decideNext(step, plan.get())) {
+        plan = state.plans().get(due.job());
+      }
+    }
+  }
+
+  /** While a tick waits for its namespace's quota, only its deadline is due. Otherwise 0. */
+  public static long heldUntilMs(ScheduleView state, Plan plan) {
+    boolean held = plan.waits() && state.lines().quotas().lacksForRun(plan.job()).isPresent();
+    return held ? plan.waiting().deadlineMs() : 0;
+  }
+
+  /** What keeps a job's schedule from starting runs on time, including a quota. */
+  public static Delay delay(ScheduleView state, String job, long clockMs) {
+    Delay delay = state.plans().delay(job, clockMs);
+    boolean waits =
+        state.plans().get(job).filter(plan -> plan.waits() && !plan.paused()).isPresent();
+    return (waits && delay.waitsFor().isEmpty())
+        ? new Delay(state.lines().quotas().lacksForRun(job).orElse(""), delay.skippedMs())
+        : delay;
+  }
+
+  /** Decides the next tick, if it can be now. */
+  private static boolean decideNext(Step<? extends ScheduleView> step, Plan plan) {
+    ScheduleView state = step.state();
+    return switch (plan.next(state.clockMs(), state.plans().lastLives(plan))) {
+      case RUN -> run(step, plan, state.jobs().get(plan.job()).orElseThrow());
+      case SKIP -> {
+        step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
+        yield true;
+      }
+      case NOT_YET, ASK -> false;
+    };
+  }
+
+  /** If there is no place for the run now, the tick stays due. */
+  private static boolean run(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job) {
+    ScheduleView state = step.state();
+    if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().lastLives(plan)) {
+      return false;
+    }
+    Optional<String> lack = state.plans().lacks(plan);
+    long timeoutMs = plan.schedule().after().timeoutMs();
+    if (lack.isPresent() && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
+      markWaiting(step, plan, job, lack.get());
+      return false;
+    }
+    Optional<String> quota = state.lines().quotas().lacksForRun(plan.job());
+    if (quota.isPresent()) {
+      markWaiting(step, plan, job, quota.get());
+      return false;
+    }
+    if (state.liveRuns() >= StateView.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
+      return false;
+    }
+    // Whether the run is the latest is known once the leader has found the next time.
+    if (plan.wanting()
+        && plan.knownMs() < state.clockMs()
+        && RunMetadata.mayBeRead(job.spec(), state.level())) {
+      return false;
+    }
+    Submission submission = submission(job, plan.ticks().getFirst());
+    if (JobLimits.refuses(state, submission)) {
+      step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
+      return true;
+    }
+    JobLimits.makeRoom(step, submission);
+    if (plan.schedule().overlap() == Schedule.Overlap.CANCEL && state.plans().lastLives(plan)) {
+      RunId last = new RunId(plan.lastRun());
+      if (!state.run(last).orElseThrow().stop().requested()) {
+        JobLimits.replace(step, last, "the next run of its schedule is due");
+      }
+    }
+    RunId id =
+        step.submit(submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
+    lack.map(what -> timedOut(state, timeoutMs) + what)
+        .or(() -> tooEarly(state, plan))
+        .filter(_ -> state.run(id).isPresent())
+        .ifPresent(why -> step.rulesOf(id).stop(StopCause.TIMEOUT, why));
+    return true;
+  }
+
+  private static String timedOut(ScheduleView state, long timeoutMs) {
+    String timeout = Spans.text(timeoutMs);
+    return state
+        .level()
+        .wording(
+            "timed out after " + timeout + " waiting for ", "waited " + timeout + " in vain for ");
+  }
+
+  private static Optional<String> tooEarly(ScheduleView state, Plan plan) {
+    return plan.schedule().datasets().after().stream()
+        .flatMap(name -> state.tooEarly(name, plan.ticks().getFirst()).stream())
+        .findFirst();
+  }
+
+  private static Submission submission(RegisteredJob job, Tick tick) {
+    return new Submission(
+        job.spec(),
+        tick.params(),
+        job.priority(),
+        0,
+        Cause.SCHEDULE,
+        "",
+        Origin.ofVersion(job.latest().number()));
+  }
+
+  /** There is no run yet that could be late, so the tick has its deadline. */
+  private static void markWaiting(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
+    Tick tick = plan.ticks().getFirst();
+    if (!plan.waits()) {
+      long spanMs = job.spec().limits().deadlineMs();
+      step.emit(new ScheduleEvent.TickWaits(plan.job(), spanMs == 0 ? Plan.NEVER : tick.timeMs() + spanMs));
+    } else if (step.state().clockMs() >= plan.waiting().deadlineMs()) {
+      step.emit(
+          new ScheduleEvent.TickLate(
+              plan.job(), "its run for " + tick.text() + " still waits for " + lack));
+    }
+  }
+
+  /** Records the run's commit, and whether its job's schedule has passed a later time. */
+  public static Submission withLatest(ScheduleView state, Submission submitted) {
+    Submission run =
+        submitted.cause() == Cause.RETRY ? submitted : state.jobs().withCommit(submitted);
+    Plan plan =
+        run.origin().version() > 0 ? state.plans().get(run.spec().name()).orElse(null) : null;
+    if (plan == null || !RunMetadata.mayBeRead(run.spec(), state.level())) {
+      return run;
+    }
+    long tickMs = run.tickMs().orElse(Long.MAX_VALUE);
+    boolean passed =
+        plan.skippedMs() > tickMs
+            || Stream.concat(plan.ran().stream(), plan.ticks().stream().map(Tick::timeMs))
+                .anyMatch(ms -> ms > tickMs && ms <= state.clockMs());
+    return passed ? RunMetadata.outdated(run) : run;
+  }
+
+  static Decision setZone(Step<? extends ScheduleView> step, TimeZoneRules zone) {
+    step.emit(new ScheduleEvent.TimeZoneSet(zone));
+    return step.accepted();
+  }
+
+  /** Gives a run of a registered job the time zone of its schedule. */
+  public static Submission withZone(ScheduleView state, Submission run) {
+    return run.origin().version() == 0 || state.zones().isEmpty()
+        ? run
+        : RunMetadata.inZone(run, state.jobs().get(run.spec().name()).flatMap(job -> state.zones().of(job.schedule())), state.level());
+  }
+}

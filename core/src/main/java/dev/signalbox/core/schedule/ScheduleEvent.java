@@ -1,0 +1,28 @@
+package dev.signalbox.core.schedule;
+
+import dev.signalbox.core.machine.Event;
+import java.util.List;
+import dev.signalbox.core.value.TimeZoneRules;
+/** Changes of schedules and backfills. */
+public sealed interface ScheduleEvent extends Event {
+  /** These are all of the job's next scheduled times up to {@code untilMs}. */
+  record TicksFound(String job, List<Tick> ticks, long untilMs) implements ScheduleEvent {}
+
+  /** The job's next time has started this run, or was skipped if that is 0. */
+  record TickDecided(String job, long run) implements ScheduleEvent {}
+
+  /** The job's next time is due, and waits for data or a quota. */
+  record TickWaits(String job, long deadlineMs) implements ScheduleEvent {}
+
+  /** That time has waited beyond the deadline that its run would have. */
+  record TickLate(String job, String why) implements ScheduleEvent {}
+
+  record TimeZoneSet(TimeZoneRules zone) implements ScheduleEvent {}
+
+  record BackfillBegun(BackfillOrder order) implements ScheduleEvent {}
+
+  record BackfillChanged(long backfill, Backfill.Action action) implements ScheduleEvent {}
+
+  /** The backfill's next time has started this run. */
+  record BackfillRan(long backfill, long run) implements ScheduleEvent {}
+}

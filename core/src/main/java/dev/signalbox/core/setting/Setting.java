@@ -1,0 +1,29 @@
+package dev.signalbox.core.setting;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.function.Function;
+
+/** An immutable entry of the {@link Settings}. Its kind and key identify it. */
+public interface Setting {
+  /**
+   * A type of setting. The {@link SettingCodec} must know it.
+   *
+   * @param tag stored, and never reused
+   */
+  record Kind<T extends Setting>(int tag, Class<T> type, Function<ByteReader, T> read) {}
+
+  Kind<?> kind();
+
+  /** Unique within the kind; empty for a kind that has only one record. */
+  default String key() {
+    return "";
+  }
+
+  void write(ByteWriter out);
+
+  /** The wall time after which the next change of any record removes this one. */
+  default long obsoleteMs() {
+    return Long.MAX_VALUE;
+  }
+}

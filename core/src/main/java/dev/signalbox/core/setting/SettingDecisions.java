@@ -1,0 +1,36 @@
+package dev.signalbox.core.setting;
+
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.machine.Decision.Reason;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Changes of settings. */
+public final class SettingDecisions {
+  private SettingDecisions() {}
+
+  public static Decision change(Step<? extends SettingView> step, ChangeSettings command) {
+    Settings now = step.state().settings();
+    for (Setting expected : command.before()) {
+      if (now.get(expected.kind(), expected.key()).filter(expected::equals).isEmpty()) {
+        return Step.rejected(Reason.AUTH_CHANGED, expected.key());
+      }
+    }
+    List<Setting> removed = new ArrayList<>(command.before());
+    now.all().stream()
+        .filter(each -> each.obsoleteMs() <= step.state().clockMs())
+        .forEach(removed::add);
+    Settings rest = now.changed(removed, List.of());
+    for (Setting added : command.after()) {
+      if (rest.get(added.kind(), added.key()).isPresent()) {
+        return Step.rejected(Reason.AUTH_CHANGED, added.key());
+      }
+      if (rest.count(added.kind()) >= Settings.RECORDS_MAX) {
+        return Step.rejected(Reason.TOO_MANY_AUTH_RECORDS, Integer.toString(Settings.RECORDS_MAX));
+      }
+    }
+    step.emit(new SettingsChanged(removed, command.after()));
+    return step.accepted();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.signalbox.core.submission;
+
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.RunLimits.WhenFull;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What becomes of a new run when as many of its job go on or wait as may. Those of a backfill
+ * always wait, and count for no refusal or replacement: they are about different times.
+ */
+public final class JobLimits {
+  /** So that one entry's work stays bounded: more were there only before the job had its limit. */
+  private static final int REPLACED_MAX = 1_000;
+
+  private JobLimits() {}
+
+  /** The runs of a registered job obey its current limit, whichever version they have. */
+  public static RunLimits of(Submission run, JobRegistry jobs, FeatureLevel level) {
+    return run.origin().version() > 0 && level.has(Feature.CURRENT_CONCURRENCY)
+        ? jobs.get(run.spec().name()).map(RegisteredJob::limits).orElse(run.spec().limits())
+        : run.spec().limits();
+  }
+
+  /** Whether there is to be no such run now. */
+  public static boolean refuses(SubmissionView state, Submission next) {
+    RunLimits limits = next.spec().limits();
+    return limits.whenFull() == WhenFull.REFUSE
+        && limits.ofRuns()
+        && rivals(state, next).limit(limits.atMost()).count() == limits.atMost();
+  }
+
+  /** The oldest first. */
+  private static Stream<Run> rivals(SubmissionView state, Submission next) {
+    return state.lines().group(next).stream()
+        .flatMap(group -> group.all().stream())
+        .map(id -> state.run(new RunId(id)).orElseThrow())
+        .filter(run -> run.submission().cause() != Cause.BACKFILL);
+  }
+
+  /** Stops those whose place the next run takes, if it takes any. */
+  public static void makeRoom(Step<? extends SubmissionView> step, Submission next) {
+    RunLimits limits = next.spec().limits();
+
+    if (limits.whenFull() != WhenFull.REPLACE || step.state().jobs().isPaused(next.spec().name())) {
+      return;
+    }
+
+    List<RunId> others =
+        rivals(step.state(), next).filter(run -> !run.stop().requested()).map(Run::id).toList();
+    String why = "replaced by " + new RunId(step.state().nextRun());
+    others.stream()
+        .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))
+        .forEach(run -> replace(step, run, why));
+  }
+
+  /**
+   * Cancels a run in favour of a newer one. Nobody will repair it, so its time counts as skipped.
+   */
+  public static void replace(Step<? extends SubmissionView> step, RunId id, String why) {
+    Submission old = step.state().run(id).orElseThrow().submission();
+    if (old.cause() == Cause.SCHEDULE && step.state().level().has(Feature.WINDOW_DEPENDENCIES)) {
+      old.tickMs()
+          .ifPresent(ms -> step.emit(new RegistryEvent.TickReplaced(old.spec().name(), ms)));
+    }
+    step.rulesOf(id).stop(StopCause.CANCEL, why);
+  }
+}

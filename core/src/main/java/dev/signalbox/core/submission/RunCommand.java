@@ -1,0 +1,72 @@
+package dev.signalbox.core.submission;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.machine.Command;
+import org.jspecify.annotations.Nullable;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
+/** What clients ask of runs. */
+public sealed interface RunCommand extends Command {
+  /** Starts a run. */
+  record SubmitRun(Submission submission) implements RunCommand {
+    private static final int TAG = 1;
+
+    public SubmitRun {
+      submission = submission.brief();
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      RunCodec.writeSubmission(submission, out.u8(TAG));
+    }
+  }
+
+  /** Stops a run, for a client or because nobody fetches it. */
+  record CancelRun(RunId run, StopCause cause, String message) implements RunCommand {
+    private static final int TAG = 2;
+
+    public CancelRun {
+      if (!cause.requested()) {
+        throw new IllegalArgumentException("a cancellation has a cause");
+      }
+      message = Bounds.message(message);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).varint(run.value()).u8(cause.ordinal()).string(message);
+    }
+  }
+
+  /** Ends a task that has not started, as skipped or as succeeded. */
+  record MarkTask(RunId run, String task, TaskState state, String message) implements RunCommand {
+    private static final int TAG = 20;
+
+    public MarkTask {
+      if (state != TaskState.SKIPPED && state != TaskState.SUCCEEDED) {
+        throw new IllegalArgumentException("nobody can mark a task as " + state);
+      }
+      message = Bounds.message(message);
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      out.u8(TAG).varint(run.value()).string(task).u8(state.ordinal()).string(message);
+    }
+  }
+
+  /** Null if the tag belongs to another command. */
+  static @Nullable Command read(int tag, ByteReader in) {
+    return switch (tag) {
+      case SubmitRun.TAG -> new SubmitRun(RunCodec.readSubmission(in));
+      case CancelRun.TAG -> new CancelRun(new RunId(in.varint()), in.oneOf(StopCause.values()), in.string());
+      case MarkTask.TAG -> new MarkTask(new RunId(in.varint()), in.string(), in.oneOf(TaskState.values()), in.string());
+      default -> null;
+    };
+  }
+}

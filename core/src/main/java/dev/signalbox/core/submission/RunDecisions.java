@@ -1,0 +1,166 @@
+package dev.signalbox.core.submission;
+
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.request.Requests;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.approval.Approvals;
+import dev.signalbox.core.run.FirstRelease;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.validation.Variables;
+import java.util.List;
+import java.util.Optional;
+
+/** What clients ask for. */
+public final class RunDecisions {
+  private RunDecisions() {}
+
+  public static Decision decide(Step<? extends SubmissionView> step, RunCommand command) {
+    return switch (command) {
+      case RunCommand.SubmitRun c -> submit(step, c.submission());
+      case RunCommand.CancelRun c -> cancel(step, c);
+      case RunCommand.MarkTask c -> mark(step, c);
+    };
+  }
+
+  static Decision submit(Step<? extends SubmissionView> step, Submission submitted) {
+    SubmissionView state = step.state();
+    Submission submission =
+        FirstRelease.asReadAt(
+            state.level(), submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
+    Requests requests = state.requests();
+    if (!submission.requestId().isEmpty()) {
+      var known = requests.find(submission, state.timeMs());
+      if (known.isPresent()) {
+        boolean same = known.get().bodyHash() == RunCodec.bodyHash(submission);
+        return same
+            ? new Decision.Existing(known.get().run())
+            : Step.rejected(Reason.REQUEST_CONFLICT, submission.requestId());
+      }
+      if (requests.full(submission.requestId(), state.timeMs(), state.level())) {
+        return Step.rejected(Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
+      }
+    }
+    String queue = submission.spec().queue();
+    if (!state.hasQueue(queue)) {
+      return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
+    }
+    if (state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
+      return Step.rejected(Reason.TOO_MANY_RUNS, Integer.toString(StateView.LIVE_RUNS_MAX));
+    }
+    Optional<String> quota = state.lines().quotas().lacksForRun(submission.spec().name());
+    if (quota.isPresent()) {
+      return Step.rejected(
+          ErrorCode.QUOTA_REACHED,
+          "there is no " + quota.get() + "; submit later, or ask a cluster admin to raise it");
+    }
+    if (JobLimits.refuses(state, submission)) {
+      return Step.rejected(Reason.JOB_FULL, submission.spec().name());
+    }
+    Variables variables = step.context().variablesOf(submission);
+    if (!variables.problem().isEmpty()) {
+      return Step.rejected(Reason.NO_VARIABLE, variables.problem());
+    }
+    if (!Assets.areWhole(submission.spec())) {
+      return Step.rejected(Reason.JOB_CHANGED, submission.spec().name());
+    }
+    var unfit = Engines.problem(state.lines().engines().applyTo(submission.spec(), 0));
+    if (unfit.isPresent()) {
+      return Step.rejected(Reason.WRONG_ENGINE, unfit.get().toString());
+    }
+    Requests.expire(step);
+    JobLimits.makeRoom(step, submission);
+    return step.accepted(step.submit(submission, variables));
+  }
+
+  static Decision cancel(Step<? extends SubmissionView> step, RunCommand.CancelRun cancel) {
+    Optional<Run> run = step.state().run(cancel.run());
+    if (run.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_RUN, cancel.run().toString());
+    }
+    StopCause before = run.get().stop();
+    boolean harder = cancel.cause() == StopCause.AT_ONCE && before != StopCause.AT_ONCE;
+    if (!before.requested() || harder) {
+      step.rulesOf(cancel.run()).stop(cancel.cause(), cancel.message());
+    }
+    return step.accepted(cancel.run());
+  }
+
+  /** Workers look for a queued run by what its first tasks ask for, whatever is marked. */
+  private static boolean beginsAnywhere(Run run) {
+    return run.spec().tasks().stream()
+            .filter(task -> !task.standsForOthers())
+            .map(Labels::asked)
+            .distinct()
+            .count()
+        <= 1;
+  }
+
+  static Decision mark(Step<? extends SubmissionView> step, RunCommand.MarkTask mark) {
+    Optional<Run> run = step.state().run(mark.run());
+    if (run.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_RUN, mark.run().toString());
+    }
+    if (run.get().state() == RunState.QUEUED && !beginsAnywhere(run.get())) {
+      return Step.rejected(Reason.RUN_QUEUED, mark.run().toString());
+    }
+    boolean wider = step.state().level().has(Feature.WIDER_MARKS);
+    JobSpec job = run.get().spec();
+    List<Integer> tasks =
+        job.indexOf(mark.task()) >= 0
+            ? List.of(job.indexOf(mark.task()))
+            : wider ? items(job, mark.task()) : List.of();
+    if (tasks.isEmpty()) {
+      return Step.rejected(Reason.UNKNOWN_TASK, mark.run() + "/" + mark.task());
+    }
+    if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, wider))) {
+      return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
+    }
+    // The items of a plain list have the same tasks before and after them.
+    Optional<String> approval =
+        Approvals.bypassedByMark(run.get(), tasks.getFirst(), mark.state(), step.state().jobs());
+    if (approval.isPresent()) {
+      return Step.rejected(
+          ErrorCode.APPROVAL_REQUIRED,
+          "this would bypass the approval in task "
+              + approval.get()
+              + "; approve or reject that, or cancel the run");
+    }
+    for (int task : tasks) {
+      // Marking one item can decide another, such as the next stage of its program.
+      if (step.state().run(mark.run()).filter(now -> isMarkable(now, task, wider)).isPresent()) {
+        step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
+      }
+    }
+    return step.accepted(mark.run());
+  }
+
+  /** The tasks of a loop over a plain list, which has no task of its own. */
+  private static List<Integer> items(JobSpec job, String loop) {
+    return new TaskGroups(job)
+        .members(List.of(loop)).stream().map(task -> job.indexOf(task.name())).toList();
+  }
+
+  private static boolean isMarkable(Run run, int task, boolean whileWaiting) {
+    Task now = run.task(task);
+    TaskSpec spec = run.taskSpec(task);
+    return !now.state().terminal()
+        && !spec.standsForOthers()
+        && (now.live().isEmpty() || (whileWaiting && spec.action() instanceof Action.Wait));
+  }
+}

@@ -1,0 +1,97 @@
+package dev.signalbox.core.taskstate;
+
+import dev.signalbox.core.run.RunSize;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.StateKey;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The values that tasks keep between runs. Any thread may read them. */
+public final class TaskStates {
+  private static final long CHARS_MAX = 16 * 1024 * 1024;
+
+  /**
+   * The state of one task.
+   *
+   * @param values none deletes the state
+   * @param author the run or the user that has changed it last
+   */
+  public record Stored(StateKey key, Values values, String author, long timeMs) {
+    private long chars() {
+      return values.isEmpty() ? 0 : RunSize.texts(values.encoded()) + key.job().length() + key.task().length();
+    }
+  }
+
+  private final NavigableMap<StateKey, Stored> all = new ConcurrentSkipListMap<>();
+  private long chars;
+
+  /** In the order of the tasks' names. */
+  public List<Stored> ofJob(String job) {
+    return all.tailMap(new StateKey(job, "")).values().stream()
+        .takeWhile(each -> each.key().job().equals(job))
+        .toList();
+  }
+
+  public Values values(StateKey key) {
+    Stored stored = all.get(key);
+    return stored == null ? Values.NONE : stored.values();
+  }
+
+  /** The error message, if the state would exceed a limit. */
+  Optional<String> problem(Stored next) {
+    if (next.values().texts().entrySet().stream()
+            .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))
+            .sum()
+        > Outcome.VALUES_BYTES_MAX) {
+      return Optional.of(
+          ErrorCode.TASK_STATE_FULL.message(
+              "the task's state exceeds 16 KiB; store large data in a table"));
+    }
+    return charsWith(next) > CHARS_MAX
+        ? Optional.of(
+            ErrorCode.TASK_STATE_FULL.message(
+                "the state of all tasks exceeds 16 MiB; delete some with: signalbox state clear"))
+        : Optional.empty();
+  }
+
+  private long charsWith(Stored next) {
+    Stored before = all.get(next.key());
+    return chars + next.chars() - (before == null ? 0 : before.chars());
+  }
+
+  public void put(Stored next) {
+    chars = charsWith(next);
+    if (next.values().isEmpty()) {
+      all.remove(next.key());
+    } else {
+      all.put(next.key(), next);
+    }
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public void write(ByteWriter out) {
+    all.forEach(
+        (key, each) ->
+            out.string(key.job())
+                .string(key.task())
+                .map(each.values().encoded())
+                .string(each.author())
+                .zigzag(each.timeMs()));
+  }
+
+  public void read(ByteReader in) {
+    while (in.remaining() > 0) {
+      put(new Stored(new StateKey(in.string(), in.string()), Values.of(in.map()), in.string(), in.zigzag()));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.signalbox.core.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.run.RunId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class RequestRingTest {
+  /** Few bits, so that many ids belong to the same places of the table. */
+  private static long hash(int id) {
+    return id % 7;
+  }
+
+  @Test
+  void itFindsWhatAMapFinds() {
+    for (int seed = 0; seed < 50; seed++) {
+      Random random = new Random(seed);
+      RequestRing ring = new RequestRing(100);
+      Map<Integer, Requests.Entry> map = new LinkedHashMap<>();
+      for (long nowMs = 0; nowMs < 1_000; nowMs++) {
+        int id = random.nextInt(150);
+        Requests.Entry entry =
+            new Requests.Entry(hash(id), id, new RunId(nowMs + 1), random.nextLong(), nowMs);
+        if (random.nextInt(seed + 1) < 20) {
+          ring.add(entry);
+          map.put(id, entry);
+        }
+        long now = nowMs;
+        map.values().removeIf(old -> old.timeMs() + 100 <= now);
+        if (random.nextInt(5) == 0) {
+          ring.forgetOld(nowMs);
+        }
+        for (int any = 0; any < 150; any += 1 + random.nextInt(40)) {
+          assertThat(ring.find(hash(any), any, nowMs).orElse(null))
+              .as("seed %d, id %d", seed, any)
+              .isEqualTo(map.get(any));
+        }
+      }
+      ring.forgetOld(2_000);
+      assertThat(ring.size()).isZero();
+    }
+  }
+}

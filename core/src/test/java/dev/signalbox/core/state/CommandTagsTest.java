@@ -1,0 +1,43 @@
+package dev.signalbox.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.machine.Command;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Each feature declares the tags of its own commands, so only a test can see a collision. */
+final class CommandTagsTest {
+  @Test
+  void noTagHasTwoReaders() {
+    for (int tag = 0; tag < 256; tag++) {
+      assertThat(readersOf(tag)).as("readers of tag %d", tag).isLessThan(2);
+    }
+  }
+
+  @Test
+  void noFeatureReadsTheTagOfForwardedCommands() {
+    assertThat(readersOf(Command.Forwarded.TAG)).isZero();
+  }
+
+  @Test
+  void everyReleasedTagStillHasAReader() {
+    // No release has used the first four.
+    assertThat(IntStream.rangeClosed(1, 52).filter(tag -> readersOf(tag) == 0))
+        .containsExactly(13, 27, 28, 29, Command.Forwarded.TAG);
+  }
+
+  private static long readersOf(int tag) {
+    return Entry.READERS.stream().filter(reader -> claims(reader, tag)).count();
+  }
+
+  private static boolean claims(Entry.CommandReader reader, int tag) {
+    try {
+      return reader.read(tag, new ByteReader(new byte[0])) != null;
+    } catch (ByteReader.MalformedException e) {
+      // The reader has accepted the tag, and misses the fields.
+      return true;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.signalbox.server.service.common;
+
+import dev.signalbox.core.setting.ChangeSettings;
+import java.util.List;
+import java.util.Optional;
+import dev.signalbox.core.setting.Setting;
+import java.util.function.UnaryOperator;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.core.machine.Decision;
+
+/** Changes the cluster's settings by compare-and-set. */
+public record SettingStore(ReplicatedState replica, Proposals proposals) {
+  private static final int TRIES_MAX = 5;
+
+  /**
+   * Changes one record, and returns its new value once this server has applied it. Blocks.
+   *
+   * @param change from the present value to the new one, with empty for none; may be called again
+   */
+  public <T extends Setting> Optional<T> update(
+      Setting.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    for (int tries = 1; ; tries++) {
+      boolean fresh = replica.barrier().await();
+      Optional<T> before = replica.state().settings().get(kind, key);
+      Optional<T> after = change.apply(before);
+      if (after.equals(before) && fresh) {
+        return after;
+      }
+      Decision decision =
+          proposals
+              .propose(new ChangeSettings(list(before), list(after)))
+              .toCompletableFuture()
+              .join();
+      if (!(decision instanceof Decision.Rejected rejected)) {
+        replica.barrier().await();
+        return after;
+      }
+      if (rejected.reason() != Decision.Reason.AUTH_CHANGED || tries == TRIES_MAX) {
+        throw ApiErrors.rejected(rejected);
+      }
+    }
+  }
+
+  private static List<Setting> list(Optional<? extends Setting> record) {
+    return record.isPresent() ? List.of(record.get()) : List.of();
+  }
+}
