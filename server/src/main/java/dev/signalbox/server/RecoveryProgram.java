@@ -1,14 +1,14 @@
 package dev.signalbox.server;
 
-import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.core.auth.Authority;
-import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.ops.backup.BackupFile;

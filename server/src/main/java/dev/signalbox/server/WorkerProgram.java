@@ -1,8 +1,8 @@
 package dev.signalbox.server;
 
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.backoff.Backoff;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.cluster.WorkerCredentials;
 import dev.signalbox.server.platform.DataDir;

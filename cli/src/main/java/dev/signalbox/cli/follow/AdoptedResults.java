@@ -5,9 +5,9 @@ import dev.signalbox.api.v1.PackedRows;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.cli.rows.Rows;
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.rows.output.FrameCodec;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -36,7 +36,8 @@ public record FileUse(Set<String> reads, Set<String> writes, Set<String> databas
   public static FileUse of(TaskSpec task) {
     FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     if (task.action() instanceof Action.Database database) {
-      use.addSql(SqlToken.of(database.sql().setup() + ";\n" + database.sql().text(), Dialect.DUCKDB));
+      use.addSql(
+          SqlToken.of(database.sql().setup() + ";\n" + database.sql().text(), Dialect.DUCKDB));
       if (database.loadsFile()) {
         use.reads.add(plain(database.target().load()));
       }

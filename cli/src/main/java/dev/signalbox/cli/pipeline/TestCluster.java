@@ -1,27 +1,29 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.taskstate.SetTaskState;
-import dev.signalbox.core.access.SharedValue;
-import dev.signalbox.core.alert.AlertChannel;
-import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
@@ -34,13 +36,11 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Effect;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.testing.JobTest;
@@ -143,7 +143,10 @@ final class TestCluster {
     apply(new QueueCommand.RegisterWorker(WORKER, PLENTY, labels(jobs)));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
-    jobs.stream().flatMap(job -> ScheduleTimes.zoneRules(job.schedule()).stream()).distinct().forEach(zone -> apply(new ScheduleCommand.SetTimeZone(zone)));
+    jobs.stream()
+        .flatMap(job -> ScheduleTimes.zoneRules(job.schedule()).stream())
+        .distinct()
+        .forEach(zone -> apply(new ScheduleCommand.SetTimeZone(zone)));
     require(new RegistryCommand.ChangeJobs(changes, "test"));
   }
 
@@ -200,9 +203,7 @@ final class TestCluster {
     due.values().stream()
         .flatMap(List::stream)
         .forEach(
-            update ->
-                require(
-                    new ChangeDatasets(new DatasetRequest.Announce(update, "test", ""))));
+            update -> require(new ChangeDatasets(new DatasetRequest.Announce(update, "test", ""))));
     due.clear();
   }
 
@@ -360,7 +361,8 @@ final class TestCluster {
         endings.removeIf(ending -> ending.key().equals(stop.key()));
         end(
             stop.key(),
-            new AttemptCommand.ReportEnded(stop.key(), new Outcome(stopped(stop), -1, 15, ""), 0, 0),
+            new AttemptCommand.ReportEnded(
+                stop.key(), new Outcome(stopped(stop), -1, 15, ""), 0, 0),
             0);
       }
       case Effect.ForgetAttempt forget -> endings.removeIf(e -> e.key().equals(forget.key()));
@@ -384,12 +386,7 @@ final class TestCluster {
     Command report =
         run.taskSpec(task).isApproval() && result != AttemptState.LOST
             ? new AnswerApproval(
-                run.id(),
-                key.task(),
-                result == AttemptState.SUCCEEDED,
-                end.values(),
-                "test",
-                "")
+                run.id(), key.task(), result == AttemptState.SUCCEEDED, end.values(), "test", "")
             : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0);
     end(key, report, end.afterMs());
   }

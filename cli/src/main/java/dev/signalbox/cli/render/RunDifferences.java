@@ -1,6 +1,5 @@
 package dev.signalbox.cli.render;
 
-import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
@@ -16,6 +15,7 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.jobfile.JobWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.signalbox.cli.render;
 
-import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.Attempt;
 import dev.signalbox.api.v1.Run;
@@ -12,6 +11,7 @@ import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.expression.ValueNames;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

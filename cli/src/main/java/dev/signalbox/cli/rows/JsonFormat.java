@@ -1,7 +1,7 @@
 package dev.signalbox.cli.rows;
 
-import dev.signalbox.core.text.JsonString;
 import dev.signalbox.api.v1.Column;
+import dev.signalbox.core.text.JsonString;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.RowVisitor;

@@ -1,11 +1,11 @@
 package dev.signalbox.cli.rows;
 
-import dev.signalbox.core.text.JsonString;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
+import dev.signalbox.core.text.JsonString;
 import dev.signalbox.rows.output.JsonText;
 import java.io.IOException;
 import java.io.StringWriter;

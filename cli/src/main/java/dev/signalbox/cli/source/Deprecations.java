@@ -12,7 +12,9 @@ public final class Deprecations {
 
   public static void check(Consumer<String> notices, String file, Good job) {
     if (job.spec().tasks().stream()
-        .anyMatch(task -> task.action() instanceof Action.Database database && database.sql().parallel())) {
+        .anyMatch(
+            task ->
+                task.action() instanceof Action.Database database && database.sql().parallel())) {
       parallel(notices, "\"parallel\" in " + Cells.printable(file));
     }
     JobHints.of(job)

@@ -1,7 +1,5 @@
 package dev.signalbox.cli.source;
 
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
@@ -10,6 +8,8 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -124,7 +124,8 @@ public final class JobSource {
     override(good.spec().name(), request);
     // The server adds a schedule's parameters, so only it can check a job that needs them.
     if (good.schedule().isNone()
-        || JobParameters.required(good.spec()).stream().noneMatch(ValueNames.OF_SCHEDULE::contains)) {
+        || JobParameters.required(good.spec()).stream()
+            .noneMatch(ValueNames.OF_SCHEDULE::contains)) {
       check(good.spec(), request);
     }
     upload.warn(good.spec(), assets, file.shownName());

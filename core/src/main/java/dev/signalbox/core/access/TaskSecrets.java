@@ -1,18 +1,18 @@
 package dev.signalbox.core.access;
 
-import dev.signalbox.core.expression.SecretReferences;
-import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.job.RunStage;
+import dev.signalbox.core.run.TaskDatasets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,7 +97,8 @@ public record TaskSecrets(
         .map(run::taskSpec)
         .filter(
             program ->
-                program.parent().equals(task.parent()) && program.action() instanceof Action.Database);
+                program.parent().equals(task.parent())
+                    && program.action() instanceof Action.Database);
   }
 
   private static Set<String> names(TaskSpec task, SourceLogin source, SourceLogin target) {

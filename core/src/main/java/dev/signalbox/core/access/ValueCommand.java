@@ -1,18 +1,20 @@
 package dev.signalbox.core.access;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
+
 /** Changes of secrets, variables and data sources. */
 public sealed interface ValueCommand extends Command {
-  /** Sets or deletes a value of a namespace.
- *
- * @param text encrypted for a secret; null deletes the value
- */
+  /**
+   * Sets or deletes a value of a namespace.
+   *
+   * @param text encrypted for a secret; null deletes the value
+   */
   record ShareValue(SharedValue.Kind kind, String name, @Nullable String text, String author)
       implements ValueCommand {
     private static final int TAG = 21;
@@ -26,21 +28,21 @@ public sealed interface ValueCommand extends Command {
     @Override
     public void write(ByteWriter out) {
       if (kind == SharedValue.Kind.DATA_SOURCE) {
-out.uses(Feature.ENVIRONMENTS);
-}
-out.u8(text == null ? DELETE : TAG).u8(kind.ordinal());
-out.string(name).string(author).string(text == null ? "" : text);
+        out.uses(Feature.ENVIRONMENTS);
+      }
+      out.u8(text == null ? DELETE : TAG).u8(kind.ordinal());
+      out.string(name).string(author).string(text == null ? "" : text);
     }
   }
 
-  /** Replaces the ciphertext of a secret, or of its retired values, after a key rotation.
- *
- * @param version of the value that was read. If it has changed since, nothing happens
- */
+  /**
+   * Replaces the ciphertext of a secret, or of its retired values, after a key rotation.
+   *
+   * @param version of the value that was read. If it has changed since, nothing happens
+   */
   record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)
       implements ValueCommand {
     private static final int TAG = 38;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -52,7 +54,9 @@ out.string(name).string(author).string(text == null ? "" : text);
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case ShareValue.TAG, ShareValue.DELETE -> readValue(in, tag == ShareValue.DELETE);
-      case ReencryptValue.TAG -> new ReencryptValue(in.oneOf(SharedValue.Kind.values()), in.string(), in.string(), in.string());
+      case ReencryptValue.TAG ->
+          new ReencryptValue(
+              in.oneOf(SharedValue.Kind.values()), in.string(), in.string(), in.string());
       default -> null;
     };
   }
@@ -64,5 +68,4 @@ out.string(name).string(author).string(text == null ? "" : text);
     String text = in.string();
     return new ShareValue(kind, name, deletes ? null : text, author);
   }
-
 }

@@ -1,9 +1,9 @@
 package dev.signalbox.core.access;
 
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Step;
 import java.util.Optional;
 
 /** Secrets and variables, which are set and deleted one at a time. */
@@ -52,7 +52,8 @@ public final class ValueDecisions {
     return step.accepted();
   }
 
-  private static void retire(Step<? extends ValueView> step, ValueCommand.ShareValue command, String text) {
+  private static void retire(
+      Step<? extends ValueView> step, ValueCommand.ShareValue command, String text) {
     ValueView state = step.state();
     if (command.kind() != SharedValue.Kind.SECRET || !state.level().has(Feature.RETIRED_SECRETS)) {
       return;
@@ -60,7 +61,10 @@ public final class ValueDecisions {
     for (SharedValue each :
         RetiredSecrets.changes(
             state.values(), command.name(), text, state.runs().values(), state.nextFence())) {
-      step.emit(each.text().isEmpty() ? new ValueEvent.ValueGone(each) : new ValueEvent.ValueShared(each));
+      step.emit(
+          each.text().isEmpty()
+              ? new ValueEvent.ValueGone(each)
+              : new ValueEvent.ValueShared(each));
     }
   }
 }

@@ -1,12 +1,13 @@
 package dev.signalbox.core.alert;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /** Alert channels, and what the leader reports about them. */
 public sealed interface AlertCommand extends Command {
   /** Sets the channels of the configuration file. */

@@ -1,8 +1,8 @@
 package dev.signalbox.core.alert;
 
-import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -157,7 +157,8 @@ public final class Alerts {
     if (backfill > 0) {
       return BACKFILL + backfill;
     }
-    String key = JobParameters.concurrencyKey(run.spec().limits(), run.submission().effectiveParams());
+    String key =
+        JobParameters.concurrencyKey(run.spec().limits(), run.submission().effectiveParams());
     return key.isEmpty() ? "" : Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8));
   }
 

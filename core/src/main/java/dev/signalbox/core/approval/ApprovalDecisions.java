@@ -1,17 +1,17 @@
 package dev.signalbox.core.approval;
 
 import dev.signalbox.core.alert.AlertView;
-import dev.signalbox.core.run.ApprovalOutcomes;
 import dev.signalbox.core.alert.AlertsChanged;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.run.RunSize;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.run.ApprovalOutcomes;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunRules;
+import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.Task;
 import java.util.Optional;
 
@@ -19,7 +19,8 @@ import java.util.Optional;
 public final class ApprovalDecisions {
   private ApprovalDecisions() {}
 
-  public static void opened(Step<? extends AlertView> step, Run run, int task, Action.Approval approval) {
+  public static void opened(
+      Step<? extends AlertView> step, Run run, int task, Action.Approval approval) {
     AlertView state = step.state();
     String detail =
         Bounds.cut(Approvals.question(approval, step.context().resolver(run, task)), 1_500)
@@ -41,7 +42,8 @@ public final class ApprovalDecisions {
     if (task < 0) {
       return Step.rejected(Decision.Reason.UNKNOWN_TASK, run.id() + "/" + answer.task());
     }
-    if (!(run.taskSpec(task).action() instanceof Action.Approval approval) || !Approvals.isOpen(run, task)) {
+    if (!(run.taskSpec(task).action() instanceof Action.Approval approval)
+        || !Approvals.isOpen(run, task)) {
       return Step.rejected(
           ErrorCode.APPROVAL_NOT_OPEN,
           "task " + answer.task() + " of " + run.id() + " " + whyNotOpen(run, task));
@@ -58,7 +60,12 @@ public final class ApprovalDecisions {
     rules.attemptEnded(
         task,
         answer.approved()
-            ? ApprovalOutcomes.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), step.state().level())
+            ? ApprovalOutcomes.approved(
+                approval.form(),
+                answer.inputs(),
+                answer.by(),
+                answer.reason(),
+                step.state().level())
             : ApprovalOutcomes.rejected(answer.by(), answer.reason()),
         0);
     return step.accepted(run.id());

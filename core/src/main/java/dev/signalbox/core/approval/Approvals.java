@@ -1,15 +1,15 @@
 package dev.signalbox.core.approval;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.JobLookup;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.TaskSpec;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.Set;
@@ -53,8 +53,7 @@ public final class Approvals {
   }
 
   /** The missing approval that a mark of the task would skip, or let later tasks overtake. */
-  public static Optional<String> bypassedByMark(
-      Run run, int task, TaskState mark, JobLookup jobs) {
+  public static Optional<String> bypassedByMark(Run run, int task, TaskState mark, JobLookup jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
     affected.set(task);
     if (mark == TaskState.SKIPPED) {

@@ -1,23 +1,23 @@
 package dev.signalbox.core.attempt;
 
 import dev.signalbox.core.approval.ApprovalDecisions;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.submission.DetachedJobs;
-import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
-import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.submission.DetachedJobs;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,8 @@ final class Assignments {
     return fill(step, () -> Placement.nextExcept(step.state().lines(), skipped));
   }
 
-  private static Decision fill(Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
+  private static Decision fill(
+      Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
     Optional<Placement.Choice> next = placement.get();
     int waits = 0;
     while (next.isPresent() && waits < WAITS_MAX) {
@@ -104,7 +105,8 @@ final class Assignments {
         new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
     switch (run.taskSpec(task).action()) {
       case Action.DetachedJob call -> DetachedJobs.start(step, run, task, call);
-      case Action.Approval approval when run.task(task).attempts().isEmpty() -> ApprovalDecisions.opened(step, run, task, approval);
+      case Action.Approval approval when run.task(task).attempts().isEmpty() ->
+          ApprovalDecisions.opened(step, run, task, approval);
       case Action.DatasetWait _ -> step.checkWait(new TaskRef(run.id().value(), task));
       default -> {}
     }
@@ -119,5 +121,4 @@ final class Assignments {
         && task.notBeforeMs() == 0
         && task.attempts().size() + 1 == assign.attempt();
   }
-
 }

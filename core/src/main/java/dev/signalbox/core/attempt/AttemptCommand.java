@@ -1,26 +1,29 @@
 package dev.signalbox.core.attempt;
 
-import java.util.ArrayList;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.run.ChildTask;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** Assignments by the leader, and reports of workers. */
 public sealed interface AttemptCommand extends Command {
-  /** Assigns one task. It names the number that the attempt will get, so a repeat changes nothing. */
-  record AssignAttempt(RunId run, int task, int attempt, WorkerId worker) implements AttemptCommand {
+  /**
+   * Assigns one task. It names the number that the attempt will get, so a repeat changes nothing.
+   */
+  record AssignAttempt(RunId run, int task, int attempt, WorkerId worker)
+      implements AttemptCommand {
     private static final int TAG = 3;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -28,7 +31,10 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Assigns ready tasks to the free slots of these workers. The leader ends each entry with it, so that a task starts in the entry that makes it ready. */
+  /**
+   * Assigns ready tasks to the free slots of these workers. The leader ends each entry with it, so
+   * that a task starts in the entry that makes it ready.
+   */
   record FillSlots(List<WorkerId> workers) implements AttemptCommand {
     private static final int TAG = 10;
 
@@ -88,18 +94,18 @@ public sealed interface AttemptCommand extends Command {
   record ReportStarted(AttemptKey key, long startedMs) implements AttemptCommand {
     private static final int TAG = 4;
 
-
     @Override
     public void write(ByteWriter out) {
       writeKey(key, out.u8(TAG)).varint(startedMs);
     }
   }
 
-  /** An attempt has ended, and none of its processes is alive.
- *
- * @param startedMs when it started, if that may not have been reported; else 0
- * @param random 0 to 1, for the jitter of a retry
- */
+  /**
+   * An attempt has ended, and none of its processes is alive.
+   *
+   * @param startedMs when it started, if that may not have been reported; else 0
+   * @param random 0 to 1, for the jitter of a retry
+   */
   record ReportEnded(
       AttemptKey key, Outcome outcome, long startedMs, double random, DatasetReport datasets)
       implements AttemptCommand {
@@ -117,16 +123,18 @@ public sealed interface AttemptCommand extends Command {
 
     @Override
     public void write(ByteWriter out) {
-      RunCodec.writeOutcome(outcome, writeKey(key, out.u8(datasets.isNone() ? TAG : WITH_DATASETS)));
-out.varint(startedMs).f64(random);
-if (!datasets.isNone()) {
-datasets.write(out);
-}
+      RunCodec.writeOutcome(
+          outcome, writeKey(key, out.u8(datasets.isNone() ? TAG : WITH_DATASETS)));
+      out.varint(startedMs).f64(random);
+      if (!datasets.isNone()) {
+        datasets.write(out);
+      }
     }
   }
 
   /** A worker's lease has expired, so its attempts are LOST. */
-  record LoseWorker(WorkerId worker, double random, boolean handsOverPods) implements AttemptCommand {
+  record LoseWorker(WorkerId worker, double random, boolean handsOverPods)
+      implements AttemptCommand {
     private static final int TAG = 8;
     private static final int HANDING_OVER = 31;
 
@@ -144,14 +152,26 @@ datasets.write(out);
   /** Null if the tag belongs to another command. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
-      case AssignAttempt.TAG -> new AssignAttempt(new RunId(in.varint()), in.count(Integer.MAX_VALUE), in.count(Integer.MAX_VALUE), new WorkerId(in.string()));
+      case AssignAttempt.TAG ->
+          new AssignAttempt(
+              new RunId(in.varint()),
+              in.count(Integer.MAX_VALUE),
+              in.count(Integer.MAX_VALUE),
+              new WorkerId(in.string()));
       case FillSlots.TAG -> new FillSlots(readIds(in));
       case FillSlotsExcept.TAG -> new FillSlotsExcept(readIds(in));
       case ReportWaiting.TAG -> new ReportWaiting(readKey(in), in.string());
       case ReportChildren.TAG -> new ReportChildren(readKey(in), ChildTask.read(in));
       case ReportStarted.TAG -> new ReportStarted(readKey(in), in.varint());
-      case ReportEnded.TAG, ReportEnded.WITH_DATASETS -> new ReportEnded(readKey(in), RunCodec.readOutcome(in), in.varint(), in.f64(), tag == ReportEnded.TAG ? DatasetReport.NONE : DatasetReport.read(in));
-      case LoseWorker.TAG, LoseWorker.HANDING_OVER -> new LoseWorker(new WorkerId(in.string()), in.f64(), tag != LoseWorker.TAG);
+      case ReportEnded.TAG, ReportEnded.WITH_DATASETS ->
+          new ReportEnded(
+              readKey(in),
+              RunCodec.readOutcome(in),
+              in.varint(),
+              in.f64(),
+              tag == ReportEnded.TAG ? DatasetReport.NONE : DatasetReport.read(in));
+      case LoseWorker.TAG, LoseWorker.HANDING_OVER ->
+          new LoseWorker(new WorkerId(in.string()), in.f64(), tag != LoseWorker.TAG);
       default -> null;
     };
   }
@@ -181,5 +201,4 @@ datasets.write(out);
     return new AttemptKey(
         new RunId(in.varint()), in.string(), in.count(Integer.MAX_VALUE), in.varint());
   }
-
 }

@@ -1,11 +1,10 @@
 package dev.signalbox.core.attempt;
 
-import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.taskstate.TaskStateDecisions;
-import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
@@ -13,8 +12,9 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.Optional;

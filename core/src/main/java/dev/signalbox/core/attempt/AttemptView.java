@@ -3,5 +3,6 @@ package dev.signalbox.core.attempt;
 import dev.signalbox.core.alert.AlertView;
 import dev.signalbox.core.submission.SubmissionView;
 import dev.signalbox.core.taskstate.TaskStateView;
+
 /** The part of the state that this package reads. */
 public interface AttemptView extends SubmissionView, TaskStateView, AlertView {}

@@ -1,10 +1,11 @@
 package dev.signalbox.core.auth;
 
-import java.util.List;
-import java.util.Optional;
 import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.setting.Settings;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+
 /** The security settings among all {@link Settings}. Immutable, so any thread may read them. */
 public final class AuthState {
   public static final AuthState NONE = new AuthState(Settings.NONE);
@@ -42,5 +43,4 @@ public final class AuthState {
   public boolean enforced() {
     return authority().filter(Authority::enforced).isPresent();
   }
-
 }

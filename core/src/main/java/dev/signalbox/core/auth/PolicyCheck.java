@@ -102,7 +102,10 @@ public final class PolicyCheck {
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source, List<String> target) {
     // A task that loads a file runs none of the user's SQL.
-    return problem(policy, task, task.action() instanceof Action.Copy copy && copy.loadsFile() ? List.of() : source)
+    return problem(
+            policy,
+            task,
+            task.action() instanceof Action.Copy copy && copy.loadsFile() ? List.of() : source)
         .or(() -> problem(policy, task, target));
   }
 

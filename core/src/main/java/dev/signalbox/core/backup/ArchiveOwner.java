@@ -1,8 +1,8 @@
 package dev.signalbox.core.backup;
 
-import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.setting.Setting;
 
 /**
  * A directory in the archive's bucket, which belongs to one cluster. A restored cluster may run

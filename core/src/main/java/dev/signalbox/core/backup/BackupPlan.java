@@ -1,10 +1,10 @@
 package dev.signalbox.core.backup;
 
-import dev.signalbox.core.setting.Setting;
-import dev.signalbox.core.setting.Settings;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.Settings;
 import java.util.List;
 
 /**

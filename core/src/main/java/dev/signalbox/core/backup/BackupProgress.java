@@ -1,9 +1,9 @@
 package dev.signalbox.core.backup;
 
-import dev.signalbox.core.setting.Setting;
-import dev.signalbox.core.setting.Settings;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.Settings;
 
 /**
  * The last backups. Each time is the wall time at which one began, or 0.

@@ -1,6 +1,5 @@
 package dev.signalbox.core.collect;
 
-import java.util.function.UnaryOperator;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Builds trees of what is in order already, as all in a snapshot is, without a search for each. */

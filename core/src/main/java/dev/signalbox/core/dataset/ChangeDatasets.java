@@ -4,15 +4,15 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
-  /** Announces an update, deletes a dataset, or discards the pending updates of a job. */
-public  record ChangeDatasets(DatasetRequest request) implements Command {
-    private static final int TAG = 45;
 
+/** Announces an update, deletes a dataset, or discards the pending updates of a job. */
+public record ChangeDatasets(DatasetRequest request) implements Command {
+  private static final int TAG = 45;
 
-    @Override
-    public void write(ByteWriter out) {
-      request.write(out.u8(TAG));
-    }
+  @Override
+  public void write(ByteWriter out) {
+    request.write(out.u8(TAG));
+  }
 
   /** Null if the tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in) {

@@ -1,16 +1,16 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.request.RequestEvent;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.request.Requests;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.request.RequestEvent;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -29,7 +29,8 @@ public final class DatasetDecisions {
       case DatasetRequest.Announce announce -> {
         return announce(step, announce);
       }
-      case DatasetRequest.Delete(String name) -> datasets.get(name).ifPresent(old -> DatasetsChanged.remove(step, old));
+      case DatasetRequest.Delete(String name) ->
+          datasets.get(name).ifPresent(old -> DatasetsChanged.remove(step, old));
       case DatasetRequest.Discard(String job) ->
           DatasetsChanged.store(step, datasets.inbox(job).without(_ -> true).withNotice(""));
     }
@@ -39,7 +40,8 @@ public final class DatasetDecisions {
   /**
    * A repeated request gets {@link Decision.Existing} with the update's number in place of a run's.
    */
-  private static Decision announce(Step<? extends DatasetView> step, DatasetRequest.Announce request) {
+  private static Decision announce(
+      Step<? extends DatasetView> step, DatasetRequest.Announce request) {
     DatasetView state = step.state();
     String id = request.requestId();
     // The key of a submission never starts with this character.
@@ -68,7 +70,8 @@ public final class DatasetDecisions {
   }
 
   /** Records what a successful attempt has reported, before its task ends. */
-  public static void reported(Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
+  public static void reported(
+      Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
     report.updates().forEach(content -> produce(step, run, task, content));
     String job = TaskDatasets.job(run, task);
     int version = TaskDatasets.version(run, task);
@@ -87,7 +90,8 @@ public final class DatasetDecisions {
   }
 
   /** Updates the task's datasets, except those that its last attempt has reported. */
-  public static void taskEnded(Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
+  public static void taskEnded(
+      Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
     if (DatasetUse.of(run.taskSpec(task)).isNone()) {
       return;
     }
@@ -108,7 +112,8 @@ public final class DatasetDecisions {
     boolean succeeded = run.state() == RunState.SUCCEEDED && origin.countsForJob();
     Inbox inbox = datasets.inbox(run.spec().name());
     if (!inbox.started().isEmpty()) {
-      DatasetsChanged.store(step, 
+      DatasetsChanged.store(
+          step,
           inbox.afterEnd(
               run.id().value(), DataWindow.of(run.submission().params()).orElse(null), succeeded));
     }
@@ -120,7 +125,8 @@ public final class DatasetDecisions {
     }
   }
 
-  private static void produce(Step<? extends DatasetView> step, Run run, int task, Announcement own) {
+  private static void produce(
+      Step<? extends DatasetView> step, Run run, int task, Announcement own) {
     DataWindow window =
         own.window() != null
             ? own.window()
@@ -141,7 +147,10 @@ public final class DatasetDecisions {
       Step<? extends DatasetView> step, Announcement content, DatasetUpdate.Producer producer) {
     DatasetView state = step.state();
     if (state.datasets().get(content.dataset()).isEmpty()) {
-      state.datasets().surplus(state.jobs().datasets()).ifPresent(old -> DatasetsChanged.remove(step, old));
+      state
+          .datasets()
+          .surplus(state.jobs().datasets())
+          .ifPresent(old -> DatasetsChanged.remove(step, old));
     }
     Dataset dataset = state.datasets().updated(content, state.clockMs(), producer);
     DatasetsChanged.store(step, dataset);

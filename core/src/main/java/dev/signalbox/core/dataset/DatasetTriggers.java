@@ -1,11 +1,8 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
-import java.util.Collection;
-import dev.signalbox.core.run.RunDetails;
-import dev.signalbox.core.value.TimeZoneRules;
-import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -13,10 +10,13 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.value.TimeZoneRules;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,13 +115,17 @@ public final class DatasetTriggers {
             "",
             Origin.ofVersion(job.latest().number()));
     step.submit(
-        RunMetadata.inZone(RunMetadata.startedByUpdates(submission, updates), zoneOf(state, name, match, inbox), state.level()),
+        RunMetadata.inZone(
+            RunMetadata.startedByUpdates(submission, updates),
+            zoneOf(state, name, match, inbox),
+            state.level()),
         run -> DatasetsChanged.store(step, inbox.afterStart(match, run.value())));
     return true;
   }
 
   /** The zone of the job's own schedule, or else of the scheduled job whose window it has. */
-  private static Optional<TimeZoneRules> zoneOf(DatasetView state, String job, Match match, Inbox inbox) {
+  private static Optional<TimeZoneRules> zoneOf(
+      DatasetView state, String job, Match match, Inbox inbox) {
     List<String> producers =
         inbox.pending().stream()
             .filter(match::consumes)

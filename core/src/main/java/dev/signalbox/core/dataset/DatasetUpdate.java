@@ -1,8 +1,8 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.text.JsonString;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.text.JsonString;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

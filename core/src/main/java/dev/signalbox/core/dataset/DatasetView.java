@@ -1,13 +1,14 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertView;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.schedule.ScheduleView;
+import dev.signalbox.core.schedule.Tick;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.schedule.ScheduleView;
-import dev.signalbox.core.run.TaskRef;
-import dev.signalbox.core.schedule.Tick;
+
 /** The part of the state that this package reads. */
 public interface DatasetView extends ScheduleView, AlertView {
   Datasets datasets();

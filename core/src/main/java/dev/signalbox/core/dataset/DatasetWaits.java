@@ -1,16 +1,16 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.job.DatasetUse;
-import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Dependency;
 import dev.signalbox.core.schedule.Tick;
 import java.util.Map;

@@ -2,8 +2,9 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
-  /** A record was stored or removed. */
-public  record DatasetsChanged(DatasetRecord record, boolean removed) implements Event {
+
+/** A record was stored or removed. */
+public record DatasetsChanged(DatasetRecord record, boolean removed) implements Event {
   static void store(Step<?> step, DatasetRecord record) {
     step.emit(new DatasetsChanged(record, false));
   }

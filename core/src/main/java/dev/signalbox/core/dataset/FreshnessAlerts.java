@@ -1,8 +1,8 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertsChanged;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.text.Spans;
@@ -17,7 +17,10 @@ public final class FreshnessAlerts {
   private FreshnessAlerts() {}
 
   static void configure(
-      Step<? extends DatasetView> step, String job, List<JobDatasets.MaxAge> before, List<JobDatasets.MaxAge> after) {
+      Step<? extends DatasetView> step,
+      String job,
+      List<JobDatasets.MaxAge> before,
+      List<JobDatasets.MaxAge> after) {
     Datasets datasets = step.state().datasets();
     long nowMs = step.state().clockMs();
     for (JobDatasets.MaxAge old : before) {
@@ -31,7 +34,8 @@ public final class FreshnessAlerts {
           old.map(Freshness::sinceMs)
               .or(() -> datasets.get(limit.dataset()).map(dataset -> dataset.last().timeMs()))
               .orElse(nowMs);
-      DatasetsChanged.store(step, 
+      DatasetsChanged.store(
+          step,
           new Freshness(
               limit.dataset(),
               job,
@@ -44,7 +48,8 @@ public final class FreshnessAlerts {
   static void updated(Step<? extends DatasetView> step, String dataset) {
     long nowMs = step.state().clockMs();
     for (Freshness limit : step.state().datasets().limits(dataset)) {
-      DatasetsChanged.store(step, new Freshness(dataset, limit.job(), limit.maxAgeMs(), nowMs, false));
+      DatasetsChanged.store(
+          step, new Freshness(dataset, limit.job(), limit.maxAgeMs(), nowMs, false));
       if (limit.stale()) {
         alert(step, AlertEvent.RECOVERY, limit.job(), "dataset " + dataset + " is fresh again");
       }
@@ -58,7 +63,8 @@ public final class FreshnessAlerts {
       if (limit == null || limit.dueMs() > state.clockMs()) {
         return;
       }
-      DatasetsChanged.store(step, new Freshness(limit.name(), limit.job(), limit.maxAgeMs(), limit.sinceMs(), true));
+      DatasetsChanged.store(
+          step, new Freshness(limit.name(), limit.job(), limit.maxAgeMs(), limit.sinceMs(), true));
       alert(
           step,
           AlertEvent.STALE,

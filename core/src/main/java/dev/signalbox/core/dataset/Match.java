@@ -1,8 +1,8 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.DatasetCondition;
+import dev.signalbox.core.run.RunDetails;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,27 +1,28 @@
 package dev.signalbox.core.expression;
 
-import java.math.BigDecimal;
-import java.time.DateTimeException;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import java.time.Instant;
 import dev.signalbox.core.text.JsonArray;
-import java.util.List;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.Numbers;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import dev.signalbox.core.value.Numbers;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.text.Spans;
 import java.util.stream.Stream;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
-import java.time.ZoneOffset;
+
 /** Compares the two operands of a {@link Condition}. docs/guides/graphs.md states the rules. */
 record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
   /** A number, but more likely a short commit hash. */
@@ -54,7 +55,6 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
     };
   }
 
-
   boolean holds(Condition.Operator operator) throws ExpressionException {
     boolean exact = level.has(Feature.EXACT_VALUES);
     if (exact && operator.isEquality()) {
@@ -75,7 +75,8 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
 
   boolean areEqual() {
     if (hasNull()) {
-      return Stream.of(left, right).allMatch(side -> side.text().isEmpty() || side.text().equals("null"));
+      return Stream.of(left, right)
+          .allMatch(side -> side.text().isEmpty() || side.text().equals("null"));
     }
     if (hasStructure()) {
       return JsonArray.canonical(left.text()).equals(JsonArray.canonical(right.text()));
@@ -96,7 +97,8 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
       throw unordered("a list or an object has no order");
     }
     if (hasDuration() && !left.text().isBlank()) {
-      return OptionalInt.of(durationOrder().orElseThrow(() -> unordered("both must be durations, such as \"90m\"")));
+      return OptionalInt.of(
+          durationOrder().orElseThrow(() -> unordered("both must be durations, such as \"90m\"")));
     }
     boolean first = Numbers.isNumber(left.text());
     if (first != Numbers.isNumber(right.text()) && !isTextual()) {
@@ -113,7 +115,12 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
 
   private ExpressionException unordered(String why) {
     return new ExpressionException(
-        "cannot compare " + Quoting.quote(left.text()) + " with " + Quoting.quote(right.text()) + ": " + why);
+        "cannot compare "
+            + Quoting.quote(left.text())
+            + " with "
+            + Quoting.quote(right.text())
+            + ": "
+            + why);
   }
 
   private boolean hasNull() {
@@ -122,7 +129,8 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
 
   private boolean hasStructure() {
     return level.has(Feature.TYPED_VALUES)
-        && Stream.of(left, right).anyMatch(side -> side.type() == ValueType.JSON && side.isStructure());
+        && Stream.of(left, right)
+            .anyMatch(side -> side.type() == ValueType.JSON && side.isStructure());
   }
 
   private boolean hasDuration() {
@@ -133,7 +141,9 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
   private OptionalInt durationOrder() {
     Optional<BigDecimal> first = hasDuration() ? duration(left.text()) : Optional.empty();
     Optional<BigDecimal> second = first.flatMap(_ -> duration(right.text()));
-    return second.isPresent() ? OptionalInt.of(first.orElseThrow().compareTo(second.get())) : OptionalInt.empty();
+    return second.isPresent()
+        ? OptionalInt.of(first.orElseThrow().compareTo(second.get()))
+        : OptionalInt.empty();
   }
 
   /** In seconds, from {@code 90m} or {@code PT90M}. */
@@ -175,14 +185,14 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
     return sum;
   }
 
-
   private boolean isTextual() {
     return (left.type().isText() || right.type().isText()) && !either(ValueType.NUMBER);
   }
 
   private boolean mayBeHashes() {
     return !either(ValueType.NUMBER)
-        && (HEXADECIMAL.matcher(left.text()).matches() || HEXADECIMAL.matcher(right.text()).matches());
+        && (HEXADECIMAL.matcher(left.text()).matches()
+            || HEXADECIMAL.matcher(right.text()).matches());
   }
 
   private boolean either(ValueType wanted) {

@@ -1,16 +1,17 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.level.FeatureLevel;
-import java.util.ArrayList;
-import dev.signalbox.core.level.Feature;
-import java.util.List;
-import java.util.Optional;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Quoting;
-import java.util.stream.Stream;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * A parsed condition, such as {@code tasks.extract.rows > 0 && params.mode == "full"}. {@link
  * Resolver#holds} evaluates one, and {@link Comparison} has the rules for its operands.
@@ -108,10 +109,14 @@ public sealed interface Condition {
 
   default boolean holds(Resolver names) throws ExpressionException {
     String text = value(names).text();
-    boolean readable = names.scope().level().has(Feature.EXACT_VALUES) || text.equals("true") || text.equals("false");
+    boolean readable =
+        names.scope().level().has(Feature.EXACT_VALUES)
+            || text.equals("true")
+            || text.equals("false");
     return Comparison.truth(text)
         .filter(_ -> readable)
-        .orElseThrow(() -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
+        .orElseThrow(
+            () -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }
 
   /** Like {@link #holds}, but a comparison or a test of a name without a value is false. */
@@ -148,7 +153,9 @@ public sealed interface Condition {
               switch (operator) {
                 case AND -> left.holds(names) && right.holds(names);
                 case OR -> left.holds(names) || right.holds(names);
-                default -> new Comparison(left.value(names), right.value(names), names.scope().level()).holds(operator);
+                default ->
+                    new Comparison(left.value(names), right.value(names), names.scope().level())
+                        .holds(operator);
               });
     };
   }
@@ -157,7 +164,8 @@ public sealed interface Condition {
     return new TypedValue(Boolean.toString(value), ValueType.BOOLEAN);
   }
 
-  private static TypedValue operand(Expression expression, Resolver names) throws ExpressionException {
+  private static TypedValue operand(Expression expression, Resolver names)
+      throws ExpressionException {
     TypedValue value = names.evaluate(expression);
     if (names.scope().isTyped()) {
       return value;
@@ -165,7 +173,8 @@ public sealed interface Condition {
     // Below level 5, only conditions knew declared types, and null had two spellings.
     return new TypedValue(
         value.isNull() && names.hasExpressions() ? "" : value.text(),
-        names.scope()
+        names
+            .scope()
             .declaration(ValueNames.key(expression.path()))
             .filter(_ -> expression.isPlain())
             .map(Parameter.Type::basicValueType)

@@ -1,9 +1,9 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.expression.Condition.Operator;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +15,8 @@ final class ConditionParser {
 
   private static final Pattern SPACE = Pattern.compile("\\s*");
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?(?![A-Za-z0-9_.])");
-  private static final Pattern NAME = Pattern.compile("(" + Expression.PLAIN + ")(?![A-Za-z0-9_.-])");
+  private static final Pattern NAME =
+      Pattern.compile("(" + Expression.PLAIN + ")(?![A-Za-z0-9_.-])");
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.-]+");
 
   private final String text;
@@ -98,7 +99,9 @@ final class ConditionParser {
       return new Condition.Literal(new TypedValue(number.get(), ValueType.NUMBER));
     }
     int before = at;
-    Optional<Condition> name = (expressions ? expression() : take(NAME).flatMap(Expression::plain)).map(Condition.Reference::new);
+    Optional<Condition> name =
+        (expressions ? expression() : take(NAME).flatMap(Expression::plain))
+            .map(Condition.Reference::new);
     if (name.isPresent()) {
       return name.get();
     }
@@ -112,12 +115,11 @@ final class ConditionParser {
   }
 
   private Optional<Expression> expression() {
-    return 
-        take(Expression.BRACES)
-            .map(braces -> braces.substring(2, braces.length() - 1))
-            .or(() -> take(WORD))
-            .flatMap(Expression::parse)
-            .filter(each -> !each.root().equals("each"));
+    return take(Expression.BRACES)
+        .map(braces -> braces.substring(2, braces.length() - 1))
+        .or(() -> take(WORD))
+        .flatMap(Expression::parse)
+        .filter(each -> !each.root().equals("each"));
   }
 
   private boolean take(Operator operator) {

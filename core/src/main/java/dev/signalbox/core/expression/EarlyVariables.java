@@ -1,11 +1,11 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.value.Values;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -72,7 +72,9 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
 
   /** A parameter, variable or output without fields, a default or filters. */
   public static Optional<Expression> plain(String text) {
-    return PLAIN_PATTERN.matcher(text).matches() ? Optional.of(new Expression(text, null, List.of())) : Optional.empty();
+    return PLAIN_PATTERN.matcher(text).matches()
+        ? Optional.of(new Expression(text, null, List.of()))
+        : Optional.empty();
   }
 
   /** The first part of the path, such as {@code params}. */

@@ -1,6 +1,7 @@
 package dev.signalbox.core.expression;
 
 import dev.signalbox.core.level.FeatureLevel;
+
 /** A reference or condition is invalid, or has no value. Its texts are for users. */
 public final class ExpressionException extends Exception {
   private static final long serialVersionUID = 1;
@@ -30,7 +31,9 @@ public final class ExpressionException extends Exception {
   public String storedAt(FeatureLevel level) {
     return level.wording(
         getMessage(),
-        getMessage().replaceFirst("^(task \\S+) has no output (\\S+) set it", "$1 has handed on no $2 it does"));
+        getMessage()
+            .replaceFirst(
+                "^(task \\S+) has no output (\\S+) set it", "$1 has handed on no $2 it does"));
   }
 
   /** Carries it out of a function that cannot throw it. */

@@ -1,14 +1,12 @@
 package dev.signalbox.core.expression;
 
-import org.jspecify.annotations.Nullable;
-import dev.signalbox.core.value.Numbers;
-import java.util.OptionalLong;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.Numbers;
 import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
-import dev.signalbox.core.text.JsonArray;
-import dev.signalbox.core.text.Quoting;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -24,9 +22,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One step of an {@link Expression}, such as {@code add -1d}. */
 public record Filter(String name, String argument) {
@@ -66,11 +66,12 @@ public record Filter(String name, String argument) {
       case "length" -> new TypedValue(Integer.toString(items(value).size()), ValueType.NUMBER);
       case "min", "max" -> extreme(value);
       case "join" -> new TypedValue(String.join(argument, items(value)), ValueType.TEXT);
-      default -> switch (value.type()) {
-        case DURATION -> addToDuration(value);
-        case TIME_OF_DAY -> applyToTimeOfDay(value);
-        default -> applyToTime(value, value.type() == ValueType.RUN_TIME ? scope.zone() : null);
-      };
+      default ->
+          switch (value.type()) {
+            case DURATION -> addToDuration(value);
+            case TIME_OF_DAY -> applyToTimeOfDay(value);
+            default -> applyToTime(value, value.type() == ValueType.RUN_TIME ? scope.zone() : null);
+          };
     };
   }
 
@@ -103,21 +104,25 @@ public record Filter(String name, String argument) {
   /** A sum wraps around at midnight. */
   private TypedValue applyToTimeOfDay(TypedValue value) throws ExpressionException {
     boolean adds = name.equals("add");
-    if (value.text().isEmpty() || (adds ? unit().isDateBased() : argument.replaceAll("%[HMST%]", "").contains("%"))) {
+    if (value.text().isEmpty()
+        || (adds ? unit().isDateBased() : argument.replaceAll("%[HMST%]", "").contains("%"))) {
       throw unfit(value, "an ISO date or time");
     }
     try {
       LocalTime time = LocalTime.parse(value.text());
       return adds
           ? new TypedValue(time.plus(amount(), unit()).toString(), ValueType.TIME_OF_DAY)
-          : new TypedValue(format(OffsetDateTime.of(LocalDate.EPOCH, time, ZoneOffset.UTC), argument), ValueType.TEXT);
+          : new TypedValue(
+              format(OffsetDateTime.of(LocalDate.EPOCH, time, ZoneOffset.UTC), argument),
+              ValueType.TEXT);
     } catch (DateTimeException e) {
       throw unfit(value, "a valid date or time");
     }
   }
 
   /** Without a zone, or with an offset that is not the zone's, the time keeps its offset. */
-  private TypedValue applyToTime(TypedValue value, @Nullable TimeZoneRules zone) throws ExpressionException {
+  private TypedValue applyToTime(TypedValue value, @Nullable TimeZoneRules zone)
+      throws ExpressionException {
     Matcher parts = TIME.matcher(value.text());
     if (!parts.matches()) {
       throw unfit(value, "an ISO date or time");
@@ -133,7 +138,9 @@ public record Filter(String name, String argument) {
       DateTimeFormatter form =
           parts.group(2) == null && unit().isDateBased()
               ? DateTimeFormatter.ISO_LOCAL_DATE
-              : parts.group(3) == null ? DateTimeFormatter.ISO_LOCAL_DATE_TIME : DateTimeFormatter.ISO_OFFSET_DATE_TIME;
+              : parts.group(3) == null
+                  ? DateTimeFormatter.ISO_LOCAL_DATE_TIME
+                  : DateTimeFormatter.ISO_OFFSET_DATE_TIME;
       return new TypedValue(time.plus(amount(), unit()).format(form), ValueType.TEXT);
     } catch (DateTimeException e) {
       throw unfit(value, "a valid date or time");
@@ -154,7 +161,8 @@ public record Filter(String name, String argument) {
     }
     // A pattern such as %FT09:00%z names another time, at which the offset may differ.
     return new TypedValue(
-        text.substring(0, parts.start(3)) + zone.atLocalTime(time(parts)).getOffset().getId(), ValueType.RUN_TIME);
+        text.substring(0, parts.start(3)) + zone.atLocalTime(time(parts)).getOffset().getId(),
+        ValueType.RUN_TIME);
   }
 
   private static OffsetDateTime time(Matcher parts) {

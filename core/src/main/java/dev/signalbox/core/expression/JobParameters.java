@@ -2,20 +2,21 @@ package dev.signalbox.core.expression;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import dev.signalbox.core.text.Nearest;
 import java.util.Optional;
-import dev.signalbox.core.job.Parameter;
-import java.util.function.Predicate;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.job.RunLimits;
 import java.util.Set;
-import dev.signalbox.core.job.TaskSpec;
 import java.util.TreeMap;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.Values;
+import java.util.function.Predicate;
+
 /** Which parameters a job needs and accepts, and the types that it gives them. */
 public final class JobParameters {
   private JobParameters() {}
@@ -104,7 +105,9 @@ public final class JobParameters {
     Set<String> known = new LinkedHashSet<>(spec.params().keySet());
     known.addAll(required);
     for (String name : given) {
-      if (!known.contains(name) && !ValueNames.OF_SCHEDULE.contains(name) && !ValueNames.isOutput(name)) {
+      if (!known.contains(name)
+          && !ValueNames.OF_SCHEDULE.contains(name)
+          && !ValueNames.isOutput(name)) {
         String hint = Nearest.sentence(name, known);
         return Optional.of(
             "the job has no parameter "
@@ -116,10 +119,12 @@ public final class JobParameters {
   }
 
   /** The values with the types of the selected declarations. */
-  public static Values typed(Values values, List<Parameter> declared, Predicate<Parameter.Type> selected) {
+  public static Values typed(
+      Values values, List<Parameter> declared, Predicate<Parameter.Type> selected) {
     Values all = values;
     for (Parameter parameter : declared) {
-      Optional<String> text = values.text(parameter.name()).filter(_ -> selected.test(parameter.type()));
+      Optional<String> text =
+          values.text(parameter.name()).filter(_ -> selected.test(parameter.type()));
       if (text.isPresent()) {
         all = all.with(parameter.name(), new TypedValue(text.get(), parameter.type().valueType()));
       }
@@ -130,7 +135,9 @@ public final class JobParameters {
   /** The concurrency key of a run that has these parameters. */
   public static String concurrencyKey(RunLimits limits, Map<String, String> params) {
     try {
-      return limits.key().isEmpty() ? "" : Resolver.plain(Scope.of(Values.of(params))).text(limits.key());
+      return limits.key().isEmpty()
+          ? ""
+          : Resolver.plain(Scope.of(Values.of(params))).text(limits.key());
     } catch (ExpressionException e) {
       // Unreachable for a run that was accepted, because the key's parameters are required.
       return limits.key();

@@ -1,14 +1,15 @@
 package dev.signalbox.core.expression;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
+
 /** Finds what a task refers to, without evaluating anything. Results are {@link ValueNames}. */
 public final class References {
   private static final Pattern IN_SQL =
@@ -50,12 +51,17 @@ public final class References {
 
   /** The plain references in a text, in order and with repeats. */
   public static List<String> inText(String text) {
-    return braces(text).flatMap(each -> Expression.plain(each).stream()).map(each -> ValueNames.key(each.path())).toList();
+    return braces(text)
+        .flatMap(each -> Expression.plain(each).stream())
+        .map(each -> ValueNames.key(each.path()))
+        .toList();
   }
 
   /** What stands between the braces of everything in a text that has the form of a reference. */
   public static Stream<String> braces(String text) {
-    return text.contains("${") ? Expression.BRACES.matcher(text).results().map(found -> found.group(1)) : Stream.empty();
+    return text.contains("${")
+        ? Expression.BRACES.matcher(text).results().map(found -> found.group(1))
+        : Stream.empty();
   }
 
   /** All in the task's texts, loop and conditions, as if it had {@link TaskOption#EXPRESSIONS}. */
@@ -87,10 +93,14 @@ public final class References {
   /** Whether the task's {@code if} reads its state. */
   public static boolean conditionReadsState(TaskSpec task) {
     return !task.get(TaskOption.STATE).isEmpty()
-        && Condition.references(task.when().condition(), true).stream().anyMatch(each -> each.root().equals("state"));
+        && Condition.references(task.when().condition(), true).stream()
+            .anyMatch(each -> each.root().equals("state"));
   }
 
   private static List<Expression> in(List<String> texts, TaskSpec task) {
-    return texts.stream().flatMap(References::braces).flatMap(each -> Expression.parse(each, task).stream()).toList();
+    return texts.stream()
+        .flatMap(References::braces)
+        .flatMap(each -> Expression.parse(each, task).stream())
+        .toList();
   }
 }

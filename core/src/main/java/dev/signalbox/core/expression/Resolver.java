@@ -1,20 +1,21 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Action;
-import java.util.function.Function;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.signalbox.core.text.Quoting;
-import java.util.stream.Stream;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.collect.TreeMaps;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
-import java.util.function.UnaryOperator;
 import dev.signalbox.core.value.Values;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Evaluates references, wherever they stand: in the texts of a task, in a condition, or in a loop.
  * With {@code day} declared as a date and set to 2026-01-31:
@@ -37,7 +38,11 @@ public final class Resolver {
   /** The tasks whose outputs may have fields. */
   private final List<String> sources;
 
-  private Resolver(Scope scope, Function<String, Optional<Expression>> grammar, boolean expressions, List<String> sources) {
+  private Resolver(
+      Scope scope,
+      Function<String, Optional<Expression>> grammar,
+      boolean expressions,
+      List<String> sources) {
     this.scope = scope;
     this.grammar = grammar;
     this.expressions = expressions;
@@ -108,7 +113,8 @@ public final class Resolver {
   }
 
   /** The environment of the task's process, with these secrets by name. */
-  public Map<String, String> environment(TaskSpec task, Map<String, String> secrets) throws ExpressionException {
+  public Map<String, String> environment(TaskSpec task, Map<String, String> secrets)
+      throws ExpressionException {
     return new Pass(secrets).in(change -> TreeMaps.mapValues(task.env(), change));
   }
 
@@ -130,7 +136,8 @@ public final class Resolver {
     if (found.isEmpty() && fallback == null) {
       throw missing(key);
     }
-    for (String field : Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList()) {
+    for (String field :
+        Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList()) {
       found = found.flatMap(value -> value.field(field)).filter(value -> !value.isNull());
     }
     if (found.isEmpty() && fallback == null) {
@@ -156,7 +163,11 @@ public final class Resolver {
     String message = howToSet(name);
     String explanation = message;
     if (ValueNames.isOutput(name)) {
-      String state = scope.values().text(ValueNames.outputsOf(ValueNames.taskOf(name)) + "state").orElse("succeeded");
+      String state =
+          scope
+              .values()
+              .text(ValueNames.outputsOf(ValueNames.taskOf(name)) + "state")
+              .orElse("succeeded");
       if (!state.equals("succeeded")) {
         explanation = name + " has no value, because the state of its task is " + state + advice;
       }
@@ -216,7 +227,9 @@ public final class Resolver {
         inserted += value.length();
         if (inserted > INSERTED_CHARS_MAX) {
           throw new ExpressionException(
-              "with the value of " + ValueNames.key(braces.group(1)) + " the task is larger than 4 MiB; pass long values as files");
+              "with the value of "
+                  + ValueNames.key(braces.group(1))
+                  + " the task is larger than 4 MiB; pass long values as files");
         }
         braces.appendReplacement(resolved, Matcher.quoteReplacement(value));
       }

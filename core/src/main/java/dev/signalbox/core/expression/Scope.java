@@ -1,15 +1,16 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The values that the references of one task or event can read.
  *
@@ -18,8 +19,10 @@ import dev.signalbox.core.value.Values;
  * @param zone of the run's schedule; null if it has none, or its offset never changes
  * @param level whose rules apply
  */
-public record Scope(Values values, List<Parameter> declared, @Nullable TimeZoneRules zone, FeatureLevel level) {
-  private static final List<String> RUN_TIMES = List.of("run.time", "tick", "window_start", "window_end");
+public record Scope(
+    Values values, List<Parameter> declared, @Nullable TimeZoneRules zone, FeatureLevel level) {
+  private static final List<String> RUN_TIMES =
+      List.of("run.time", "tick", "window_start", "window_end");
 
   /** Values without declarations or a time zone, at the current level. */
   public static Scope of(Values values) {
@@ -46,6 +49,9 @@ public record Scope(Values values, List<Parameter> declared, @Nullable TimeZoneR
   }
 
   Optional<Parameter.Type> declaration(String name) {
-    return declared.stream().filter(each -> each.name().equals(name)).map(Parameter::type).findFirst();
+    return declared.stream()
+        .filter(each -> each.name().equals(name))
+        .map(Parameter::type)
+        .findFirst();
   }
 }

@@ -1,15 +1,16 @@
 package dev.signalbox.core.expression;
 
 import dev.signalbox.core.job.Action;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.signalbox.core.job.TaskSpec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
 /** References to secrets, which may stand only in a task's environment. */
 public final class SecretReferences {
   private static final String NAME = "([A-Za-z0-9_][A-Za-z0-9_.-]*)";
@@ -56,15 +57,23 @@ public final class SecretReferences {
     // The targets of copies are not on a command line.
     boolean copies = task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
     return namesIn(task.workdir()).findAny().isPresent()
-        || (!copies && task.action().texts().stream().flatMap(SecretReferences::namesIn).findAny().isPresent());
+        || (!copies
+            && task.action().texts().stream()
+                .flatMap(SecretReferences::namesIn)
+                .findAny()
+                .isPresent());
   }
 
   /** The secret's name, if the text is exactly one reference to its value. */
   static Optional<String> nameIn(String reference) {
-    return Optional.of(SECRET.matcher(reference)).filter(Matcher::matches).map(found -> found.group(1));
+    return Optional.of(SECRET.matcher(reference))
+        .filter(Matcher::matches)
+        .map(found -> found.group(1));
   }
 
   private static Stream<String> namesIn(String text) {
-    return text.contains("${secrets.") ? SECRET.matcher(text).results().map(found -> found.group(1)) : Stream.empty();
+    return text.contains("${secrets.")
+        ? SECRET.matcher(text).results().map(found -> found.group(1))
+        : Stream.empty();
   }
 }

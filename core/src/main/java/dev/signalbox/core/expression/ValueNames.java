@@ -1,14 +1,16 @@
 package dev.signalbox.core.expression;
 
-import java.util.List;
 import dev.signalbox.core.value.Values;
+import java.util.List;
+
 /**
  * The names under which a run has its values: {@code day} for a parameter, {@code vars.NAME} for a
  * variable, and {@code tasks.TASK.NAME} for a task's output.
  */
 public final class ValueNames {
   /** The parameters of a scheduled run. A manual run of any job may also be given them. */
-  public static final List<String> OF_SCHEDULE = List.of("tick", "window_start", "window_end", "window_date");
+  public static final List<String> OF_SCHEDULE =
+      List.of("tick", "window_start", "window_end", "window_date");
 
   static final String WORD = "[A-Za-z_][A-Za-z0-9_]*";
 

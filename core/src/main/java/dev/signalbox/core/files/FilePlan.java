@@ -1,14 +1,14 @@
 package dev.signalbox.core.files;
 
-import dev.signalbox.core.run.Artifacts;
-import dev.signalbox.core.run.Attempt;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobVersion;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.function.Predicate;

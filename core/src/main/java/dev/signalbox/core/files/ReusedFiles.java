@@ -1,14 +1,14 @@
 package dev.signalbox.core.files;
 
-import dev.signalbox.core.run.Artifacts;
-import dev.signalbox.core.run.Reuse;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +38,8 @@ public record ReusedFiles(String task, String path, boolean declared, long fromM
         add(
             run,
             source,
-            run.values(source).texts()
+            run.values(source)
+                .texts()
                 .getOrDefault(reference.substring(reference.lastIndexOf('.') + 1), ""),
             false,
             found);

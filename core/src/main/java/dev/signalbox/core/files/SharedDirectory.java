@@ -1,10 +1,5 @@
 package dev.signalbox.core.files;
 
-import dev.signalbox.core.run.Attempt;
-import dev.signalbox.core.run.Reuse;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.Task;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Action;
@@ -15,7 +10,12 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobVersion;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Task;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,18 +1,19 @@
 package dev.signalbox.core.job;
 
+import dev.signalbox.core.collect.TreeMaps;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import dev.signalbox.core.text.Spans;
 import java.util.TreeMap;
-import dev.signalbox.core.collect.TreeMaps;
 import java.util.function.UnaryOperator;
-import dev.signalbox.core.value.Values;
+import java.util.regex.Pattern;
+
 /**
- * What a task does. Each kind of task is a record here, and {@link ActionCodec} stores it. Code that
- * treats several kinds alike asks for their family, such as {@link Wait}.
+ * What a task does. Each kind of task is a record here, and {@link ActionCodec} stores it. Code
+ * that treats several kinds alike asks for their family, such as {@link Wait}.
  */
 public sealed interface Action {
   /** The word for it in lists, messages and the API. Several kinds can share one. */
@@ -163,7 +164,8 @@ public sealed interface Action {
       boolean retryStatement,
       String modelSource)
       implements Database {
-    public Sql(String text, String datasource, String setup, boolean parallel, boolean retryStatement) {
+    public Sql(
+        String text, String datasource, String setup, boolean parallel, boolean retryStatement) {
       this(text, datasource, setup, parallel, retryStatement, "");
     }
 
@@ -178,7 +180,9 @@ public sealed interface Action {
     /** These statements with the {@code into} of a job file. */
     public Database into(CopySpec target) {
       boolean copies = !target.isNone() && !target.storesModels();
-      Sql own = new Sql(text, datasource, setup, parallel, retryStatement, copies ? "" : target.datasource());
+      Sql own =
+          new Sql(
+              text, datasource, setup, parallel, retryStatement, copies ? "" : target.datasource());
       return copies ? new Copy(own, target) : own;
     }
 
@@ -212,13 +216,15 @@ public sealed interface Action {
 
   /** An argument of a {@link PythonProgram}: a string, or the JSON of any other value. */
   record Argument(String text, boolean json) {
-    private static Map<String, Argument> map(Map<String, Argument> all, UnaryOperator<String> change) {
+    private static Map<String, Argument> map(
+        Map<String, Argument> all, UnaryOperator<String> change) {
       return TreeMaps.mapValues(all, each -> new Argument(change.apply(each.text), each.json));
     }
   }
 
   /** Calls a Python function, or runs a script. Its option {@code target} names which. */
-  record Python(Map<String, String> options, Map<String, Argument> params) implements PythonProgram {
+  record Python(Map<String, String> options, Map<String, Argument> params)
+      implements PythonProgram {
     public static final String KIND = "python";
 
     public Python {
@@ -415,7 +421,8 @@ public sealed interface Action {
   /**
    * What remains of a task after its loop is expanded. It has no attempts, and ends with its items.
    *
-   * @param itemOptions the stored options of its items' kind, which {@link ActionCodec} repeats here
+   * @param itemOptions the stored options of its items' kind, which {@link ActionCodec} repeats
+   *     here
    */
   record Loop(Map<TaskOption<?>, Object> itemOptions) implements Action {
     @Override

@@ -1,17 +1,18 @@
 package dev.signalbox.core.job;
 
-import java.util.ArrayList;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.Collection;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.value.Values;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import dev.signalbox.core.value.Values;
+import java.util.stream.Stream;
+
 /**
  * The released encodings of {@link Action}s. Several kinds share a tag, and differ by a {@link
  * TaskOption} or by which text is empty. A new kind gets a tag of its own.
@@ -53,7 +54,11 @@ public final class ActionCodec {
       case Action.Until(String time) -> writeTimer(time, 0, "", out);
       case Action.Delay(long ms) -> writeTimer("", ms, "", out);
       case Action.Probe probe ->
-          out.u8(PROBE).string(probe.file()).string(probe.url()).string(probe.contains()).varint(probe.everyMs());
+          out.u8(PROBE)
+              .string(probe.file())
+              .string(probe.url())
+              .string(probe.contains())
+              .varint(probe.everyMs());
       case Action.DatasetWait(String dataset) ->
           out.uses(Feature.DATASETS).u8(DATASET_WAIT).string(dataset);
     }
@@ -79,7 +84,11 @@ public final class ActionCodec {
   }
 
   private static void writeTimer(String time, long delayMs, String question, ByteWriter out) {
-    out.uses(Feature.CONTROL_FLOW).u8(TIMER_OR_APPROVAL).string(time).varint(delayMs).string(question);
+    out.uses(Feature.CONTROL_FLOW)
+        .u8(TIMER_OR_APPROVAL)
+        .string(time)
+        .varint(delayMs)
+        .string(question);
   }
 
   /** The options that are stored with the task, and belong to its kind. */
@@ -120,7 +129,8 @@ public final class ActionCodec {
 
   static Action read(int tag, ByteReader in, Map<TaskOption<?>, Object> options) {
     return switch (tag) {
-      case COMMAND -> TaskOption.PYTHON.valueIn(options) ? readPython(in.strings()) : ofCommand(in.strings());
+      case COMMAND ->
+          TaskOption.PYTHON.valueIn(options) ? readPython(in.strings()) : ofCommand(in.strings());
       case SCRIPT -> new Action.Script(in.string());
       case SQL -> new Action.Sql(in.string(), in.string()).into(TaskOption.COPY.valueIn(options));
       case SQL_WITH_SETUP ->
@@ -145,7 +155,8 @@ public final class ActionCodec {
     };
   }
 
-  private static Action readTimer(String time, long delayMs, String question, Map<TaskOption<?>, Object> options) {
+  private static Action readTimer(
+      String time, long delayMs, String question, Map<TaskOption<?>, Object> options) {
     if (delayMs > 0) {
       return new Action.Delay(delayMs);
     }
@@ -178,7 +189,9 @@ public final class ActionCodec {
   private static List<String> arguments(Action.PythonProgram python) {
     List<String> argv = new ArrayList<>(List.of(python.kind()));
     python.options().forEach((name, text) -> argv.add("--" + name + "=" + text));
-    python.params().forEach((name, value) -> argv.add(name + (value.json() ? ":=" : "=") + value.text()));
+    python
+        .params()
+        .forEach((name, value) -> argv.add(name + (value.json() ? ":=" : "=") + value.text()));
     return argv;
   }
 
@@ -194,7 +207,9 @@ public final class ActionCodec {
         params.put(parts[0].replace(":", ""), new Action.Argument(text, parts[0].endsWith(":")));
       }
     }
-    return argv.indexOf(Action.Dbt.KIND) == 0 ? new Action.Dbt(options, params) : new Action.Python(options, params);
+    return argv.indexOf(Action.Dbt.KIND) == 0
+        ? new Action.Dbt(options, params)
+        : new Action.Python(options, params);
   }
 
   /** The stored texts in which references are replaced. The size limits of a job count these. */

@@ -177,7 +177,8 @@ public final class Assets {
   public static boolean areWhole(JobSpec job) {
     return job.assets().isWhole()
         && job.tasks().stream()
-            .allMatch(task -> !(task.action() instanceof Action.NestedJob s) || s.assets().isWhole());
+            .allMatch(
+                task -> !(task.action() instanceof Action.NestedJob s) || s.assets().isWhole());
   }
 
   /** Visits those of the job, and of the jobs within it. */

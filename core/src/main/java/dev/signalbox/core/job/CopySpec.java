@@ -1,9 +1,9 @@
 package dev.signalbox.core.job;
 
-import java.util.function.UnaryOperator;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Where a SQL task writes the result of its last statement: a table or an artifact.
@@ -69,7 +69,14 @@ public record CopySpec(
 
   /** With its {@link #texts} changed. */
   CopySpec map(UnaryOperator<String> change) {
-    return new CopySpec(change.apply(load), datasource, change.apply(table), mode, keys, change.apply(artifact), atomic);
+    return new CopySpec(
+        change.apply(load),
+        datasource,
+        change.apply(table),
+        mode,
+        keys,
+        change.apply(artifact),
+        atomic);
   }
 
   public CopySpec withDatasource(String other) {

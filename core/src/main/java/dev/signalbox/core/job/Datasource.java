@@ -96,14 +96,16 @@ public final class Datasource {
   /** All data sources that the user has named in a task. */
   public static Stream<String> all(TaskSpec task) {
     boolean loads = task.action() instanceof Action.Copy copy && copy.loadsFile();
-    return Stream.of(loads ? "" : of(task), target(task))
-        .filter(each -> !each.isEmpty());
+    return Stream.of(loads ? "" : of(task), target(task)).filter(each -> !each.isEmpty());
   }
 
   /** The task with its data source and its target changed. */
   public static TaskSpec map(TaskSpec task, UnaryOperator<String> change) {
     TaskSpec changed = replace(task, change.apply(of(task)));
-    return changed.action() instanceof Action.Database database && !target(task).isEmpty() ? changed.withAction(database.sql().into(database.target().withDatasource(change.apply(target(task))))) : changed;
+    return changed.action() instanceof Action.Database database && !target(task).isEmpty()
+        ? changed.withAction(
+            database.sql().into(database.target().withDatasource(change.apply(target(task)))))
+        : changed;
   }
 
   /** Whether the task is SQL that opens the default database. */

@@ -1,10 +1,10 @@
 package dev.signalbox.core.job;
 
-import java.util.TreeMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Says that a task is to run for each of several items: many tasks are made of it, and it stands

@@ -1,11 +1,12 @@
 package dev.signalbox.core.job;
 
 import java.util.List;
+
 /**
  * Stores which loop over a plain list a task is an item of. The parser expands such a loop, and
  * releases up to 0.4.0 stored only the item's name and its environment variable. Those still imply
- * the loop, so that the bytes stay the same; {@link TaskOption#LIST_LOOP} is stored where they would
- * imply a wrong one.
+ * the loop, so that the bytes stay the same; {@link TaskOption#LIST_LOOP} is stored where they
+ * would imply a wrong one.
  */
 final class ListLoopCodec {
   private ListLoopCodec() {}
@@ -26,7 +27,8 @@ final class ListLoopCodec {
       return "";
     }
     if (item != null) {
-      int dot = name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
+      int dot =
+          name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
       return name.substring(0, Math.max(0, dot));
     }
     // These kinds have no environment, so only the first dot of their own name is left.

@@ -1,12 +1,12 @@
 package dev.signalbox.core.job;
 
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.ValueType;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;

@@ -197,8 +197,23 @@ public final class SpecCodec {
             ? FanOut.NONE
             : new FanOut(in.string(), in.strings(), in.count(Integer.MAX_VALUE), in.string());
     action = fanOut.standsForOthers(name) ? ActionCodec.readLoop(options) : action;
- return new TaskSpec(name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent,  ActionCodec.withoutKindOptions(options));
+    return new TaskSpec(
+        name,
+        needs,
+        when,
+        action,
+        env,
+        workdir,
+        retry,
+        timeoutMs,
+        graceMs,
+        limits,
+        input,
+        runsOn,
+        container,
+        fanOut,
+        parent,
+        ActionCodec.withoutKindOptions(options));
   }
 
   private static Trigger readTrigger(int has, ByteReader in) {

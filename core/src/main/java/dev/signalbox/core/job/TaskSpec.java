@@ -1,14 +1,14 @@
 package dev.signalbox.core.job;
 
-import java.util.ArrayList;
+import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.collect.TreeMaps;
-import java.util.function.UnaryOperator;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * A task of a job: its action, dependencies and settings. The components are frozen, because their
@@ -107,7 +107,9 @@ public record TaskSpec(
   /** How often it is started at most. */
   public int attemptsMax() {
     // A second attempt would repeat the statements that the first one committed.
-    return action instanceof Action.Database database && database.sql().retryStatement() ? 1 : retry.count() + 1;
+    return action instanceof Action.Database database && database.sql().retryStatement()
+        ? 1
+        : retry.count() + 1;
   }
 
   public TaskSpec withName(String other) {

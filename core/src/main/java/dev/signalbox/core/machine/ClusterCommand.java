@@ -4,12 +4,12 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.FeatureLevel;
 import org.jspecify.annotations.Nullable;
+
 /** Commands about time and the feature level, which concern all features. */
 public sealed interface ClusterCommand extends Command {
   /** Does what is due by the entry's time. */
   record PassTime() implements ClusterCommand {
     private static final int TAG = 6;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -17,10 +17,12 @@ public sealed interface ClusterCommand extends Command {
     }
   }
 
-  /** The wall clock was set, or the machine has slept. The clock is now so far ahead of the time of entries, or behind if negative. A timer that is running keeps its remaining time. */
+  /**
+   * The wall clock was set, or the machine has slept. The clock is now so far ahead of the time of
+   * entries, or behind if negative. A timer that is running keeps its remaining time.
+   */
   record SetClock(long aheadMs) implements ClusterCommand {
     private static final int TAG = 11;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -31,7 +33,6 @@ public sealed interface ClusterCommand extends Command {
   /** Every server and worker supports this level. It applies from the next command on. */
   record RaiseLevel(FeatureLevel level) implements ClusterCommand {
     private static final int TAG = 33;
-
 
     @Override
     public void write(ByteWriter out) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.machine;
 
 import dev.signalbox.core.level.FeatureLevel;
+
 /** Changes that concern all features. */
 public sealed interface ClusterEvent extends Event {
   /** The wall clock is so far ahead of the time of entries. */

@@ -2,6 +2,7 @@ package dev.signalbox.core.machine;
 
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
+
 /**
  * A request to the state machine. Every server decides it in the same way when it applies the log.
  * Each feature declares its own commands, whose encoding starts with a tag that is never reused.
@@ -42,7 +43,12 @@ public interface Command {
 
     @Override
     public void write(ByteWriter out) {
-      command.write(out.uses(Feature.FORWARDED_COMMANDS).u8(TAG).i64(sender).varint(sequence).varint(oldestPending));
+      command.write(
+          out.uses(Feature.FORWARDED_COMMANDS)
+              .u8(TAG)
+              .i64(sender)
+              .varint(sequence)
+              .varint(oldestPending));
     }
   }
 }

@@ -4,10 +4,10 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 
 /**

@@ -61,9 +61,7 @@ public final class ForwardedOutcomes {
       return decision;
     }
     Run run = accepted.run();
-    return submits && run != null
-        ? new Decision.Existing(run.id())
-        : ACCEPTED;
+    return submits && run != null ? new Decision.Existing(run.id()) : ACCEPTED;
   }
 
   public boolean isEmpty() {

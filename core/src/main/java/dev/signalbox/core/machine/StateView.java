@@ -1,12 +1,15 @@
 package dev.signalbox.core.machine;
 
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.Optional;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.TaskRef;
 import java.util.NavigableMap;
-/** What every feature can read. A feature extends this with the parts of the state that it needs. */
+import java.util.Optional;
+
+/**
+ * What every feature can read. A feature extends this with the parts of the state that it needs.
+ */
 public interface StateView {
   /** More live runs are rejected. */
   int LIVE_RUNS_MAX = 1_000_000;
@@ -17,7 +20,10 @@ public interface StateView {
   /** The time of the last entry. It never goes back, like the monotonic clocks of leaders. */
   long timeMs();
 
-  /** The wall time of the last entry, in milliseconds since 1970. All times in runs are of this clock. */
+  /**
+   * The wall time of the last entry, in milliseconds since 1970. All times in runs are of this
+   * clock.
+   */
   long clockMs();
 
   /** The live runs by number. Any thread may read them. */

@@ -1,6 +1,5 @@
 package dev.signalbox.core.machine;
 
-import java.util.function.Consumer;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
@@ -10,6 +9,8 @@ import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.validation.Variables;
+import java.util.function.Consumer;
+
 /**
  * One command while it is decided. Its events change the state at once, so the next rule sees them.
  *

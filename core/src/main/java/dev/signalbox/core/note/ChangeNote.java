@@ -4,15 +4,15 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
-  /** Adds a note, or deletes it if its text is empty. */
-public  record ChangeNote(RunNote note) implements Command {
-    private static final int TAG = 52;
 
+/** Adds a note, or deletes it if its text is empty. */
+public record ChangeNote(RunNote note) implements Command {
+  private static final int TAG = 52;
 
-    @Override
-    public void write(ByteWriter out) {
-      note.write(out.u8(TAG));
-    }
+  @Override
+  public void write(ByteWriter out) {
+    note.write(out.u8(TAG));
+  }
 
   /** Null if the tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in) {

@@ -1,12 +1,12 @@
 package dev.signalbox.core.note;
 
-import dev.signalbox.core.machine.StateView;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.RunId;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,15 +2,15 @@ package dev.signalbox.core.openlineage;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
+
 /** Controls the outbox of OpenLineage events. */
 public sealed interface LineageCommand extends Command {
   /** Starts or stops collecting events. */
   record EnableLineage(boolean enabled) implements LineageCommand {
     private static final int TAG = 47;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -21,7 +21,6 @@ public sealed interface LineageCommand extends Command {
   /** The events before this number are done. If {@code dropped}, the last of them was given up. */
   record LineageSent(long next, boolean dropped) implements LineageCommand {
     private static final int TAG = 48;
-
 
     @Override
     public void write(ByteWriter out) {

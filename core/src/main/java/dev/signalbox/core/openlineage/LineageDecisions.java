@@ -1,11 +1,11 @@
 package dev.signalbox.core.openlineage;
 
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
@@ -64,17 +64,20 @@ public final class LineageDecisions {
     } else {
       change(
           step,
-          new OutboxChange.Overflowed(run.id(), reported.isEmpty() ? 2 : 1, step.state().clockMs()));
+          new OutboxChange.Overflowed(
+              run.id(), reported.isEmpty() ? 2 : 1, step.state().clockMs()));
     }
   }
 
-  public static void reported(Step<? extends LineageView> step, Run run, int task, DatasetReport report) {
+  public static void reported(
+      Step<? extends LineageView> step, Run run, int task, DatasetReport report) {
     if (step.state().lineageOutbox().reportedBy(run.id()).isPresent()) {
       change(step, new OutboxChange.Reported(run.id(), withFullNames(run, task, report.use())));
     }
   }
 
-  private static void add(Step<? extends LineageView> step, Run run, RunState state, long timeMs, DatasetUse reported) {
+  private static void add(
+      Step<? extends LineageView> step, Run run, RunState state, long timeMs, DatasetUse reported) {
     List<String> reads = new ArrayList<>(reported.reads());
     List<String> produces = new ArrayList<>(reported.produces());
     for (int task = 0; task < run.tasks().size(); task++) {

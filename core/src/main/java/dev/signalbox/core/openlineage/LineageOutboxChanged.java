@@ -1,5 +1,6 @@
 package dev.signalbox.core.openlineage;
 
 import dev.signalbox.core.machine.Event;
-  /** The outbox has changed. */
-public  record LineageOutboxChanged(OutboxChange change) implements Event {}
+
+/** The outbox has changed. */
+public record LineageOutboxChanged(OutboxChange change) implements Event {}

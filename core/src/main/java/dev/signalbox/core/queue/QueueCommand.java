@@ -1,16 +1,17 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.validation.DefaultEngines;
-import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.validation.DefaultEngines;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import dev.signalbox.core.job.PoolUse;
-import dev.signalbox.core.run.WorkerId;
+
 /** Settings of workers, queues, pools and namespaces. */
 public sealed interface QueueCommand extends Command {
   /** Adds a worker, or changes its slots and labels. */
@@ -32,17 +33,16 @@ public sealed interface QueueCommand extends Command {
     @Override
     public void write(ByteWriter out) {
       boolean plain = labels.equals(SERVER);
-out.u8(plain ? TAG : WITH_LABELS).string(worker.value()).varint(slots);
-if (!plain) {
-out.strings(labels, labels.size());
-}
+      out.u8(plain ? TAG : WITH_LABELS).string(worker.value()).varint(slots);
+      if (!plain) {
+        out.strings(labels, labels.size());
+      }
     }
   }
 
   /** A worker has checked what the policies need of its machine. */
   record ReportCapabilities(WorkerId worker, Capabilities capabilities) implements QueueCommand {
     private static final int TAG = 50;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -54,7 +54,6 @@ out.strings(labels, labels.size());
   record DrainWorker(WorkerId worker, boolean drained) implements QueueCommand {
     private static final int TAG = 34;
 
-
     @Override
     public void write(ByteWriter out) {
       out.uses(Feature.WORKER_POLICY).u8(TAG).string(worker.value()).bool(drained);
@@ -64,7 +63,6 @@ out.strings(labels, labels.size());
   /** Records the longest lease that a worker may hold. */
   record SetLease(long leaseMs) implements QueueCommand {
     private static final int TAG = 35;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -76,17 +74,18 @@ out.strings(labels, labels.size());
   record ExpireOutput(StoredOutput.Expiry expiry) implements QueueCommand {
     private static final int TAG = 51;
 
-
     @Override
     public void write(ByteWriter out) {
       expiry.write(out.u8(TAG));
     }
   }
 
-  /** A queue of the configuration file, unless a user has set it. Concurrency 0 removes it once it is empty. */
+  /**
+   * A queue of the configuration file, unless a user has set it. Concurrency 0 removes it once it
+   * is empty.
+   */
   record ConfigureQueue(String name, int concurrency) implements QueueCommand {
     private static final int TAG = 9;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -111,7 +110,6 @@ out.strings(labels, labels.size());
   /** Sets the engines for tasks that name none. */
   record ConfigureEngines(DefaultEngines engines) implements QueueCommand {
     private static final int TAG = 32;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -156,9 +154,12 @@ out.strings(labels, labels.size());
   /** Null if the tag belongs to another command. */
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
-      case RegisterWorker.TAG -> new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE));
-      case RegisterWorker.WITH_LABELS -> new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
-      case ReportCapabilities.TAG -> new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
+      case RegisterWorker.TAG ->
+          new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE));
+      case RegisterWorker.WITH_LABELS ->
+          new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
+      case ReportCapabilities.TAG ->
+          new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
       case DrainWorker.TAG -> new DrainWorker(new WorkerId(in.string()), in.bool());
       case SetLease.TAG -> new SetLease(in.varint());
       case ExpireOutput.TAG -> new ExpireOutput(StoredOutput.Expiry.read(in));

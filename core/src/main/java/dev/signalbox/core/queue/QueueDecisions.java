@@ -1,11 +1,11 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.run.Run;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.Map;
@@ -126,7 +126,8 @@ public final class QueueDecisions {
     return step.accepted();
   }
 
-  static Decision capabilities(Step<? extends QueueView> step, QueueCommand.ReportCapabilities report) {
+  static Decision capabilities(
+      Step<? extends QueueView> step, QueueCommand.ReportCapabilities report) {
     if (step.state().worker(report.worker()).isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_WORKER, report.worker().value());
     }

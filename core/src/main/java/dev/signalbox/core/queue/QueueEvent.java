@@ -1,9 +1,10 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.machine.Event;
-import java.util.List;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.validation.DefaultEngines;
+import java.util.List;
+
 /** Changes of workers, queues, pools and namespaces. */
 public sealed interface QueueEvent extends Event {
   record WorkerRegistered(WorkerId worker, int slots, List<String> labels) implements QueueEvent {}

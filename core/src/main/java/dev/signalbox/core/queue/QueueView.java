@@ -1,12 +1,13 @@
 package dev.signalbox.core.queue;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import dev.signalbox.core.machine.Effect;
-import java.util.List;
-import java.util.Optional;
 import dev.signalbox.core.registry.RegistryView;
 import dev.signalbox.core.run.WorkerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
 /** The part of the state that this package reads. */
 public interface QueueView extends RegistryView {
   ReadyQueues lines();

@@ -1,7 +1,5 @@
 package dev.signalbox.core.queue;
 
-import java.util.Set;
-import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
@@ -9,6 +7,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.validation.DefaultEngines;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;

@@ -1,11 +1,11 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskDatasets;
 import java.util.List;
 
 /**

@@ -1,8 +1,6 @@
 package dev.signalbox.core.reason;
 
-import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.dataset.DatasetWaits;
-import dev.signalbox.core.state.State;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
@@ -19,6 +17,8 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.BackfillDecisions;
+import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import java.util.ArrayList;
@@ -154,7 +154,8 @@ public final class Reasons {
     int slots = state.workers().stream().mapToInt(WorkerSlots::slots).sum();
     int free = state.workers().stream().mapToInt(WorkerSlots::free).sum();
     return state
-        .lines().lacking(run)
+        .lines()
+        .lacking(run)
         .orElse(
             free > 0
                 ? "is about to start, or waits for a free slot on a matching worker"
@@ -273,7 +274,7 @@ public final class Reasons {
     }
     try {
       if (run.resolver(task).action(spec.action()) instanceof Action.Wait wait) {
- add(spec.name(), describe(task, wait, worker));
+        add(spec.name(), describe(task, wait, worker));
       }
     } catch (ExpressionException e) {
       add(spec.name(), "is about to fail: " + e.getMessage());

@@ -1,10 +1,10 @@
 package dev.signalbox.core.registry;
 
-import java.util.List;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,7 +47,9 @@ public record GitSync(String url, String ref, String path) {
   /** Empty unless the job has the form of a sync. */
   public static Optional<GitSync> of(JobSpec job) {
     return job.tasks().size() == 1
-            && job.tasks().getFirst().action() instanceof Action.Sync(List<String> arguments) && arguments.size() == 3 ? Optional.of(new GitSync(arguments.get(0), arguments.get(1), arguments.get(2)))
+            && job.tasks().getFirst().action() instanceof Action.Sync(List<String> arguments)
+            && arguments.size() == 3
+        ? Optional.of(new GitSync(arguments.get(0), arguments.get(1), arguments.get(2)))
         : Optional.empty();
   }
 

@@ -1,16 +1,16 @@
 package dev.signalbox.core.registry;
 
-import dev.signalbox.core.run.JobLookup;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.JobLookup;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.validation.Cycle;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -371,7 +371,8 @@ public final class JobRegistry implements JobLookup {
 
   @Override
   public Optional<Called> called(String name) {
-    return get(name).map(job -> new Called(job.spec(), job.latest().number(), !job.schedule().isNone()));
+    return get(name)
+        .map(job -> new Called(job.spec(), job.latest().number(), !job.schedule().isNone()));
   }
 
   /** Records the commit of the run's version, if it has one. */

@@ -1,19 +1,19 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.job.FullName;
-import java.util.function.Function;
-import dev.signalbox.core.job.JobSpec;
-import java.util.List;
-import java.util.Optional;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
-import dev.signalbox.core.expression.Condition;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,24 +41,31 @@ public record OnEvent(String event, String condition, @Nullable Webhook webhook)
   }
 
   /**
-   * Whether the condition holds for an event with these fields. It reads what a run of the job would
-   * read, except that a comparison with a missing parameter is false.
+   * Whether the condition holds for an event with these fields. It reads what a run of the job
+   * would read, except that a comparison with a missing parameter is false.
    *
    * @param variables looks up a variable by its full name
    * @throws ExpressionException if a variable is missing, or a value cannot be compared
    */
-  public boolean holdsFor(JobSpec job, Values fields, Function<String, Optional<String>> variables) throws ExpressionException {
+  public boolean holdsFor(JobSpec job, Values fields, Function<String, Optional<String>> variables)
+      throws ExpressionException {
     if (condition.isEmpty()) {
       return true;
     }
     String namespace = FullName.namespace(job.name());
     Values.Builder values = Values.NONE.edit();
-    job.params().forEach((name, text) -> values.putText(name, EarlyVariables.replace(text, namespace, variables)));
+    job.params()
+        .forEach(
+            (name, text) ->
+                values.putText(name, EarlyVariables.replace(text, namespace, variables)));
     // A sender must not be able to set a variable.
     values.putAll("", fields.filter(name -> !name.contains(".")));
     for (String name : variables()) {
-      variables.apply(FullName.in(namespace, name)).ifPresent(text -> values.putText(ValueNames.variable(name), text));
+      variables
+          .apply(FullName.in(namespace, name))
+          .ifPresent(text -> values.putText(ValueNames.variable(name), text));
     }
-    return Resolver.plain(new Scope(values.build(), job.parameters(), null, FeatureLevel.CURRENT)).holdsIfPresent(condition);
+    return Resolver.plain(new Scope(values.build(), job.parameters(), null, FeatureLevel.CURRENT))
+        .holdsIfPresent(condition);
   }
 }

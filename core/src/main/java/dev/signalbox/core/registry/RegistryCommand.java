@@ -1,12 +1,13 @@
 package dev.signalbox.core.registry;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /** Changes of registered jobs. */
 public sealed interface RegistryCommand extends Command {
   /** Creates, updates and deletes jobs atomically. */
@@ -50,10 +51,10 @@ public sealed interface RegistryCommand extends Command {
     @Override
     public void write(ByteWriter out) {
       if (skipMissed) {
-out.uses(Feature.INITIALLY_PAUSED).u8(RESUME_SKIPPING).string(job);
-} else {
-out.u8(TAG).string(job).bool(paused);
-}
+        out.uses(Feature.INITIALLY_PAUSED).u8(RESUME_SKIPPING).string(job);
+      } else {
+        out.u8(TAG).string(job).bool(paused);
+      }
     }
   }
 
@@ -71,5 +72,4 @@ out.u8(TAG).string(job).bool(paused);
     String author = in.string();
     return new ChangeJobs(JobCodec.readChanges(in), author);
   }
-
 }

@@ -1,12 +1,12 @@
 package dev.signalbox.core.registry;
 
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

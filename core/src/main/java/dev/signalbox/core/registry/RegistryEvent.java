@@ -2,6 +2,7 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.machine.Event;
 import java.util.List;
+
 /** Changes of registered jobs. */
 public sealed interface RegistryEvent extends Event {
   /** These jobs were created or updated, and those in {@code gone} were deleted. */

@@ -1,7 +1,8 @@
 package dev.signalbox.core.registry;
 
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.run.Run;
+
 /** The part of the state that this package reads. */
 public interface RegistryView extends StateView {
   /** Any thread may read them. */

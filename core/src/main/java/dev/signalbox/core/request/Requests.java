@@ -1,9 +1,9 @@
 package dev.signalbox.core.request;
 
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;

@@ -1,15 +1,15 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -60,7 +60,8 @@ public final class CopyIds {
       TaskSpec spec = run.taskSpec(task);
       if (run.task(task).state() == TaskState.SUCCEEDED) {
         open.remove(spec.name());
-      } else if (spec.action() instanceof Action.Copy copy && copy.target().mode() == CopySpec.Mode.APPEND
+      } else if (spec.action() instanceof Action.Copy copy
+          && copy.target().mode() == CopySpec.Mode.APPEND
           && !run.task(task).attempts().isEmpty()) {
         open.putIfAbsent(spec.name(), stamp(run));
       }

@@ -1,11 +1,16 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.ValueType;
-import dev.signalbox.core.value.Values;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.SqlSteps;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
@@ -15,15 +20,10 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
 import dev.signalbox.core.run.Upstream;
-import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.job.FanOut;
-import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,8 @@ public final class EarlierResults {
       } else if (!ChildTasks.done(run, task).isEmpty()) {
         checkpoints.put(spec.name(), String.join(",", ChildTasks.done(run, task)));
       } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Database) {
-        run.values(task).text(SqlSteps.RESUME_VALUE)
+        run.values(task)
+            .text(SqlSteps.RESUME_VALUE)
             .or(() -> Optional.ofNullable(spec.env().get(SqlSteps.FROM_VARIABLE)))
             .ifPresent(statement -> checkpoints.put(spec.name(), statement));
       }
@@ -180,7 +181,7 @@ public final class EarlierResults {
         items.append(
             switch (spec.action()) {
               case Action.JobCall job -> itemParams(job);
- case Action.Wait wait -> ActionCodec.fields(wait);
+              case Action.Wait wait -> ActionCodec.fields(wait);
               default -> "";
             });
       }

@@ -1,25 +1,25 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.job.SqlSteps;
-import dev.signalbox.core.run.Artifacts;
-import dev.signalbox.core.run.Inputs;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.run.Upstream;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Inputs;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Upstream;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -158,7 +158,10 @@ public final class PartialRetry {
       JobSpec submitted = run.submission().spec();
       JobSpec job =
           task.standsForOthers() || submitted.indexOf(task.name()) < 0 ? run.spec() : submitted;
-      values.putAll("", new Inputs(run, FeatureLevel.CURRENT).ofDependencies(job.tasks().get(job.indexOf(task.name()))));
+      values.putAll(
+          "",
+          new Inputs(run, FeatureLevel.CURRENT)
+              .ofDependencies(job.tasks().get(job.indexOf(task.name()))));
     }
     return values.build().filter(name -> again.indexOf(ValueNames.taskOf(name)) < 0);
   }

@@ -1,14 +1,14 @@
 package dev.signalbox.core.retry;
 
 import dev.signalbox.core.approval.Approvals;
+import dev.signalbox.core.job.TaskGraph;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
-import dev.signalbox.core.job.TaskGraph;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,25 +1,25 @@
 package dev.signalbox.core.retry;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -310,8 +310,7 @@ public final class RetryPlanner {
       int source = trial.spec().indexOf(nested + ValueNames.taskOf(name));
       // SQL reads a missing output as NULL, and may expect that of a task that has run.
       boolean required =
-          source >= 0
-              && (References.required(unconditional).contains(name) || isLeftOut(source));
+          source >= 0 && (References.required(unconditional).contains(name) || isLeftOut(source));
       if (required && !running.get(source) && !trial.inputs(task).has(name)) {
         problems.add(
             "task %s reads %s, but %s does not run and has no such output"

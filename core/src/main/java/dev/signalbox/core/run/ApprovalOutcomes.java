@@ -2,26 +2,31 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.Map;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.text.Spans;
-import java.util.TreeMap;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
+import java.util.Map;
+import java.util.TreeMap;
+
 /** The ends of an approval. Its inputs become the outputs of its task. */
 public final class ApprovalOutcomes {
   private ApprovalOutcomes() {}
 
   /** The inputs must be valid for the form. */
-  public static Outcome approved(ApprovalForm form, Map<String, String> inputs, String by, String reason, FeatureLevel level) {
+  public static Outcome approved(
+      ApprovalForm form, Map<String, String> inputs, String by, String reason, FeatureLevel level) {
     Values.Builder values = Values.NONE.edit();
     for (Parameter input : form.inputs()) {
-      String text = inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
+      String text =
+          inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
       // A text that a person enters is one item, whatever it contains.
       boolean exact = level.has(Feature.TYPED_VALUES) && input.type() != Parameter.Type.TEXT;
-      values.put(input.name(), new TypedValue(text, exact ? input.type().valueType() : input.type().basicValueType()));
+      values.put(
+          input.name(),
+          new TypedValue(text, exact ? input.type().valueType() : input.type().basicValueType()));
     }
     return new Outcome(AttemptState.SUCCEEDED, 0, 0, message("approved", by, reason))
         .with(values.putText("by", by).putText("reason", reason).build())
@@ -36,11 +41,15 @@ public final class ApprovalOutcomes {
   }
 
   static Outcome byDefault(Action.Approval approval, long timeoutMs, FeatureLevel level) {
-    return approved(approval.form(), Map.of(), "", "by default, after no answer within " + Spans.text(timeoutMs), level);
+    return approved(
+        approval.form(),
+        Map.of(),
+        "",
+        "by default, after no answer within " + Spans.text(timeoutMs),
+        level);
   }
 
   private static String message(String verb, String by, String reason) {
     return verb + (by.isEmpty() ? "" : " by " + by) + (reason.isEmpty() ? "" : ": " + reason);
   }
-
 }

@@ -149,8 +149,12 @@ public final class Artifacts {
 
   public static Set<String> outputsReadBy(TaskSpec reader) {
     Set<String> references = new TreeSet<>(References.of(reader));
-    if (reader.action() instanceof Action.Database database && database.sql().text().contains("'tasks.")) {
-      OUTPUT_IN_SQL.matcher(database.sql().text()).results().forEach(each -> references.add(each.group(1)));
+    if (reader.action() instanceof Action.Database database
+        && database.sql().text().contains("'tasks.")) {
+      OUTPUT_IN_SQL
+          .matcher(database.sql().text())
+          .results()
+          .forEach(each -> references.add(each.group(1)));
     }
     if (reader.get(TaskOption.EXPRESSIONS)) {
       References.inSql(reader).forEach(each -> references.add(each.path()));

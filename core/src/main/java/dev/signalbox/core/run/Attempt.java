@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.value.Values;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,8 +78,22 @@ public record Attempt(
   private Attempt live(
       AttemptState now, StopCause cause, long assigned, long started, String text) {
     return new Attempt(
-        number, ordinal, worker, fence, now, cause, assigned, started, 0, -1, 0, text, false,
-        Values.NONE, null, 0);
+        number,
+        ordinal,
+        worker,
+        fence,
+        now,
+        cause,
+        assigned,
+        started,
+        0,
+        -1,
+        0,
+        text,
+        false,
+        Values.NONE,
+        null,
+        0);
   }
 
   /** As if the clock had always been so much further. */

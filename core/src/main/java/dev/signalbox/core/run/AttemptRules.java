@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.OnTimeout;
@@ -25,11 +25,16 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
     boolean succeeds =
-        spec.action() instanceof Action.Delay || (spec.action() instanceof Action.Wait && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
+        spec.action() instanceof Action.Delay
+            || (spec.action() instanceof Action.Wait
+                && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
     if (!succeeds || !hasTimedOut(reported)) {
       return bounded(reported);
     }
-    Outcome success = spec.action() instanceof Action.Approval approval ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.level()) : Outcome.exited(0);
+    Outcome success =
+        spec.action() instanceof Action.Approval approval
+            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.level())
+            : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }
 

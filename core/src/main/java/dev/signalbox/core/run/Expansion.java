@@ -1,18 +1,13 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.text.JsonArray;
-import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.value.Items;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
@@ -22,11 +17,16 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.core.validation.Variables;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,7 +53,6 @@ final class Expansion {
       "the run's tasks together would have more than the "
           + Bounds.SPEC_BYTES_MAX
           + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
-
 
   /**
    * Below {@link Feature#BOUNDED_EXPANSION}, tasks were made first and measured afterwards. Replay
@@ -88,7 +87,11 @@ final class Expansion {
       TaskSpec one = run.taskSpec(index);
       boolean items = one.fanOut().isDue();
       try {
-        tasks.set(index, items ? forItems(one, context.resolver(run, index)) : ofJob(one, context.resolver(run, index)));
+        tasks.set(
+            index,
+            items
+                ? forItems(one, context.resolver(run, index))
+                : ofJob(one, context.resolver(run, index)));
       } catch (ExpansionFailure e) {
         refused.put(index, code(items).message(String.valueOf(e.getMessage())));
       }
@@ -147,7 +150,9 @@ final class Expansion {
         made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
       }
     }
-    if (plain.get(TaskOption.TYPED_ITEMS) && !one.fanOut().over().isEmpty() && context.level().has(Feature.TYPED_VALUES)) {
+    if (plain.get(TaskOption.TYPED_ITEMS)
+        && !one.fanOut().over().isEmpty()
+        && context.level().has(Feature.TYPED_VALUES)) {
       markStrings(made, list(one, inputs).text());
     }
     for (int i = 0; one.isRound() && i < made.size(); i++) {
@@ -180,7 +185,9 @@ final class Expansion {
     Map<String, String> json = JsonArray.fields(list).orElse(Map.of());
     for (int i = 0; i < items.size(); i++) {
       TypedValue item = TypedValue.ofJson(json.getOrDefault(Integer.toString(i), "null"));
-      if (list.strip().startsWith("[") && item.type() == ValueType.TEXT && JsonArray.isJson(item.text())) {
+      if (list.strip().startsWith("[")
+          && item.type() == ValueType.TEXT
+          && JsonArray.isJson(item.text())) {
         items.set(i, items.get(i).with(TaskOption.TEXT_ITEM, true));
       }
     }
@@ -202,7 +209,8 @@ final class Expansion {
       throw new ExpansionFailure(fanOut.over() + " " + e.getMessage());
     }
     if (items.stream().anyMatch(item -> item.contains("${"))) {
-      throw new ExpansionFailure("an item of " + fanOut.over() + " holds ${, which would be replaced");
+      throw new ExpansionFailure(
+          "an item of " + fanOut.over() + " holds ${, which would be replaced");
     }
     return items;
   }
@@ -220,8 +228,13 @@ final class Expansion {
       throw new ExpansionFailure(e.explanation());
     }
     // Earlier levels knew only the types of outputs, and then also those of JSON parameters.
-    boolean known = value.type() == ValueType.JSON ? context.level().has(Feature.EXPRESSIONS) : ValueNames.isOutput(over);
-    return expressions || known || context.level().has(Feature.TYPED_VALUES) ? value : TypedValue.untyped(value.text());
+    boolean known =
+        value.type() == ValueType.JSON
+            ? context.level().has(Feature.EXPRESSIONS)
+            : ValueNames.isOutput(over);
+    return expressions || known || context.level().has(Feature.TYPED_VALUES)
+        ? value
+        : TypedValue.untyped(value.text());
   }
 
   /** Adds its tasks, and returns what replaces the one that is expanded. */
@@ -263,7 +276,8 @@ final class Expansion {
     accept(made);
     reserve(size - reserved);
     return one.withAction(
-            new Action.NestedJob(call.name(), params, registered.version(), registered.spec().assets()))
+            new Action.NestedJob(
+                call.name(), params, registered.version(), registered.spec().assets()))
         .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
   }
@@ -279,13 +293,11 @@ final class Expansion {
   }
 
   /** All parameters of the nested job, checked like those of a run. */
-  private Values params(
-      JobLookup.Called registered, Action.NestedJob call, Resolver inputs)
+  private Values params(JobLookup.Called registered, Action.NestedJob call, Resolver inputs)
       throws ExpansionFailure {
     JobSpec job = registered.spec();
     try {
-      Submission alone =
-          Submission.of(job).withParams(inputs.texts(call.params()));
+      Submission alone = Submission.of(job).withParams(inputs.texts(call.params()));
       if (registered.scheduled() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
         alone = alone.withWindowOf(inputs.values().texts());
       }
@@ -295,14 +307,18 @@ final class Expansion {
             SubmissionCheck.check(alone).stream().findFirst().map(Problem::toString).orElse("");
       }
       if (!problem.isEmpty()) {
-        throw new ExpansionFailure("job " + job.name() + " cannot run with these params: " + problem);
+        throw new ExpansionFailure(
+            "job " + job.name() + " cannot run with these params: " + problem);
       }
       Variables found = context.variablesOf(alone);
       if (!found.problem().isEmpty()) {
         throw new ExpansionFailure("job " + job.name() + " cannot run: " + found.problem());
       }
       // Below level 5, only lists and objects were stored with their types.
-      return JobParameters.typed(alone.withVariables(found).effectiveValues(), job.parameters(), type -> type.isJson() || context.level().has(Feature.TYPED_VALUES));
+      return JobParameters.typed(
+          alone.withVariables(found).effectiveValues(),
+          job.parameters(),
+          type -> type.isJson() || context.level().has(Feature.TYPED_VALUES));
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.storedAt(context.level()));
     }
@@ -330,7 +346,8 @@ final class Expansion {
     }
     for (TaskSpec task : made) {
       if (names.contains(task.name())) {
-        throw new ExpansionFailure("the run has a task " + task.name() + " already; rename one of them");
+        throw new ExpansionFailure(
+            "the run has a task " + task.name() + " already; rename one of them");
       }
     }
     made.forEach(task -> names.add(task.name()));

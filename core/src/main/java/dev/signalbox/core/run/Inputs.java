@@ -1,25 +1,26 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.job.FanOut;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.expression.JobParameters;
-import java.util.List;
-import java.util.Locale;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
-import java.util.Set;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
 /**
  * Collects the values that a task can read. A task of a nested job reads that job's parameters, and
  * names other tasks as that job does.
@@ -77,13 +78,22 @@ public record Inputs(Run run, FeatureLevel level) {
 
   /** A written item can have references itself, which {@code ${each}} would insert and replace. */
   private Values withExactItem(TaskSpec reader, Values values) {
-    TypedValue item = values.find(ITEM).filter(_ -> !reader.get(TaskOption.ITEM).isEmpty() || reader.env().containsKey(FanOut.VARIABLE)).orElse(null);
+    TypedValue item =
+        values
+            .find(ITEM)
+            .filter(
+                _ ->
+                    !reader.get(TaskOption.ITEM).isEmpty()
+                        || reader.env().containsKey(FanOut.VARIABLE))
+            .orElse(null);
     if (item == null) {
       return values;
     }
     try {
       String text = resolver(reader, values, List.of()).text(item.text());
-      return values.with(ITEM, new TypedValue(text, reader.get(TaskOption.TEXT_ITEM) ? ValueType.TEXT : item.type()));
+      return values.with(
+          ITEM,
+          new TypedValue(text, reader.get(TaskOption.TEXT_ITEM) ? ValueType.TEXT : item.type()));
     } catch (ExpressionException e) {
       return values.filter(name -> !name.equals(ITEM));
     }
@@ -137,9 +147,14 @@ public record Inputs(Run run, FeatureLevel level) {
     TaskSpec reader = run.taskSpec(task);
     if (!reader.parent().isEmpty()) {
       Values params = run.nestedJobOf(task).map(Action.NestedJob::values).orElse(Values.NONE);
-      return params.edit().putAll("tasks.", ofDependencies(reader).below(ValueNames.outputsOf(reader.parent()))).build();
+      return params
+          .edit()
+          .putAll("tasks.", ofDependencies(reader).below(ValueNames.outputsOf(reader.parent())))
+          .build();
     }
-    Values params = JobParameters.typed(run.submission().effectiveValues(), run.spec().parameters(), Parameter.Type::isJson);
+    Values params =
+        JobParameters.typed(
+            run.submission().effectiveValues(), run.spec().parameters(), Parameter.Type::isJson);
     return reader.needs().isEmpty() ? params : params.with(ofDependencies(reader));
   }
 
@@ -151,10 +166,12 @@ public record Inputs(Run run, FeatureLevel level) {
     for (String need : reader.needs()) {
       int needed = run.spec().indexOf(need);
       add(all, ValueNames.outputsOf(need), outputs(needed));
-      String known = ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
+      String known =
+          ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
       // The state also explains why an output is missing.
       boolean explains =
-          run.task(needed).state() != TaskState.SUCCEEDED && asked.stream().anyMatch(name -> name.startsWith(known));
+          run.task(needed).state() != TaskState.SUCCEEDED
+              && asked.stream().anyMatch(name -> name.startsWith(known));
       if (explains || asked.contains(known + "state")) {
         all.putText(ValueNames.outputsOf(need) + "state", stateOf(needed));
       }
@@ -169,7 +186,8 @@ public record Inputs(Run run, FeatureLevel level) {
       // What its unfinished attempts have written is only for its next attempt.
       return Values.NONE;
     }
-    if (!(spec.action() instanceof Action.NestedJob || spec.isRound()) || Reuse.resultOf(run, task).isPresent()) {
+    if (!(spec.action() instanceof Action.NestedJob || spec.isRound())
+        || Reuse.resultOf(run, task).isPresent()) {
       return run.values(task);
     }
     Values.Builder all = Values.NONE.edit();

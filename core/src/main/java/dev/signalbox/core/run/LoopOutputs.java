@@ -1,12 +1,12 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +20,7 @@ final class LoopOutputs {
 
   /** One output of each item, or null for an item without it. Empty if no item has it. */
   static Optional<TypedValue> array(List<Values> items, String output) {
-    List<Optional<TypedValue>> values =
-        items.stream().map(item -> item.find(output)).toList();
+    List<Optional<TypedValue>> values = items.stream().map(item -> item.find(output)).toList();
     if (!values.isEmpty() && values.stream().allMatch(Optional::isEmpty)) {
       return Optional.empty();
     }

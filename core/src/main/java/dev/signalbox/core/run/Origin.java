@@ -63,7 +63,16 @@ public record Origin(
 
   public Origin withReuse(@Nullable Reuse other) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets, details);
+        version,
+        retried,
+        backfill,
+        scope,
+        note,
+        impliedWindow,
+        startedBy,
+        other,
+        ownAssets,
+        details);
   }
 
   public Origin withDetails(RunDetails others) {

@@ -1,9 +1,9 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.value.Values;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

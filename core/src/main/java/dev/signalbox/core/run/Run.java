@@ -1,9 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.collect.SharedList;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -12,6 +10,8 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +101,8 @@ public record Run(
   /** The nested job that a task belongs to. */
   public Optional<Action.NestedJob> nestedJobOf(int task) {
     String parent = taskSpec(task).parent();
-    return !parent.isEmpty() && taskSpec(spec.indexOf(parent)).action() instanceof Action.NestedJob job
+    return !parent.isEmpty()
+            && taskSpec(spec.indexOf(parent)).action() instanceof Action.NestedJob job
         ? Optional.of(job)
         : Optional.empty();
   }
@@ -231,7 +232,10 @@ public record Run(
             .withAssets(assets(task));
     return new Run(
         id,
-        submission.withSpec(alone).withValues(reads ? inputs(task) : submission.values()).withOrigin(zoneOnly()),
+        submission
+            .withSpec(alone)
+            .withValues(reads ? inputs(task) : submission.values())
+            .withOrigin(zoneOnly()),
         alone,
         index,
         createdMs,
@@ -248,7 +252,8 @@ public record Run(
   }
 
   private Origin zoneOnly() {
-    return Origin.NONE.withDetails(RunDetails.decode(Map.of(), submission.origin().details().zone()));
+    return Origin.NONE.withDetails(
+        RunDetails.decode(Map.of(), submission.origin().details().zone()));
   }
 
   public Run started(long ms) {

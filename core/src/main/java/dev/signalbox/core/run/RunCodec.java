@@ -1,13 +1,11 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.TimeZoneRules;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -15,6 +13,8 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.value.Values;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -174,7 +174,9 @@ public final class RunCodec {
 
   public static void writeSubmission(Submission submission, ByteWriter out) {
     SpecCodec.write(submission.spec(), out);
-    out.map(submission.values().encoded()).zigzag(submission.priority()).varint(submission.fetchTimeoutMs());
+    out.map(submission.values().encoded())
+        .zigzag(submission.priority())
+        .varint(submission.fetchTimeoutMs());
     Origin origin = submission.origin();
     boolean made = !origin.equals(Origin.NONE);
     int flags = (made ? HAS_ORIGIN : 0) | (origin.backfill() > 0 ? OF_BACKFILL : 0);
@@ -258,7 +260,10 @@ public final class RunCodec {
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
         .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
-        .withDetails(RunDetails.decode(fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()), fields.get(ZONE).map(TimeZoneRules::read).orElse(null)))
+        .withDetails(
+            RunDetails.decode(
+                fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()),
+                fields.get(ZONE).map(TimeZoneRules::read).orElse(null)))
         .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }

@@ -1,11 +1,11 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.level.Feature;
-import java.util.List;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.validation.Variables;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -30,7 +30,10 @@ public record RunContext(
             .flatMap(
                 nested ->
                     jobs.called(nested.name())
-                        .filter(job -> !level.has(Feature.TYPED_VALUES) || job.version() == nested.version()))
+                        .filter(
+                            job ->
+                                !level.has(Feature.TYPED_VALUES)
+                                    || job.version() == nested.version()))
             .map(job -> job.spec().parameters())
             .orElse(List.of());
     return new Inputs(run, level).resolver(task, declared);

@@ -1,14 +1,15 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Bounds;
-import java.util.function.Consumer;
+import dev.signalbox.core.value.TimeZoneRules;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.signalbox.core.value.TimeZoneRules;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a run records about its start, where that does not follow from its {@link Cause} and its
  * parameters. A null field is derived from those: see {@link RunMetadata}.
@@ -130,7 +131,8 @@ public record RunDetails(
     @Nullable TimeZoneRules zone;
 
     private RunDetails build() {
-      return new RunDetails(kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone);
+      return new RunDetails(
+          kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 
 /** What has happened to one run. Tasks are named by their index. */

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import java.util.Locale;
+
 /** What started a run, as tasks read it in {@code run.kind} and {@code run.trigger}. */
 public enum RunKind {
   SCHEDULED,

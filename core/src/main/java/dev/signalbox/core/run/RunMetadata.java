@@ -1,23 +1,24 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
-import java.util.function.Consumer;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import java.time.Instant;
-import dev.signalbox.core.job.JobSpec;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.value.TimeZoneRules;
-import dev.signalbox.core.text.Times;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
-import dev.signalbox.core.value.Values;
-import java.time.ZoneOffset;
+import java.util.function.Consumer;
+
 /** Records how a run was started in its {@link RunDetails}, and gives tasks {@code run.NAME}. */
 public final class RunMetadata {
   private RunMetadata() {}
@@ -25,7 +26,8 @@ public final class RunMetadata {
   /** Whether a task of the job, or of a job that it calls, may read {@code run.NAME}. */
   public static boolean mayBeRead(JobSpec job, FeatureLevel level) {
     return level.has(Feature.EXPRESSIONS)
-        && job.tasks().stream().anyMatch(task -> isReadBy(task) || task.action() instanceof Action.JobCall);
+        && job.tasks().stream()
+            .anyMatch(task -> isReadBy(task) || task.action() instanceof Action.JobCall);
   }
 
   /** The text of a SQL file is not known before its task starts, so it may read anything. */
@@ -79,7 +81,8 @@ public final class RunMetadata {
   }
 
   /** Records the time zone of a run that has none yet, if its tasks may compute with times. */
-  public static Submission inZone(Submission run, Optional<TimeZoneRules> zone, FeatureLevel level) {
+  public static Submission inZone(
+      Submission run, Optional<TimeZoneRules> zone, FeatureLevel level) {
     return zone.isPresent()
             && level.has(Feature.TYPED_VALUES)
             && run.origin().details().zone() == null
@@ -119,12 +122,14 @@ public final class RunMetadata {
 
   /** When the run was created or, for a retry, the run that it repeats. */
   public static long firstCreatedMs(Run run) {
-    return Times.parse(Objects.requireNonNullElse(of(run).time(), ""), ZoneOffset.UTC).orElse(run.createdMs());
+    return Times.parse(Objects.requireNonNullElse(of(run).time(), ""), ZoneOffset.UTC)
+        .orElse(run.createdMs());
   }
 
   /** The values of {@code run.NAME}, without that prefix. */
   static Values values(Run run) {
-    RunDetails.Updates updates = Objects.requireNonNullElse(of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
+    RunDetails.Updates updates =
+        Objects.requireNonNullElse(of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
     Values.Builder values =
         Values.NONE
             .edit()
@@ -136,7 +141,8 @@ public final class RunMetadata {
             .putText("date", time(run).split("[T ]", 2)[0])
             .put("updates", new TypedValue(updates.json(), ValueType.JSON))
             .putText("updates_omitted", Long.toString(updates.omitted()));
-    return (of(run).commit().isEmpty() ? values : values.putText("commit", of(run).commit())).build();
+    return (of(run).commit().isEmpty() ? values : values.putText("commit", of(run).commit()))
+        .build();
   }
 
   private static RunKind kind(Run run) {
@@ -153,6 +159,9 @@ public final class RunMetadata {
 
   private static String time(Run run) {
     String created = Instant.ofEpochSecond(run.createdMs() / 1_000).toString();
-    return run.submission().values().text("tick").orElse(Objects.requireNonNullElse(of(run).time(), created));
+    return run.submission()
+        .values()
+        .text("tick")
+        .orElse(Objects.requireNonNullElse(of(run).time(), created));
   }
 }

@@ -1,12 +1,12 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -113,7 +113,9 @@ public final class RunRules {
       return true;
     }
     // With the initial values, so that the run shows that the condition was evaluated.
-    emit(new RunEvent.StateRead(run.id(), task, Values.of(run.taskSpec(task).get(TaskOption.STATE)).with(stored)));
+    emit(
+        new RunEvent.StateRead(
+            run.id(), task, Values.of(run.taskSpec(task).get(TaskOption.STATE)).with(stored)));
     switch (Triggers.byCondition(run, task, context)) {
       case Triggers.Verdict.Skip(String why, boolean absorbs) ->
           emit(new RunEvent.TaskEnded(run.id(), task, TaskState.SKIPPED, why, nowMs, absorbs));

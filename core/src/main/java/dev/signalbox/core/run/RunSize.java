@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
@@ -58,7 +58,10 @@ public final class RunSize {
   }
 
   private static long action(Action action) {
-    return texts(action.code()) + (action instanceof Action.JobCall job ? text(job.name()) + texts(job.params()) : texts(ActionCodec.storedTexts(action)));
+    return texts(action.code())
+        + (action instanceof Action.JobCall job
+            ? text(job.name()) + texts(job.params())
+            : texts(ActionCodec.storedTexts(action)));
   }
 
   public static long texts(Map<String, String> map) {

@@ -1,18 +1,18 @@
 package dev.signalbox.core.run;
 
-import java.util.OptionalLong;
-import dev.signalbox.core.text.Times;
-import java.time.ZoneOffset;
-import java.util.TreeMap;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.text.Times;
 import dev.signalbox.core.validation.Variables;
+import dev.signalbox.core.value.Values;
+import java.time.ZoneOffset;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * What was asked for, as it was accepted.
@@ -25,7 +25,9 @@ import java.util.Map;
  * @param requestId makes it idempotent; empty if it is not
  * @param origin what it was made of
  */
-public record Submission(JobSpec spec, Values values,
+public record Submission(
+    JobSpec spec,
+    Values values,
     int priority,
     long fetchTimeoutMs,
     Cause cause,
@@ -38,7 +40,14 @@ public record Submission(JobSpec spec, Values values,
   }
 
   /** With parameters as the API and the log have them. */
-  public Submission(JobSpec spec, Map<String, String> params, int priority, long fetchTimeoutMs, Cause cause, String requestId, Origin origin) {
+  public Submission(
+      JobSpec spec,
+      Map<String, String> params,
+      int priority,
+      long fetchTimeoutMs,
+      Cause cause,
+      String requestId,
+      Origin origin) {
     this(spec, Values.of(params), priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
@@ -109,7 +118,8 @@ public record Submission(JobSpec spec, Values values,
   /** As the client sent it. A repeated request is the same, even if a scheduled time has passed. */
   Submission withoutImpliedWindow() {
     return origin.impliedWindow()
-        ? withValues(values.filter(name -> !ValueNames.OF_SCHEDULE.contains(name))).withOrigin(origin.withImpliedWindow(false))
+        ? withValues(values.filter(name -> !ValueNames.OF_SCHEDULE.contains(name)))
+            .withOrigin(origin.withImpliedWindow(false))
         : this;
   }
 
@@ -152,7 +162,8 @@ public record Submission(JobSpec spec, Values values,
       return all;
     }
     Values.Builder resolved = all.edit();
-    EarlyVariables.defaults(spec, all.texts()).forEach((name, text) -> resolved.putText(name, EarlyVariables.replace(text, params())));
+    EarlyVariables.defaults(spec, all.texts())
+        .forEach((name, text) -> resolved.putText(name, EarlyVariables.replace(text, params())));
     return resolved.build();
   }
 }

@@ -1,8 +1,8 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.value.Values;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.References;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.error.FrozenText;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
@@ -113,12 +113,14 @@ public final class Triggers {
 
   public static Verdict of(Run run, int task, RunContext context) {
     Verdict verdict = byRule(run, task);
-    return verdict.equals(START) && !awaitsState(run, task, context) ? byCondition(run, task, context) : verdict;
+    return verdict.equals(START) && !awaitsState(run, task, context)
+        ? byCondition(run, task, context)
+        : verdict;
   }
 
   /**
-   * Whether the task's condition reads its state, and so is evaluated only when the task has claimed
-   * that state. Otherwise two runs could both find that work is still to do.
+   * Whether the task's condition reads its state, and so is evaluated only when the task has
+   * claimed that state. Otherwise two runs could both find that work is still to do.
    */
   static boolean awaitsState(Run run, int task, RunContext context) {
     return context.level().has(Feature.TYPED_VALUES)

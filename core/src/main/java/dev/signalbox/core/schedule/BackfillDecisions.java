@@ -1,20 +1,20 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.machine.StateView;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

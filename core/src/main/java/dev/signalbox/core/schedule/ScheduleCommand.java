@@ -3,18 +3,21 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
-import java.util.function.Function;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.value.TimeZoneRules;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /** Scheduled times, their time zones, and backfills. */
 public sealed interface ScheduleCommand extends Command {
-  /** The leader has computed a schedule's next times.
- *
- * @param afterMs up to where they were known before. If that has changed, they are out of date
- * @param untilMs the schedule has no other time up to here
- */
-  record PlanTicks(String job, long afterMs, List<Tick> ticks, long untilMs) implements ScheduleCommand {
+  /**
+   * The leader has computed a schedule's next times.
+   *
+   * @param afterMs up to where they were known before. If that has changed, they are out of date
+   * @param untilMs the schedule has no other time up to here
+   */
+  record PlanTicks(String job, long afterMs, List<Tick> ticks, long untilMs)
+      implements ScheduleCommand {
     private static final int TAG = 17;
     private static final int WITHOUT_ENDS = 16;
 
@@ -32,7 +35,6 @@ public sealed interface ScheduleCommand extends Command {
   record SetTimeZone(TimeZoneRules zone) implements ScheduleCommand {
     private static final int TAG = 53;
 
-
     @Override
     public void write(ByteWriter out) {
       zone.write(out.u8(TAG));
@@ -43,7 +45,6 @@ public sealed interface ScheduleCommand extends Command {
   record BeginBackfill(BackfillOrder order) implements ScheduleCommand {
     private static final int TAG = 18;
 
-
     @Override
     public void write(ByteWriter out) {
       BackfillCodec.write(order, out.u8(TAG));
@@ -53,7 +54,6 @@ public sealed interface ScheduleCommand extends Command {
   /** Pauses, resumes or cancels a backfill. */
   record ControlBackfill(long backfill, Backfill.Action action) implements ScheduleCommand {
     private static final int TAG = 19;
-
 
     @Override
     public void write(ByteWriter out) {
@@ -68,7 +68,8 @@ public sealed interface ScheduleCommand extends Command {
       case PlanTicks.WITHOUT_ENDS -> readTicks(in, TickCodec::readWithoutEnds);
       case SetTimeZone.TAG -> new SetTimeZone(TimeZoneRules.read(in));
       case BeginBackfill.TAG -> new BeginBackfill(BackfillCodec.readOrder(in));
-      case ControlBackfill.TAG -> new ControlBackfill(in.varint(), in.oneOf(Backfill.Action.values()));
+      case ControlBackfill.TAG ->
+          new ControlBackfill(in.varint(), in.oneOf(Backfill.Action.values()));
       default -> null;
     };
   }
@@ -79,5 +80,4 @@ public sealed interface ScheduleCommand extends Command {
     long untilMs = in.varint();
     return new PlanTicks(job, afterMs, ticks.apply(in), untilMs);
   }
-
 }

@@ -1,19 +1,19 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.submission.JobLimits;
+import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.submission.JobLimits;
 import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.TimeZoneRules;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -32,13 +32,18 @@ public final class ScheduleDecisions {
       case ScheduleCommand.PlanTicks c -> plan(step, c);
       case ScheduleCommand.SetTimeZone c -> setZone(step, c.zone());
       case ScheduleCommand.BeginBackfill c -> BackfillDecisions.begin(step, c.order());
-      case ScheduleCommand.ControlBackfill c -> BackfillDecisions.control(step, c.backfill(), c.action());
+      case ScheduleCommand.ControlBackfill c ->
+          BackfillDecisions.control(step, c.backfill(), c.action());
     };
   }
 
   static Decision plan(Step<? extends ScheduleView> step, ScheduleCommand.PlanTicks found) {
     boolean asked =
-        step.state().plans().get(found.job()).filter(p -> p.knownMs() == found.afterMs()).isPresent();
+        step.state()
+            .plans()
+            .get(found.job())
+            .filter(p -> p.knownMs() == found.afterMs())
+            .isPresent();
     if (asked && found.untilMs() > found.afterMs()) {
       step.emit(new ScheduleEvent.TicksFound(found.job(), found.ticks(), found.untilMs()));
     }
@@ -124,7 +129,8 @@ public final class ScheduleDecisions {
       }
     }
     RunId id =
-        step.submit(submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
+        step.submit(
+            submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
     lack.map(what -> timedOut(state, timeoutMs) + what)
         .or(() -> tooEarly(state, plan))
         .filter(_ -> state.run(id).isPresent())
@@ -158,11 +164,14 @@ public final class ScheduleDecisions {
   }
 
   /** There is no run yet that could be late, so the tick has its deadline. */
-  private static void markWaiting(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
+  private static void markWaiting(
+      Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
     Tick tick = plan.ticks().getFirst();
     if (!plan.waits()) {
       long spanMs = job.spec().limits().deadlineMs();
-      step.emit(new ScheduleEvent.TickWaits(plan.job(), spanMs == 0 ? Plan.NEVER : tick.timeMs() + spanMs));
+      step.emit(
+          new ScheduleEvent.TickWaits(
+              plan.job(), spanMs == 0 ? Plan.NEVER : tick.timeMs() + spanMs));
     } else if (step.state().clockMs() >= plan.waiting().deadlineMs()) {
       step.emit(
           new ScheduleEvent.TickLate(
@@ -196,6 +205,9 @@ public final class ScheduleDecisions {
   public static Submission withZone(ScheduleView state, Submission run) {
     return run.origin().version() == 0 || state.zones().isEmpty()
         ? run
-        : RunMetadata.inZone(run, state.jobs().get(run.spec().name()).flatMap(job -> state.zones().of(job.schedule())), state.level());
+        : RunMetadata.inZone(
+            run,
+            state.jobs().get(run.spec().name()).flatMap(job -> state.zones().of(job.schedule())),
+            state.level());
   }
 }

@@ -1,8 +1,9 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.machine.Event;
-import java.util.List;
 import dev.signalbox.core.value.TimeZoneRules;
+import java.util.List;
+
 /** Changes of schedules and backfills. */
 public sealed interface ScheduleEvent extends Event {
   /** These are all of the job's next scheduled times up to {@code untilMs}. */

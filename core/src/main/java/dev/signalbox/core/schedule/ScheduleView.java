@@ -1,10 +1,11 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.submission.SubmissionView;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.submission.SubmissionView;
+
 /** The part of the state that this package reads. */
 public interface ScheduleView extends SubmissionView {
   Plans plans();

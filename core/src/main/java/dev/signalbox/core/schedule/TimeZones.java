@@ -2,11 +2,12 @@ package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.Map;
-import java.util.Optional;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.value.TimeZoneRules;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+
 /** The rules of the time zones that schedules use. The leader records them from its database. */
 public final class TimeZones {
   private final Map<String, TimeZoneRules> byId = new TreeMap<>();

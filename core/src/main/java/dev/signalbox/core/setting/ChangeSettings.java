@@ -5,24 +5,26 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-  /** Replaces settings atomically, unless one of them has changed since it was read.
+
+/**
+ * Replaces settings atomically, unless one of them has changed since it was read.
  *
  * @param before the records to remove or replace, as the sender has seen them
  * @param after the new records; each one's key must be free, or among {@code before}
  */
-public  record ChangeSettings(List<Setting> before, List<Setting> after) implements Command {
-    private static final int TAG = 37;
+public record ChangeSettings(List<Setting> before, List<Setting> after) implements Command {
+  private static final int TAG = 37;
 
-    public ChangeSettings {
-      before = List.copyOf(before);
-      after = List.copyOf(after);
-    }
+  public ChangeSettings {
+    before = List.copyOf(before);
+    after = List.copyOf(after);
+  }
 
-    @Override
-    public void write(ByteWriter out) {
-      SettingCodec.write(before, out.u8(TAG));
-SettingCodec.write(after, out);
-    }
+  @Override
+  public void write(ByteWriter out) {
+    SettingCodec.write(before, out.u8(TAG));
+    SettingCodec.write(after, out);
+  }
 
   /** Null if the tag belongs to another command. */
   public static @Nullable Command read(int tag, ByteReader in, SettingCodec codec) {

@@ -1,14 +1,15 @@
 package dev.signalbox.core.setting;
 
-import dev.signalbox.core.codec.ByteReader.MalformedException;
-import java.util.ArrayList;
 import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.stream.Collectors;
 import dev.signalbox.core.level.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /** The stored form of settings: the tag of a record's kind, and then its own bytes. */
 public final class SettingCodec {
   private final Map<Integer, Setting.Kind<?>> kinds;

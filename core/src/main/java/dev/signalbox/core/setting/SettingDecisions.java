@@ -1,8 +1,8 @@
 package dev.signalbox.core.setting;
 
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Step;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,26 +1,22 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.access.Bindings;
+import dev.signalbox.core.dataset.DatasetDecisions;
+import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.DatasetTriggers;
+import dev.signalbox.core.dataset.DatasetWaits;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.openlineage.LineageDecisions;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.registry.RegistryEvent;
-import dev.signalbox.core.taskstate.TaskStateStored;
-import dev.signalbox.core.dataset.DatasetDecisions;
-import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.dataset.DatasetWaits;
-import dev.signalbox.core.openlineage.LineageDecisions;
-import dev.signalbox.core.schedule.ScheduleDecisions;
-import dev.signalbox.core.taskstate.TaskStateDecisions;
-import dev.signalbox.core.access.Bindings;
-import dev.signalbox.core.dataset.DatasetReport;
-import dev.signalbox.core.dataset.Inbox;
-import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
@@ -30,6 +26,10 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
+import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Variables;
 import java.util.ArrayList;
@@ -112,7 +112,11 @@ final class CommandStep implements Step<State> {
   }
 
   private DatasetReport reportOf(Run run, int task) {
-    return reporter != null && reporter.run().equals(run.id()) && reporter.task().equals(run.taskSpec(task).name()) ? report : DatasetReport.NONE;
+    return reporter != null
+            && reporter.run().equals(run.id())
+            && reporter.task().equals(run.taskSpec(task).name())
+        ? report
+        : DatasetReport.NONE;
   }
 
   @Override
@@ -171,7 +175,9 @@ final class CommandStep implements Step<State> {
 
   private RunId submit(Submission submission, Variables variables, Consumer<RunId> begun) {
     RunId id = new RunId(state.nextRun());
-    Submission whole = ScheduleDecisions.withZone(state, ScheduleDecisions.withLatest(state, submission)).withVariables(variables);
+    Submission whole =
+        ScheduleDecisions.withZone(state, ScheduleDecisions.withLatest(state, submission))
+            .withVariables(variables);
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
     DefaultEngines engines = state.lines().engines();
     if (engines.concern(run.spec().queue())) {

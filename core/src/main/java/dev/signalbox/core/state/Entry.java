@@ -1,44 +1,44 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.auth.ApiToken;
-import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuditSettings;
 import dev.signalbox.core.auth.Authority;
-import dev.signalbox.core.backup.BackupPlan;
-import dev.signalbox.core.backup.BackupProgress;
-import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.note.ChangeNote;
-import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.auth.IssuedBy;
-import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.NodeIdentity;
-import org.jspecify.annotations.Nullable;
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.auth.RateLimit;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.auth.SecretKeyRing;
-import dev.signalbox.core.taskstate.SetTaskState;
-import dev.signalbox.core.setting.SettingCodec;
 import dev.signalbox.core.auth.SsoProvider;
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.backup.ArchiveOwner;
+import dev.signalbox.core.backup.BackupPlan;
+import dev.signalbox.core.backup.BackupProgress;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.openlineage.LineageCommand;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of the log: many commands and the leader's time.
@@ -52,7 +52,20 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /** Reads settings of every kind. */
   public static final SettingCodec SETTINGS =
-      new SettingCodec(Authority.KIND, IssuedBy.KIND, ApiToken.KIND, AuditSettings.KIND, RateLimit.KIND, NodeIdentity.KIND, SsoProvider.KIND, GroupBinding.KIND, NamespacePolicy.KIND, SecretKeyRing.KIND, ArchiveOwner.KIND, BackupPlan.KIND, BackupProgress.KIND);
+      new SettingCodec(
+          Authority.KIND,
+          IssuedBy.KIND,
+          ApiToken.KIND,
+          AuditSettings.KIND,
+          RateLimit.KIND,
+          NodeIdentity.KIND,
+          SsoProvider.KIND,
+          GroupBinding.KIND,
+          NamespacePolicy.KIND,
+          SecretKeyRing.KIND,
+          ArchiveOwner.KIND,
+          BackupPlan.KIND,
+          BackupProgress.KIND);
 
   /** Reads the commands of one feature. Returns null for the tag of another. */
   interface CommandReader {
@@ -61,7 +74,21 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /** The most frequent commands come first. */
   static final List<CommandReader> READERS =
-      List.of(AttemptCommand::read, RunCommand::read, ClusterCommand::read, ScheduleCommand::read, QueueCommand::read, RegistryCommand::read, ValueCommand::read, AlertCommand::read, LineageCommand::read, AnswerApproval::read, SetTaskState::read, ChangeNote::read, ChangeDatasets::read, (tag, in) -> ChangeSettings.read(tag, in, SETTINGS));
+      List.of(
+          AttemptCommand::read,
+          RunCommand::read,
+          ClusterCommand::read,
+          ScheduleCommand::read,
+          QueueCommand::read,
+          RegistryCommand::read,
+          ValueCommand::read,
+          AlertCommand::read,
+          LineageCommand::read,
+          AnswerApproval::read,
+          SetTaskState::read,
+          ChangeNote::read,
+          ChangeDatasets::read,
+          (tag, in) -> ChangeSettings.read(tag, in, SETTINGS));
 
   public Entry {
     commands = List.copyOf(commands);

@@ -1,10 +1,10 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunSize;
 import java.util.Collections;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;

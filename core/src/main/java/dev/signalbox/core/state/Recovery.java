@@ -1,17 +1,17 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.backup.ArchiveOwner;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.setting.SettingsChanged;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.backup.ArchiveOwner;
-import dev.signalbox.core.auth.NodeIdentity;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,16 +40,14 @@ public final class Recovery {
    */
   public static List<Run> restart(State state, Recorded recorded) {
     state.evolve(
-        new SettingsChanged(
-            List.copyOf(state.auth().all(NodeIdentity.KIND).toList()), List.of()));
+        new SettingsChanged(List.copyOf(state.auth().all(NodeIdentity.KIND).toList()), List.of()));
     state
         .settings()
         .get(ArchiveOwner.KIND, ArchiveOwner.OWN)
         .ifPresent(
             own ->
                 state.evolve(
-                    new SettingsChanged(
-                        List.of(own), List.of(new ArchiveOwner(own.id(), true)))));
+                    new SettingsChanged(List.of(own), List.of(new ArchiveOwner(own.id(), true)))));
     return restart(state, recorded, List.of());
   }
 
@@ -66,7 +64,9 @@ public final class Recovery {
 
   private static List<Run> restart(State state, Recorded recorded, List<Command> first) {
     List<Command> commands = new ArrayList<>(first);
-    state.workers().forEach(worker -> commands.add(new AttemptCommand.LoseWorker(worker.id(), 0.5, true)));
+    state
+        .workers()
+        .forEach(worker -> commands.add(new AttemptCommand.LoseWorker(worker.id(), 0.5, true)));
     commands.add(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     long index = Math.max(state.index(), recorded.index()) + SKIPPED_ENTRIES;
     List<Run> ended = new ArrayList<>();

@@ -1,11 +1,11 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.dataset.DatasetWaits;
-import dev.signalbox.core.timer.Timer;
 import dev.signalbox.core.queue.ReadyQueues;
-import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.timer.Timer;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;

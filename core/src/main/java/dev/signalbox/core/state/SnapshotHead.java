@@ -1,25 +1,25 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.setting.Setting;
-import dev.signalbox.core.setting.SettingCodec;
-import dev.signalbox.core.alert.AlertsChanged;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.queue.QueueEvent;
-import dev.signalbox.core.setting.SettingsChanged;
-import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.queue.Capabilities;
-import dev.signalbox.core.queue.ReadyQueues;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.setting.SettingsChanged;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,8 +57,7 @@ final class SnapshotHead {
     fields
         .get(SERVERS_DOWN)
         .ifPresent(
-            ids ->
-                state.evolve(new AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
+            ids -> state.evolve(new AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
     fields
         .get(AUTH)
         .ifPresent(all -> state.evolve(new SettingsChanged(List.of(), Entry.SETTINGS.read(all))));
@@ -177,7 +176,8 @@ final class SnapshotHead {
       for (int count = in.count(in.remaining()); count > 0; count--) {
         WorkerId worker = new WorkerId(in.string());
         int slots = in.count(Integer.MAX_VALUE);
-        state.evolve(new QueueEvent.WorkerRegistered(worker, slots, QueueCommand.RegisterWorker.SERVER));
+        state.evolve(
+            new QueueEvent.WorkerRegistered(worker, slots, QueueCommand.RegisterWorker.SERVER));
       }
       if (in.remaining() > 0) {
         state.restoreAhead(in.zigzag());

@@ -1,42 +1,43 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.access.ValueDecisions;
 import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.AlertDecisions;
 import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.approval.ApprovalDecisions;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.attempt.AttemptReports;
-import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.note.ChangeNote;
-import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.dataset.DatasetDecisions;
 import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.FreshnessAlerts;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.openlineage.LineageDecisions;
-import java.util.OptionalLong;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueDecisions;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.RegistryDecisions;
 import dev.signalbox.core.request.Requests;
-import dev.signalbox.core.submission.RunDecisions;
+import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.ScheduleDecisions;
-import dev.signalbox.core.taskstate.SetTaskState;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.SettingDecisions;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.submission.RunDecisions;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.timer.Timer;
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.access.ValueDecisions;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.machine.ClusterEvent;
-import dev.signalbox.core.submission.RunCommand;
+import java.util.OptionalLong;
+
 /** Passes each command to its feature. */
 final class StateMachine {
   /** Bounds the work of one entry. The rest is due with the next. */
@@ -57,7 +58,11 @@ final class StateMachine {
     return switch (command) {
       case AttemptCommand c -> AttemptReports.decide(step, c);
       case RunCommand c -> RunDecisions.decide(step, c);
-      case Command.Forwarded c -> state.forwarded().once(c, c.command() instanceof RunCommand.SubmitRun, () -> decide(state, c.command()));
+      case Command.Forwarded c ->
+          state
+              .forwarded()
+              .once(
+                  c, c.command() instanceof RunCommand.SubmitRun, () -> decide(state, c.command()));
       case ClusterCommand c -> decideForCluster(step, c);
       case QueueCommand c -> QueueDecisions.decide(step, c);
       case RegistryCommand c -> RegistryDecisions.decide(step, c);
@@ -126,5 +131,4 @@ final class StateMachine {
             first == Long.MAX_VALUE ? first : first - state.aheadMs(), state.alerts().nextDueMs());
     return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
   }
-
 }

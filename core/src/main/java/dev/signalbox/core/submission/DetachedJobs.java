@@ -1,18 +1,18 @@
 package dev.signalbox.core.submission;
 
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import java.util.Locale;
@@ -26,7 +26,8 @@ public final class DetachedJobs {
   private DetachedJobs() {}
 
   /** Ends the attempt that was just assigned. No worker takes part. */
-  public static void start(Step<? extends SubmissionView> step, Run run, int task, Action.DetachedJob call) {
+  public static void start(
+      Step<? extends SubmissionView> step, Run run, int task, Action.DetachedJob call) {
     step.rulesOf(run.id()).attemptStarted(task, step.state().clockMs());
     Outcome outcome;
     try {
@@ -37,7 +38,8 @@ public final class DetachedJobs {
     step.rulesOf(run.id()).attemptEnded(task, outcome.silently(), 0);
   }
 
-  private static Outcome submit(Step<? extends SubmissionView> step, Run run, int task, Action.DetachedJob call)
+  private static Outcome submit(
+      Step<? extends SubmissionView> step, Run run, int task, Action.DetachedJob call)
       throws ExpressionException {
     RegisteredJob job = step.state().jobs().get(call.name()).orElse(null);
     if (job == null) {

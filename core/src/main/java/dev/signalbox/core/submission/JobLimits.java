@@ -1,13 +1,13 @@
 package dev.signalbox.core.submission;
 
-import dev.signalbox.core.registry.RegistryEvent;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;

@@ -1,15 +1,16 @@
 package dev.signalbox.core.submission;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.machine.Command;
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
+import org.jspecify.annotations.Nullable;
+
 /** What clients ask of runs. */
 public sealed interface RunCommand extends Command {
   /** Starts a run. */
@@ -64,8 +65,11 @@ public sealed interface RunCommand extends Command {
   static @Nullable Command read(int tag, ByteReader in) {
     return switch (tag) {
       case SubmitRun.TAG -> new SubmitRun(RunCodec.readSubmission(in));
-      case CancelRun.TAG -> new CancelRun(new RunId(in.varint()), in.oneOf(StopCause.values()), in.string());
-      case MarkTask.TAG -> new MarkTask(new RunId(in.varint()), in.string(), in.oneOf(TaskState.values()), in.string());
+      case CancelRun.TAG ->
+          new CancelRun(new RunId(in.varint()), in.oneOf(StopCause.values()), in.string());
+      case MarkTask.TAG ->
+          new MarkTask(
+              new RunId(in.varint()), in.string(), in.oneOf(TaskState.values()), in.string());
       default -> null;
     };
   }

@@ -1,17 +1,17 @@
 package dev.signalbox.core.taskstate;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
 import java.util.Optional;
 import java.util.Set;
 
@@ -25,7 +25,8 @@ public final class TaskStateDecisions {
   /** Returns false if the task's condition on its state has ended it. */
   public static boolean read(Step<? extends TaskStateView> step, Run run, int task) {
     return run.taskSpec(task).get(TaskOption.STATE).isEmpty()
-        || step.rulesOf(run.id()).readState(task, step.state().taskStates().values(StateKey.of(run, task)));
+        || step.rulesOf(run.id())
+            .readState(task, step.state().taskStates().values(StateKey.of(run, task)));
   }
 
   /** The outcome, or a failure if its state cannot be stored. */
@@ -37,7 +38,8 @@ public final class TaskStateDecisions {
   }
 
   /** The state that the outcome leaves, if it changes any. */
-  public static Optional<TaskStates.Stored> after(TaskStateView state, Run run, int task, Outcome outcome) {
+  public static Optional<TaskStates.Stored> after(
+      TaskStateView state, Run run, int task, Outcome outcome) {
     Set<String> declared = run.taskSpec(task).get(TaskOption.STATE).keySet();
     if (declared.isEmpty() || outcome.state() != AttemptState.SUCCEEDED) {
       return Optional.empty();
@@ -46,7 +48,9 @@ public final class TaskStateDecisions {
     Values.Builder changed = state.taskStates().values(key).edit();
     for (String name : declared) {
       // The maximum of no new rows is NULL, which must not reset a watermark.
-      outcome.values().find(name)
+      outcome
+          .values()
+          .find(name)
           .filter(value -> !value.isNullOrEmpty())
           .ifPresent(value -> changed.put(name, value));
     }
@@ -65,9 +69,9 @@ public final class TaskStateDecisions {
               + Quoting.quote(set.key().task())
               + " is running; wait for it, or cancel its run");
     }
-    Values.Builder values = (set.values().isEmpty() ? Values.NONE : state.taskStates().values(set.key())).edit();
-    set.values()
-        .forEach((name, text) -> values.put(name, TypedValue.untyped(text)));
+    Values.Builder values =
+        (set.values().isEmpty() ? Values.NONE : state.taskStates().values(set.key())).edit();
+    set.values().forEach((name, text) -> values.put(name, TypedValue.untyped(text)));
     var next = new TaskStates.Stored(set.key(), values.build(), set.author(), state.clockMs());
     Optional<String> problem = state.taskStates().problem(next);
     if (problem.isPresent()) {

@@ -1,13 +1,13 @@
 package dev.signalbox.core.taskstate;
 
-import dev.signalbox.core.run.RunSize;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -25,7 +25,9 @@ public final class TaskStates {
    */
   public record Stored(StateKey key, Values values, String author, long timeMs) {
     private long chars() {
-      return values.isEmpty() ? 0 : RunSize.texts(values.encoded()) + key.job().length() + key.task().length();
+      return values.isEmpty()
+          ? 0
+          : RunSize.texts(values.encoded()) + key.job().length() + key.task().length();
     }
   }
 
@@ -91,7 +93,12 @@ public final class TaskStates {
 
   public void read(ByteReader in) {
     while (in.remaining() > 0) {
-      put(new Stored(new StateKey(in.string(), in.string()), Values.of(in.map()), in.string(), in.zigzag()));
+      put(
+          new Stored(
+              new StateKey(in.string(), in.string()),
+              Values.of(in.map()),
+              in.string(),
+              in.zigzag()));
     }
   }
 }

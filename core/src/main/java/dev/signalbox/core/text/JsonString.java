@@ -1,8 +1,9 @@
 package dev.signalbox.core.text;
 
-import java.util.HexFormat;
-import java.nio.charset.StandardCharsets;
 import dev.signalbox.core.codec.ByteWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
 /** Writes JSON strings, with the short escapes such as {@code \n}. */
 public final class JsonString {
   private JsonString() {}

@@ -1,20 +1,20 @@
 package dev.signalbox.core.timer;
 
-import dev.signalbox.core.run.RunEvent;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.text.Spans;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Spans;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -103,7 +103,9 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
       case RETRY -> step.emit(new RunEvent.TaskDue(id, task));
       case ATTEMPT_TIMEOUT -> step.rulesOf(id).stopAttempt(task, StopCause.TIMEOUT);
       case LATE -> step.emit(new RunEvent.RunLate(id, Lateness.text(live)));
-      case RUN_TIMEOUT -> step.rulesOf(id).stop(StopCause.TIMEOUT, "timed out after " + Spans.text(live.spec().timeoutMs()));
+      case RUN_TIMEOUT ->
+          step.rulesOf(id)
+              .stop(StopCause.TIMEOUT, "timed out after " + Spans.text(live.spec().timeoutMs()));
     }
   }
 }

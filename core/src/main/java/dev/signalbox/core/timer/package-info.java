@@ -1,5 +1,3 @@
-/**
- * The timers of runs: retries, timeouts and lateness. Must not know schedules.
- */
+/** The timers of runs: retries, timeouts and lateness. Must not know schedules. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.timer;

@@ -1,15 +1,16 @@
 package dev.signalbox.core.validation;
 
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.text.Quoting;
 import java.util.List;
 import java.util.Map;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.job.TaskSpec;
 import java.util.TreeMap;
-import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.expression.ValueNames;
+
 /** The part of a {@link SpecCheck} that depends on the kind of a task. */
 record ActionCheck(SpecCheck check, TaskSpec task) {
   void run() {
@@ -28,7 +29,10 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
   }
 
   private void command(List<String> argv) {
-    check.require(!argv.isEmpty() && !argv.getFirst().isEmpty(), ".command", "it is empty: name a program to run");
+    check.require(
+        !argv.isEmpty() && !argv.getFirst().isEmpty(),
+        ".command",
+        "it is empty: name a program to run");
     check.atMost(".command", argv.size(), Bounds.ARGV_MAX);
     argv.forEach(argument -> check.text(".command", argument, Bounds.VALUE_BYTES_MAX));
   }
@@ -46,7 +50,8 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
 
   private void call(Action.JobCall call) {
     check.count(call.name());
-    SpecCheck.fullName(".job", call.name()).ifPresent(bad -> check.require(false, bad.path(), bad.message()));
+    SpecCheck.fullName(".job", call.name())
+        .ifPresent(bad -> check.require(false, bad.path(), bad.message()));
     boolean begun = call instanceof Action.NestedJob job && job.begun();
     check.countBytes(call instanceof Action.NestedJob job ? job.assets().bytes() : 0);
     Map<String, String> params = new TreeMap<>(call.params());
@@ -57,7 +62,10 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
     rest.keySet().removeAll(params.keySet());
     rest.forEach(
         (name, text) -> {
-          check.require(begun || !ValueNames.isVariable(name), ".params", "a variable is set with: signalbox variable set");
+          check.require(
+              begun || !ValueNames.isVariable(name),
+              ".params",
+              "a variable is set with: signalbox variable set");
           check.count(name);
           check.text(".params", text, Bounds.VALUE_BYTES_MAX);
         });
@@ -65,14 +73,18 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
         task.equals(task.withoutSettings()),
         "",
         "a nested job accepts only params, needs and conditions; set other keys in its tasks");
-    check.require(task.when().rule() != TriggerRule.ALWAYS, ".when", "a cancelled run starts no nested job; use all-done");
+    check.require(
+        task.when().rule() != TriggerRule.ALWAYS,
+        ".when",
+        "a cancelled run starts no nested job; use all-done");
   }
 
   private void probe(Action.Probe probe) {
     check.text(".waitFor.file", probe.file(), Bounds.PATH_BYTES_MAX);
     check.text(".waitFor.url", probe.url(), Bounds.PATH_BYTES_MAX);
     check.text(".waitFor.contains", probe.contains(), Bounds.VALUE_BYTES_MAX);
-    check.require(probe.file().isEmpty() != probe.url().isEmpty(), ".waitFor", "set either file or url");
+    check.require(
+        probe.file().isEmpty() != probe.url().isEmpty(), ".waitFor", "set either file or url");
     check.require(
         probe.file().isEmpty() || Action.Probe.isAbsolute(probe.file()),
         ".waitFor.file",
@@ -81,9 +93,13 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
         probe.url().isEmpty() || Action.Probe.isUrl(probe.url()),
         ".waitFor.url",
         "write it as https://host/path, without a user or a password");
-    check.require(probe.contains().isEmpty() || !probe.url().isEmpty(), ".waitFor.contains", "contains applies only to a url");
+    check.require(
+        probe.contains().isEmpty() || !probe.url().isEmpty(),
+        ".waitFor.contains",
+        "contains applies only to a url");
     check.duration(".waitFor.every", probe.everyMs());
-    check.require(probe.everyMs() >= Action.Probe.EVERY_MS_MIN, ".waitFor.every", "must be at least 1s");
+    check.require(
+        probe.everyMs() >= Action.Probe.EVERY_MS_MIN, ".waitFor.every", "must be at least 1s");
     waitSettings();
   }
 
@@ -96,7 +112,10 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
 
   private void waitSettings() {
     check.require(
-        task.equals(task.withoutSettings().withTimeoutMs(task.timeoutMs()).withRunsOn(task.runsOn().toArray(String[]::new))),
+        task.equals(
+            task.withoutSettings()
+                .withTimeoutMs(task.timeoutMs())
+                .withRunsOn(task.runsOn().toArray(String[]::new))),
         "",
         "a wait-for task accepts only needs, conditions, timeout and runs-on");
   }

@@ -1,12 +1,12 @@
 package dev.signalbox.core.validation;
 
-import dev.signalbox.core.expression.References;
-import dev.signalbox.core.expression.SecretReferences;
-import dev.signalbox.core.expression.ValueNames;
 import static dev.signalbox.core.text.Quoting.quote;
 
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.SecretReferences;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;

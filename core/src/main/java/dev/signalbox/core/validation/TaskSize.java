@@ -1,19 +1,19 @@
 package dev.signalbox.core.validation;
 
-import dev.signalbox.core.job.ActionCodec;
-import java.util.ArrayList;
 import dev.signalbox.core.expression.Expression;
-import java.util.Map;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -37,7 +37,9 @@ public final class TaskSize {
   }
 
   public static long of(TaskSpec task) {
-    long program = sum(task.action().code(), String::length) + (task.action() instanceof Action.NestedJob job ? job.assets().bytes() : 0);
+    long program =
+        sum(task.action().code(), String::length)
+            + (task.action() instanceof Action.NestedJob job ? job.assets().bytes() : 0);
     return Bounds.TASK_BYTES
         + program
         + TaskOption.bytes(task.options().isEmpty() ? task : task.withFiles(FileSpec.NONE))
@@ -62,7 +64,9 @@ public final class TaskSize {
   private static long growth(String text, Map<String, Integer> sizes) {
     return References.braces(text)
         .filter(name -> Expression.plain(name).isPresent())
-        .mapToLong(name -> sizes.getOrDefault(ValueNames.key(name), 0) - name.length() - (long) "${}".length())
+        .mapToLong(
+            name ->
+                sizes.getOrDefault(ValueNames.key(name), 0) - name.length() - (long) "${}".length())
         .sum();
   }
 
@@ -70,11 +74,7 @@ public final class TaskSize {
   private static List<String> replaced(TaskSpec task) {
     Collection<String> action = ActionCodec.storedTexts(task.action());
     List<String> places = List.of(task.workdir(), task.files().workspace());
-    return Stream.of(
-            action,
-            task.env().values(),
-            task.files().artifacts(),
-            places)
+    return Stream.of(action, task.env().values(), task.files().artifacts(), places)
         .flatMap(Collection::stream)
         .toList();
   }

@@ -1,11 +1,9 @@
 package dev.signalbox.core.validation;
 
-import java.util.List;
-import dev.signalbox.core.expression.References;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
@@ -16,6 +14,8 @@ import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.Values;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +111,8 @@ public record Variables(Values values, String problem) {
             .findFirst()
             .map(
                 problem ->
-                    new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
+                    new Variables(
+                        Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
             .orElseGet(() -> new Variables(found, ""));
   }
 

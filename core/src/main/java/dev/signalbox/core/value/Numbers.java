@@ -3,6 +3,7 @@ package dev.signalbox.core.value;
 import java.math.BigDecimal;
 import java.util.Optional;
 import java.util.regex.Pattern;
+
 /** Reads numbers in the notations of SQL databases, Python and shell tools. */
 public final class Numbers {
   private static final int CHARS_MAX = 1_000;

@@ -2,20 +2,21 @@ package dev.signalbox.core.value;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
-import dev.signalbox.core.level.Feature;
 import java.time.Instant;
-import java.util.List;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Month;
 import java.time.OffsetDateTime;
-import java.util.Optional;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneOffsetTransitionRule;
 import java.time.zone.ZoneRules;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The clock changes of a time zone, as data in the log. Servers may have different time zone
  * databases, so the state machine never consults one.
@@ -56,8 +57,8 @@ public record TimeZoneRules(
   }
 
   /**
-   * The same local time with the zone's offset. A time that occurs twice keeps its offset if it can,
-   * and one that is skipped gets the offset before the gap.
+   * The same local time with the zone's offset. A time that occurs twice keeps its offset if it
+   * can, and one that is skipped gets the offset before the gap.
    */
   public OffsetDateTime atLocalTime(OffsetDateTime time) {
     ZoneRules rules = rules();
@@ -99,7 +100,8 @@ public record TimeZoneRules(
   private static ZoneOffsetTransition readChange(ByteReader in) {
     long second = in.zigzag();
     ZoneOffset before = offset(in);
-    return ZoneOffsetTransition.of(LocalDateTime.ofEpochSecond(second, 0, before), before, offset(in));
+    return ZoneOffsetTransition.of(
+        LocalDateTime.ofEpochSecond(second, 0, before), before, offset(in));
   }
 
   private static ZoneOffsetTransitionRule readRule(ByteReader in) {

@@ -3,6 +3,7 @@ package dev.signalbox.core.value;
 import dev.signalbox.core.text.JsonArray;
 import java.util.List;
 import java.util.Optional;
+
 /** A parameter, output or item. A string is its plain text, and any other value is its JSON. */
 public record TypedValue(String text, ValueType type) {
   public static TypedValue untyped(String text) {
@@ -45,7 +46,9 @@ public record TypedValue(String text, ValueType type) {
     if (type != ValueType.NUMBER && type != ValueType.BOOLEAN) {
       return json();
     }
-    return text.isEmpty() ? "null" : new TypedValue(text.replaceFirst("^(-?)0+(?=[0-9])", "$1"), type).json();
+    return text.isEmpty()
+        ? "null"
+        : new TypedValue(text.replaceFirst("^(-?)0+(?=[0-9])", "$1"), type).json();
   }
 
   public boolean isNullOrEmpty() {

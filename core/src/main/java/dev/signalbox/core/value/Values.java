@@ -3,16 +3,17 @@ package dev.signalbox.core.value;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.TreeMap;
+
 /**
  * Named values with their types, such as the outputs of a task. Immutable, and sorted by name.
  *
  * <p>This class is also their codec. The log, the API and the files of tasks have them as a map of
- * strings, in which a second entry holds a value's type: {@code _sb_type_rows} for {@code rows}, and
- * {@code tasks.load._sb_type_rows} for {@code tasks.load.rows}. An instance keeps that map, so that
- * it is written exactly as it was read.
+ * strings, in which a second entry holds a value's type: {@code _sb_type_rows} for {@code rows},
+ * and {@code tasks.load._sb_type_rows} for {@code tasks.load.rows}. An instance keeps that map, so
+ * that it is written exactly as it was read.
  */
 public final class Values {
   public static final Values NONE = new Values(Map.of());
@@ -65,7 +66,8 @@ public final class Values {
   }
 
   public Optional<TypedValue> find(String name) {
-    return text(name).map(text -> new TypedValue(text, hasTypes ? typeOf(name) : ValueType.UNKNOWN));
+    return text(name)
+        .map(text -> new TypedValue(text, hasTypes ? typeOf(name) : ValueType.UNKNOWN));
   }
 
   private ValueType typeOf(String name) {
@@ -123,7 +125,9 @@ public final class Values {
 
   private static String nameOf(String key) {
     int last = key.lastIndexOf('.') + 1;
-    return isTypeKey(key) ? key.substring(0, last) + key.substring(last + TYPE_PREFIX.length()) : key;
+    return isTypeKey(key)
+        ? key.substring(0, last) + key.substring(last + TYPE_PREFIX.length())
+        : key;
   }
 
   @Override

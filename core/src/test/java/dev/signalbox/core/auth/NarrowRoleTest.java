@@ -1,12 +1,12 @@
 package dev.signalbox.core.auth;
 
-import dev.signalbox.core.setting.SettingCodec;
-import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,5 @@
 package dev.signalbox.core.auth;
 
-import dev.signalbox.core.setting.SettingCodec;
-import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
@@ -9,6 +7,8 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,13 +1,13 @@
 package dev.signalbox.core.auth;
 
-import dev.signalbox.core.setting.Setting;
-import dev.signalbox.core.setting.SettingCodec;
-import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.RateLimit.Budget;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.setting.Setting;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

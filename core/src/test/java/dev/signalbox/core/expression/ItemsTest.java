@@ -1,7 +1,5 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.value.Items;
-import dev.signalbox.core.value.ValueType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +11,8 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.ValueType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

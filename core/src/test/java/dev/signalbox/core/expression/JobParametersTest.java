@@ -1,13 +1,13 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.value.Values;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,10 @@ class JobParametersTest {
 
   @Test
   void aMissingOutputIsStoredInTheWordsOfItsLevel() {
-    ExpressionException missing = catchThrowableOfType(ExpressionException.class, () -> Resolver.plain(Scope.of(Values.NONE)).text("${tasks.load.rows}"));
+    ExpressionException missing =
+        catchThrowableOfType(
+            ExpressionException.class,
+            () -> Resolver.plain(Scope.of(Values.NONE)).text("${tasks.load.rows}"));
     assertThat(missing.storedAt(FeatureLevel.L3))
         .startsWith("task \"load\" has no output \"rows\"; set it with: echo rows=");
     assertThat(missing.storedAt(FeatureLevel.L2))

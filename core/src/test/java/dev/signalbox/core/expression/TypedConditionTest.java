@@ -1,11 +1,11 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.value.Values;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -78,7 +78,9 @@ class TypedConditionTest {
     assertThat(holds(same, Map.of("tasks.t.a", "0e12345", "tasks.t.b", "0e54321"))).isFalse();
 
     Parameter text = new Parameter("a", Parameter.Type.TEXT, List.of(), "");
-    var names = new Scope(Values.of(Map.of("a", "1.10", "b", "1.1")), List.of(text), null, FeatureLevel.CURRENT);
+    var names =
+        new Scope(
+            Values.of(Map.of("a", "1.10", "b", "1.1")), List.of(text), null, FeatureLevel.CURRENT);
     assertThat(Resolver.plain(names).holds("params.a == params.b")).isFalse();
   }
 

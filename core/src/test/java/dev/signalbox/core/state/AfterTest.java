@@ -1,18 +1,18 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Schedule.CatchUp;
 import dev.signalbox.core.registry.Schedule.Overlap;
@@ -26,8 +26,8 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -182,7 +182,8 @@ class AfterTest {
           .isEqualTo(Reason.JOB_ORDER);
     }
     assertThat(
-            story.apply(new RegistryCommand.ChangeJobs(List.of(new JobChange("first", 1, first)), "ann")))
+            story.apply(
+                new RegistryCommand.ChangeJobs(List.of(new JobChange("first", 1, first)), "ann")))
         .isEqualTo(
             new Decision.Rejected(
                 Reason.JOB_ORDER,
@@ -273,7 +274,8 @@ class AfterTest {
     keep(0);
     List<Tick> past = List.of(new Tick(10, 0, 0), new Tick(20, 10, 0));
     for (String job : List.of("first", "second")) {
-      story.accept(new ScheduleCommand.BeginBackfill(new BackfillOrder(job, job, "", 1, false, past)));
+      story.accept(
+          new ScheduleCommand.BeginBackfill(new BackfillOrder(job, job, "", 1, false, past)));
     }
     end(1, AttemptState.FAILED);
     story.pass(1_000);

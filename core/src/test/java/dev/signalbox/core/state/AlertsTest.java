@@ -1,17 +1,16 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobDefinition;
@@ -21,6 +20,7 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +131,8 @@ class AlertsTest {
     story.keep(Story.definition("a", Story.task("a")));
     story.attempt(story.submit("a"), 0, AttemptState.FAILED);
     story.pass(3_000);
-    story.accept(new AlertCommand.AlertTried("ops", story.nowMs, "dropped the last message: HTTP 400"));
+    story.accept(
+        new AlertCommand.AlertTried("ops", story.nowMs, "dropped the last message: HTTP 400"));
     return story.state.alerts().outbox("ops").orElseThrow();
   }
 

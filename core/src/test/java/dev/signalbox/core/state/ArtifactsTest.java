@@ -1,9 +1,9 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -14,11 +14,11 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobDefinition;
-import dev.signalbox.core.files.FilePlan;
-import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.PartialRetry;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,11 +112,13 @@ class ArtifactsTest {
     RunId first = story.submit(producer("a"), producer("b", "a"), task("c", "b"));
     end(first, 0, "a");
     end(first, 1, "b");
-    RunId second = story.submit(Submission.of(PartialRetry.unfinished(story.run(first)).orElseThrow()));
+    RunId second =
+        story.submit(Submission.of(PartialRetry.unfinished(story.run(first)).orElseThrow()));
     assertThat(received(second, "b")).containsExactly("a@1");
     end(second, 0, "b");
     end(second, 1, "c");
-    RunId third = story.submit(Submission.of(PartialRetry.unfinished(story.run(second)).orElseThrow()));
+    RunId third =
+        story.submit(Submission.of(PartialRetry.unfinished(story.run(second)).orElseThrow()));
     assertThat(received(third, "c")).containsExactly("a@1", "b@2");
   }
 

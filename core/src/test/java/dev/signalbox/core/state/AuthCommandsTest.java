@@ -1,9 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.setting.Settings;
-import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.auth.ApiToken;
@@ -13,6 +9,10 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.setting.Settings;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,8 +38,7 @@ class AuthCommandsTest {
     story.accept(add(SERVER));
     story.accept(new ChangeSettings(List.of(SERVER), List.of(SERVER.revoke())));
 
-    assertThat(
-            story.refuse(new ChangeSettings(List.of(SERVER), List.of(SERVER, token("a", 0)))))
+    assertThat(story.refuse(new ChangeSettings(List.of(SERVER), List.of(SERVER, token("a", 0)))))
         .isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.refuse(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.state.settings().all()).containsExactly(SERVER.revoke());

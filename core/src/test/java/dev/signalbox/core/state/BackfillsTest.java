@@ -1,15 +1,15 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.reason.Reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.reason.Reasons;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
@@ -20,8 +20,8 @@ import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.Backfill.Action;
 import dev.signalbox.core.schedule.Backfill.Phase;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

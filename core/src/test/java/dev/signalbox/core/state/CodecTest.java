@@ -1,9 +1,9 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
@@ -163,7 +163,8 @@ class CodecTest {
     for (int task = 0; task < tasks.length; task++) {
       for (int i = 0; i <= Bounds.RETRIES_MAX; i++) {
         story.assign(id, task);
-        story.accept(new AttemptCommand.ReportEnded(story.key(id, task), Outcome.failed(message), 0, 0));
+        story.accept(
+            new AttemptCommand.ReportEnded(story.key(id, task), Outcome.failed(message), 0, 0));
       }
     }
     Run run = story.run(id);

@@ -1,19 +1,11 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Grants;
@@ -37,12 +29,16 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.CalendarSpan;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.run.AttemptKey;
@@ -58,7 +54,11 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.value.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +129,8 @@ class DiskFormatTest {
         "SubmitRun for each item",
         new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), each))));
     TaskSpec runsOther =
-        TaskSpec.of("c", new Action.NestedJob("other", Values.of(Map.of("p", "1")), 2, Assets.NONE));
+        TaskSpec.of(
+            "c", new Action.NestedJob("other", Values.of(Map.of("p", "1")), 2, Assets.NONE));
     all.put(
         "SubmitRun with a job within it",
         new RunCommand.SubmitRun(
@@ -211,7 +212,8 @@ class DiskFormatTest {
         "RegisterWorker with labels",
         new QueueCommand.RegisterWorker(WORKER, 8, List.of("gpu", "disk=ssd")));
     TaskSpec choosy = TaskSpec.of("t", new Action.Script("exit 0")).withRunsOn("gpu", "disk=ssd");
-    all.put("SubmitRun with labels", new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", choosy))));
+    all.put(
+        "SubmitRun with labels", new RunCommand.SubmitRun(Submission.of(JobSpec.of("j", choosy))));
     containers(all);
     addWaitsAndLosses(all);
     all.put("FillSlots", new AttemptCommand.FillSlots(List.of(WORKER, new WorkerId("w2"))));
@@ -257,7 +259,8 @@ class DiskFormatTest {
         new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 0, told)), "ann"));
     JobChange files = new JobChange("j", 0, definitionWithAssets());
     all.put("ChangeJobs with assets", new RegistryCommand.ChangeJobs(List.of(files), "ann"));
-    all.put("ChangeJobs with a schedule", new RegistryCommand.ChangeJobs(List.of(scheduled()), "ann"));
+    all.put(
+        "ChangeJobs with a schedule", new RegistryCommand.ChangeJobs(List.of(scheduled()), "ann"));
     all.put(
         "PlanTicks",
         new ScheduleCommand.PlanTicks(
@@ -328,7 +331,8 @@ class DiskFormatTest {
     story.keep(Story.definition("again", Story.task("a")));
     List<Tick> ticks = backfill().ticks();
     story.accept(
-        new ScheduleCommand.BeginBackfill(new BackfillOrder("request-2", "again", "etl", 1, true, ticks)));
+        new ScheduleCommand.BeginBackfill(
+            new BackfillOrder("request-2", "again", "etl", 1, true, ticks)));
     return story;
   }
 
@@ -463,7 +467,8 @@ class DiskFormatTest {
     State labelled =
         StateBytes.read(HexFormat.of().parseHex(golden.getOrDefault("state with labels", "")));
     assertThat(
-            labelled.registered(new QueueCommand.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu"))))
+            labelled.registered(
+                new QueueCommand.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu"))))
         .isTrue();
   }
 

@@ -1,14 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.Reencryption;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
@@ -17,9 +15,11 @@ import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -102,12 +102,12 @@ class EnvironmentsTest {
     set(Kind.VARIABLE, "v", "7");
     RunId run = story.submit(withDefault().withRequestId("r"));
     set(Kind.VARIABLE, "v", "seven");
-    assertThat(story.run(run).only(0).inputs(0).texts())
-        .isEqualTo(Map.of("n", "7", "vars.v", "7"));
+    assertThat(story.run(run).only(0).inputs(0).texts()).isEqualTo(Map.of("n", "7", "vars.v", "7"));
     assertThat(story.apply(new RunCommand.SubmitRun(withDefault().withRequestId("r"))))
         .isEqualTo(new Decision.Existing(run));
     assertThat(decision(withDefault())).contains("SB-VARIABLE-400");
-    assertThat(story.run(story.submit(withDefault().withParams(Map.of("n", "1")))).inputs(0).texts())
+    assertThat(
+            story.run(story.submit(withDefault().withParams(Map.of("n", "1")))).inputs(0).texts())
         .containsEntry("n", "1");
   }
 
@@ -115,7 +115,8 @@ class EnvironmentsTest {
   void level3ReplacesNothing() {
     story = Story.withSlots(8, FeatureLevel.L3);
     set(Kind.VARIABLE, "v", "7");
-    assertThat(story.run(story.submit(withDefault())).inputs(0).texts()).containsEntry("n", "${vars.v}");
+    assertThat(story.run(story.submit(withDefault())).inputs(0).texts())
+        .containsEntry("n", "${vars.v}");
     assertThat(Datasource.of(story.run(story.submit(sql("duckdb:${vars.v}"))).taskSpec(0)))
         .isEqualTo("duckdb:${vars.v}");
   }

@@ -1,8 +1,8 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
@@ -39,7 +39,8 @@ class ExpansionTest {
   private static RunId afterOutputs(Story story, Map<String, String> outputs, TaskSpec reader) {
     RunId run = story.submit(Story.task("first"), reader.withNeeds("first"));
     story.assign(run, 0);
-    story.accept(new AttemptCommand.ReportEnded(story.key(run, 0), Outcome.exited(0).with(outputs), 0, 0));
+    story.accept(
+        new AttemptCommand.ReportEnded(story.key(run, 0), Outcome.exited(0).with(outputs), 0, 0));
     return run;
   }
 

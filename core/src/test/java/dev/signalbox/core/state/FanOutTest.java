@@ -1,24 +1,24 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

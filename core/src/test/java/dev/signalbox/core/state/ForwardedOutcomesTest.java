@@ -1,14 +1,14 @@
 package dev.signalbox.core.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.ForwardedOutcomes;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.signalbox.core.access.SharedValue;
-import dev.signalbox.core.level.FeatureLevel;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

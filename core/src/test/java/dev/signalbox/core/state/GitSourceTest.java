@@ -1,15 +1,15 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;

@@ -1,14 +1,13 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.AttemptState;
@@ -16,8 +15,9 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

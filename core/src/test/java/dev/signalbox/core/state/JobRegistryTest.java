@@ -1,19 +1,19 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,8 @@ class JobRegistryTest {
     story.keep(definition(1));
     assertThat(story.keep(definition(1)).events()).isEmpty();
     JobChange late = new JobChange("job", 0, definition(1));
-    assertThat(story.accept(new RegistryCommand.ChangeJobs(List.of(late), "bob")).events()).isEmpty();
+    assertThat(story.accept(new RegistryCommand.ChangeJobs(List.of(late), "bob")).events())
+        .isEmpty();
   }
 
   @Test
@@ -61,7 +62,8 @@ class JobRegistryTest {
         List.of(
             new JobChange("new", 0, Story.definition("new", Story.task("a"))),
             new JobChange("job", 0, definition(2)));
-    assertThat(story.refuse(new RegistryCommand.ChangeJobs(changes, "bob"))).isEqualTo(Reason.JOB_CHANGED);
+    assertThat(story.refuse(new RegistryCommand.ChangeJobs(changes, "bob")))
+        .isEqualTo(Reason.JOB_CHANGED);
     assertThat(story.state.jobs().all()).hasSize(1);
   }
 

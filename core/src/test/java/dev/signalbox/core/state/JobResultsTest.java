@@ -1,12 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.registry.JobResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobResult;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;

@@ -1,6 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.registry.RegistryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
@@ -22,6 +21,7 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Run;
 import java.time.DayOfWeek;

@@ -1,13 +1,13 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.machine.ClusterCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptState;

@@ -1,16 +1,14 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Schedule.CatchUp;
 import dev.signalbox.core.run.AttemptState;
@@ -18,7 +16,9 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.submission.RunCommand;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -116,7 +116,8 @@ class ManualRunsTest {
     assertThat(story.state.runs()).isEmpty();
     // The leader continues from here if the known times have run out.
     Tick next = tick(seconds + 1L);
-    story.accept(new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));
+    story.accept(
+        new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));
     story.pass(1_000);
     assertThat(undone(story)).map(Plan.Undone::timeMs).containsExactly(next.timeMs());
   }

@@ -1,12 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;

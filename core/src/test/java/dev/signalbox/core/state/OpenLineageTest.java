@@ -1,10 +1,8 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.openlineage.LineageCommand;
-import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
@@ -12,6 +10,8 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.openlineage.LineageOutbox;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -99,6 +99,7 @@ final class OpenLineageTest {
 
   @Test
   void itNeedsFeatureLevel4() {
-    assertThat(Entry.rejectionAt(FeatureLevel.L3, new LineageCommand.EnableLineage(true))).isPresent();
+    assertThat(Entry.rejectionAt(FeatureLevel.L3, new LineageCommand.EnableLineage(true)))
+        .isPresent();
   }
 }

@@ -1,22 +1,22 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Engines;
 import java.io.ByteArrayInputStream;
@@ -40,7 +40,8 @@ class PodsTest {
 
   private void place() {
     story.accept(
-        new QueueCommand.RegisterWorker(Story.WORKER, 2, List.of(Engines.DOCKER, Engines.KUBERNETES)));
+        new QueueCommand.RegisterWorker(
+            Story.WORKER, 2, List.of(Engines.DOCKER, Engines.KUBERNETES)));
     story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
   }
 

@@ -1,22 +1,22 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Event;
-import dev.signalbox.core.queue.QueueDecisions;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.QueueDecisions;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -213,7 +213,8 @@ class QueueTest {
     for (int n = story.state.queues().size(); n < QueueDecisions.QUEUES_MAX; n++) {
       story.accept(new QueueCommand.SetQueue("q" + n, 1));
     }
-    assertThat(story.refuse(new QueueCommand.SetQueue("more", 1))).isEqualTo(Reason.TOO_MANY_QUEUES);
+    assertThat(story.refuse(new QueueCommand.SetQueue("more", 1)))
+        .isEqualTo(Reason.TOO_MANY_QUEUES);
     story.accept(new QueueCommand.SetQueue("q9", 2));
   }
 }

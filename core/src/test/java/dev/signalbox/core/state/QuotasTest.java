@@ -1,16 +1,8 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.setting.ChangeSettings;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.job.Action;
@@ -18,11 +10,16 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capability;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.queue.StoredOutput;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Outcome;
@@ -30,7 +27,10 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.submission.RunCommand;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -134,10 +134,7 @@ class QuotasTest {
     story.submit("a/paused");
     RunId starter =
         start(
-            JobSpec.of(
-                "a/job",
-                TaskSpec.of("call", new Action.DetachedJob("a/paused", Map.of()))
-                    ));
+            JobSpec.of("a/job", TaskSpec.of("call", new Action.DetachedJob("a/paused", Map.of()))));
     assertThat(story.attempt(starter, 0).message()).contains("SB-QUOTA-429");
     start(job("a/job", 1));
     assertThat(submitted("a/job")).contains("SB-QUOTA-429", "2 of 2 live runs");
@@ -160,7 +157,8 @@ class QuotasTest {
     story.keep(new JobDefinition(job("a/daily", 1), 0, schedule, "", ""));
     long dueMs = story.nowMs + MINUTE;
     story.accept(
-        new ScheduleCommand.PlanTicks("a/daily", story.nowMs, List.of(new Tick(dueMs, 0, 0)), dueMs));
+        new ScheduleCommand.PlanTicks(
+            "a/daily", story.nowMs, List.of(new Tick(dueMs, 0, 0)), dueMs));
     story.pass(MINUTE);
     story.pass(300 * MINUTE);
     assertThat(story.state.delay("a/daily").waitsFor()).contains("1 of 1 live runs");
@@ -174,7 +172,8 @@ class QuotasTest {
     limit("a", 0, 1, 0);
     story.keep(Story.definition("a/job", Story.task("t")));
     List<Tick> ticks = List.of(new Tick(MINUTE, 0, 0), new Tick(2 * MINUTE, MINUTE, 0));
-    story.accept(new ScheduleCommand.BeginBackfill(new BackfillOrder("id", "a/job", "", 5, false, ticks)));
+    story.accept(
+        new ScheduleCommand.BeginBackfill(new BackfillOrder("id", "a/job", "", 5, false, ticks)));
     assertThat(story.state.runs()).containsOnlyKeys(1L);
     assertThat(story.state.nextDueMs()).isEmpty();
     limit("a", 0, 2, 0);
@@ -253,7 +252,8 @@ class QuotasTest {
                 List.of(),
                 List.of(withUser().with(new Quota(1, 2, 3, List.of("x"), List.of("y")), "077"))),
             new QueueCommand.ReportCapabilities(SECOND, Capabilities.NONE),
-            new QueueCommand.ExpireOutput(new StoredOutput.Expiry(1, new TreeMap<>(Map.of("a", 2L)))))) {
+            new QueueCommand.ExpireOutput(
+                new StoredOutput.Expiry(1, new TreeMap<>(Map.of("a", 2L)))))) {
       assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isPresent();
       assertThat(Entry.decodeCommand(Entry.encode(command))).isEqualTo(command);
     }

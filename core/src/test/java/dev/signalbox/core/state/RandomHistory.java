@@ -1,15 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.ResourceLimits;
@@ -19,12 +13,15 @@ import dev.signalbox.core.job.RunLimits.WhenFull;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueuePosition;
-import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.run.AttemptKey;
@@ -36,12 +33,15 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -134,9 +134,11 @@ final class RandomHistory {
       case 26 ->
           random.nextInt(4) == 0
               ? AlertsTest.channels(AlertsTest.OPS)
-              : new AlertCommand.AlertTried("ops", state.timeMs(), random.nextBoolean() ? "" : text());
+              : new AlertCommand.AlertTried(
+                  "ops", state.timeMs(), random.nextBoolean() ? "" : text());
       case 27 ->
-          new QueueCommand.WeighNamespace(random.nextBoolean() ? "team" : "a", 1 + random.nextInt(3));
+          new QueueCommand.WeighNamespace(
+              random.nextBoolean() ? "team" : "a", 1 + random.nextInt(3));
       default -> throw new AssertionError();
     };
   }

@@ -1,9 +1,10 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Blob;
@@ -16,7 +17,6 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
@@ -108,7 +108,8 @@ final class RandomPipeline {
                       .map(each -> FanOut.over(each + ".items", random.nextInt(3)))
                       .orElse(FanOut.NONE));
           case 1 -> task.withFanOut(FanOut.of(ITEMS, 2));
-          case 2 -> task.withFiles(FileSpec.NONE).withAction(new Action.NestedJob("inner", Map.of()));
+          case 2 ->
+              task.withFiles(FileSpec.NONE).withAction(new Action.NestedJob("inner", Map.of()));
           default -> task;
         };
     String condition =
@@ -188,10 +189,12 @@ final class RandomPipeline {
               .map(Artifact::archive)
               .toList();
       TaskSpec spec = run.taskSpec(task);
-      Seen seen = new Seen(run.inputs(task).texts(), spec.env().getOrDefault(FanOut.VARIABLE, ""), files);
+      Seen seen =
+          new Seen(run.inputs(task).texts(), spec.env().getOrDefault(FanOut.VARIABLE, ""), files);
       started.put(spec.name(), seen);
       story.accept(
-          new AttemptCommand.ReportEnded(story.key(id, task), world.apply(spec.name(), seen), 0, 0));
+          new AttemptCommand.ReportEnded(
+              story.key(id, task), world.apply(spec.name(), seen), 0, 0));
     }
     return story.run(id);
   }

@@ -1,11 +1,11 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.Reencryption;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.token.SecretSeal;
@@ -41,7 +41,8 @@ class ReencryptionTest {
   }
 
   private void set(SecretSeal seal, String value) {
-    story.accept(new ValueCommand.ShareValue(Kind.SECRET, NAME, seal.seal(NAME, value), "etl-user"));
+    story.accept(
+        new ValueCommand.ShareValue(Kind.SECRET, NAME, seal.seal(NAME, value), "etl-user"));
   }
 
   private SharedValue stored(Kind kind) {
@@ -56,7 +57,8 @@ class ReencryptionTest {
 
   private void later() {
     var _ =
-        story.state.apply(story.state.index(), story.state.timeMs() + 1, new ClusterCommand.PassTime());
+        story.state.apply(
+            story.state.index(), story.state.timeMs() + 1, new ClusterCommand.PassTime());
   }
 
   private RunId start() {

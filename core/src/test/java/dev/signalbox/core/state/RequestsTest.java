@@ -1,21 +1,21 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.request.RequestLookup;
-import dev.signalbox.core.request.RequestRing;
-import dev.signalbox.core.request.Requests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.RequestRing;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.submission.RunCommand;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -6,8 +6,8 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.retry.PartialRetry;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -124,7 +124,8 @@ class RerunTest {
 
     RunId byHand =
         story.submit(
-            Submission.of(PartialRetry.withDone(PartialRetry.unfinished(run).orElseThrow(), List.of("a"))));
+            Submission.of(
+                PartialRetry.withDone(PartialRetry.unfinished(run).orElseThrow(), List.of("a"))));
     story.attempt(byHand, 0, AttemptState.SUCCEEDED);
     assertThat(story.tasks(byHand)).isEqualTo("a=SUCCEEDED undo=SKIPPED");
   }

@@ -1,11 +1,11 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;

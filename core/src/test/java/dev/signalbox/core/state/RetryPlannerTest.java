@@ -1,22 +1,21 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.retry.EarlierResults;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
@@ -25,6 +24,7 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.state.RandomPipeline.Seen;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

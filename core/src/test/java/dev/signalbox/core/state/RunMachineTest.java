@@ -1,13 +1,14 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.machine.Effect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Change;
@@ -18,7 +19,6 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Decision.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -261,7 +261,8 @@ class RunMachineTest {
     Run before = story.run(id);
     assertThat(story.refuse(new AttemptCommand.ReportEnded(first, Outcome.exited(0), 0, 0)))
         .isEqualTo(Reason.STALE_FENCE);
-    assertThat(story.refuse(new AttemptCommand.ReportStarted(first, 1))).isEqualTo(Reason.STALE_FENCE);
+    assertThat(story.refuse(new AttemptCommand.ReportStarted(first, 1)))
+        .isEqualTo(Reason.STALE_FENCE);
     assertThat(story.run(id)).isEqualTo(before);
     assertThat(story.key(id, 0).fence()).isGreaterThan(first.fence());
   }
@@ -294,7 +295,8 @@ class RunMachineTest {
     RunId id = story.submit(Story.task("a"));
     story.assign(id, 0);
     story.nowMs += 50;
-    story.accept(new AttemptCommand.ReportEnded(story.key(id, 0), Outcome.exited(0), story.nowMs - 10, 0));
+    story.accept(
+        new AttemptCommand.ReportEnded(story.key(id, 0), Outcome.exited(0), story.nowMs - 10, 0));
     assertThat(story.attempt(id, 0).startedMs()).isEqualTo(story.nowMs - 10);
   }
 

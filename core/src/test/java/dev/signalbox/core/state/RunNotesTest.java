@@ -1,12 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.note.ChangeNote;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.note.RunNote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.run.RunId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

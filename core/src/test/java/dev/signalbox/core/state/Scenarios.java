@@ -1,8 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunCodec;
 import java.io.IOException;
 import java.io.OutputStream;

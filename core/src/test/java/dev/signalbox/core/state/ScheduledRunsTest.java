@@ -1,13 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobDefinition;
@@ -19,6 +18,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -46,7 +46,8 @@ class ScheduledRunsTest {
     for (int i = 0; i < count; i++) {
       ticks.add(new Tick(firstMs + i * MINUTE, firstMs + (i - 1) * MINUTE, 3_600));
     }
-    return new ScheduleCommand.PlanTicks("job", plan.knownMs(), ticks, firstMs + (count - 1) * MINUTE);
+    return new ScheduleCommand.PlanTicks(
+        "job", plan.knownMs(), ticks, firstMs + (count - 1) * MINUTE);
   }
 
   @Test

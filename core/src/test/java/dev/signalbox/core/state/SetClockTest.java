@@ -1,10 +1,10 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.machine.ClusterCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;

@@ -1,24 +1,24 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.expression.Scope;
-import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

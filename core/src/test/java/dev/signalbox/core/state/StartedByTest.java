@@ -1,21 +1,21 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillCodec;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -80,7 +80,8 @@ class StartedByTest {
     BackfillCodec.write(order, out);
 
     story.accept(
-        new ScheduleCommand.BeginBackfill(BackfillCodec.readOrder(new ByteReader(out.toByteArray()))));
+        new ScheduleCommand.BeginBackfill(
+            BackfillCodec.readOrder(new ByteReader(out.toByteArray()))));
 
     assertThat(story.state.run(new RunId(1)).orElseThrow().submission().origin().startedBy())
         .isEqualTo("etl-user");

@@ -1,12 +1,12 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.machine.Command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
 import org.junit.jupiter.api.Test;

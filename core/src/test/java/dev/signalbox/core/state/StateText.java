@@ -1,28 +1,28 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.machine.ClusterEvent;
-import dev.signalbox.core.note.NoteChanged;
-import dev.signalbox.core.openlineage.LineageOutboxChanged;
-import dev.signalbox.core.queue.QueueEvent;
-import dev.signalbox.core.registry.RegistryEvent;
-import dev.signalbox.core.request.RequestEvent;
-import dev.signalbox.core.schedule.ScheduleEvent;
-import dev.signalbox.core.setting.SettingsChanged;
-import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
-import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.note.NoteChanged;
+import dev.signalbox.core.openlineage.LineageOutboxChanged;
+import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.request.RequestEvent;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Task;
+import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.setting.SettingsChanged;
+import dev.signalbox.core.taskstate.TaskStateStored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -65,21 +65,28 @@ final class StateText {
       case QueueEvent.CapabilitiesChanged _, QueueEvent.OutputExpired _ -> event.toString();
       case QueueEvent.PolicyChanged e -> "PolicyChanged(" + e.policy() + ")";
       case ClusterEvent.LevelRaised e -> "LevelRaised(" + e.level() + ")";
-      case QueueEvent.QueueConfigured e -> "QueueConfigured(" + e.name() + "=" + e.concurrency() + ")";
+      case QueueEvent.QueueConfigured e ->
+          "QueueConfigured(" + e.name() + "=" + e.concurrency() + ")";
       case QueueEvent.EnginesConfigured e -> "EnginesConfigured(" + e.engines().cluster() + ")";
       case QueueEvent.NamespaceWeighed e -> "NamespaceWeighed(" + e.name() + "=" + e.weight() + ")";
       case ScheduleEvent.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
       case ScheduleEvent.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
       case ScheduleEvent.TickLate e -> "TickLate(" + e.job() + ")";
-      case ScheduleEvent.TimeZoneSet _, QueueEvent.PoolConfigured _, TaskStateStored _, NoteChanged _ -> event.toString();
+      case ScheduleEvent.TimeZoneSet _,
+          QueueEvent.PoolConfigured _,
+          TaskStateStored _,
+          NoteChanged _ ->
+          event.toString();
       case RegistryEvent.TicksSkipped e -> "TicksSkipped(" + e.job() + ")";
       case RegistryEvent.TickReplaced e -> "TickReplaced(" + e.job() + ")";
       case ScheduleEvent.TickWaits e -> "TickWaits(" + e.job() + ")";
       case ScheduleEvent.BackfillBegun e -> "BackfillBegun(" + e.order().job() + ")";
       case ScheduleEvent.BackfillRan e -> "BackfillRan(b" + e.backfill() + " r" + e.run() + ")";
-      case ScheduleEvent.BackfillChanged e -> "BackfillChanged(b" + e.backfill() + " " + e.action() + ")";
+      case ScheduleEvent.BackfillChanged e ->
+          "BackfillChanged(b" + e.backfill() + " " + e.action() + ")";
       case RegistryEvent.JobsChanged e -> "JobsChanged(" + jobs(e) + ")";
-      case ValueEvent.ValueShared e -> "ValueShared(" + e.value().kind() + " " + e.value().name() + ")";
+      case ValueEvent.ValueShared e ->
+          "ValueShared(" + e.value().kind() + " " + e.value().name() + ")";
       case SettingsChanged e ->
           "AuthChanged(-" + e.removed().size() + " +" + e.added().size() + ")";
       case ValueEvent.ValueGone e -> "ValueGone(" + e.value().kind() + " " + e.value().name() + ")";

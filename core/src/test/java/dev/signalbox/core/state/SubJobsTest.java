@@ -1,13 +1,8 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FanOut;
@@ -16,11 +11,14 @@ import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -28,6 +26,8 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -131,7 +131,8 @@ class SubJobsTest {
     RunId run = story.submit(submission);
     Map<String, String> own = Map.of("region", "", "rows", "0");
     assertThat(story.run(run).only(1).inputs(0).texts()).isEqualTo(own);
-    assertThat(RunCodec.decode(RunCodec.encode(story.run(run).only(1))).inputs(0).texts()).isEqualTo(own);
+    assertThat(RunCodec.decode(RunCodec.encode(story.run(run).only(1))).inputs(0).texts())
+        .isEqualTo(own);
   }
 
   @Test
@@ -327,7 +328,8 @@ class SubJobsTest {
   void aJobThatOthersRunStays() {
     keepLoad();
     keep("nightly", Map.of(), runs("a", "load-region", Map.of()));
-    Command remove = new RegistryCommand.ChangeJobs(List.of(new JobChange("load-region", 1, null)), "ann");
+    Command remove =
+        new RegistryCommand.ChangeJobs(List.of(new JobChange("load-region", 1, null)), "ann");
     assertThat(story.apply(remove))
         .isEqualTo(
             new Decision.Rejected(

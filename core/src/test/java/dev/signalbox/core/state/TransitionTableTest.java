@@ -1,26 +1,24 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
@@ -31,7 +29,9 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.submission.RunCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -319,14 +319,16 @@ class TransitionTableTest {
   private static Map<String, Function<Story, Command>> commands() {
     Map<String, Function<Story, Command>> all = new LinkedHashMap<>();
     all.put(
-        "SubmitRun", s -> new RunCommand.SubmitRun(Submission.of(JobSpec.of("job", Story.task("a")))));
+        "SubmitRun",
+        s -> new RunCommand.SubmitRun(Submission.of(JobSpec.of("job", Story.task("a")))));
     all.put("SubmitRun, id known", s -> new RunCommand.SubmitRun(sameAgain(s)));
     all.put(
         "SubmitRun, id known, other body",
         s -> new RunCommand.SubmitRun(submission(Story.task("other"))));
     all.put("CancelRun", s -> new RunCommand.CancelRun(RUN, StopCause.CANCEL, "enough"));
     all.put("CancelRun, at once", s -> new RunCommand.CancelRun(RUN, StopCause.AT_ONCE, "now"));
-    all.put("CancelRun, not fetched", s -> new RunCommand.CancelRun(RUN, StopCause.NOT_FETCHED, "x"));
+    all.put(
+        "CancelRun, not fetched", s -> new RunCommand.CancelRun(RUN, StopCause.NOT_FETCHED, "x"));
     all.put("MarkTask a", s -> mark("a", TaskState.SUCCEEDED));
     all.put("MarkTask b, skipped", s -> mark("b", TaskState.SKIPPED));
     all.put("AssignAttempt", s -> assign(s, 0, 0, Story.WORKER));
@@ -334,7 +336,9 @@ class TransitionTableTest {
     all.put("AssignAttempt, repeated", s -> assign(s, 0, -1, Story.WORKER));
     all.put("AssignAttempt, no such worker", s -> assign(s, 0, 0, new WorkerId("w9")));
     all.put("FillSlots", s -> new AttemptCommand.FillSlots(List.of(Story.WORKER)));
-    all.put("FillSlots, no such worker", s -> new AttemptCommand.FillSlots(List.of(new WorkerId("w9"))));
+    all.put(
+        "FillSlots, no such worker",
+        s -> new AttemptCommand.FillSlots(List.of(new WorkerId("w9"))));
     all.put("ReportChildren", s -> Story.failedChild(key(s, 0)));
     all.put("ReportWaiting", s -> new AttemptCommand.ReportWaiting(key(s, 0), "no node"));
     all.put("ReportStarted", s -> new AttemptCommand.ReportStarted(key(s, 0), s.nowMs));
@@ -346,7 +350,8 @@ class TransitionTableTest {
     }
     all.put(
         "ReportEnded, stale",
-        s -> new AttemptCommand.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
+        s ->
+            new AttemptCommand.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
     all.put("PassTime", s -> new ClusterCommand.PassTime());
     all.put(
         "PassTime, an hour later",
@@ -364,9 +369,11 @@ class TransitionTableTest {
   }
 
   private static void settings(Map<String, Function<Story, Command>> all) {
-    all.put("ShareValue", s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", "x", "ann"));
     all.put(
-        "ShareValue, away", s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", null, ""));
+        "ShareValue", s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", "x", "ann"));
+    all.put(
+        "ShareValue, away",
+        s -> new ValueCommand.ShareValue(SharedValue.Kind.SECRET, "a/b", null, ""));
     all.put("ConfigureAlerts", s -> AlertsTest.channels(AlertsTest.OPS));
     all.put("AlertTried", s -> new AlertCommand.AlertTried("ops", Story.START_MS + 3_000, ""));
     all.put("ConfigureQueue", s -> new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 7));

@@ -1,15 +1,15 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -120,7 +120,8 @@ class ValuesTest {
     succeed(run, 0, Map.of("rows", "7"));
     story.attempt(run, 1, AttemptState.FAILED);
     JobSpec rest = PartialRetry.unfinished(story.run(run)).orElseThrow();
-    Submission again = Submission.of(rest).withValues(PartialRetry.outputsFor(story.run(run), rest));
+    Submission again =
+        Submission.of(rest).withValues(PartialRetry.outputsFor(story.run(run), rest));
     assertThat(SubmissionCheck.check(again)).isEmpty();
     assertThat(story.tasks(story.submit(again))).isEqualTo("b=READY c=WAITING");
   }

@@ -1,14 +1,14 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.reason.Reason;
-import dev.signalbox.core.job.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.reason.Reason;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -108,8 +108,10 @@ class WaitForTest {
         .contains("accepts only needs");
     assertThat(problems(TaskSpec.of("w", new Action.Probe("", "", "", 1_000))))
         .contains("either file or url");
-    assertThat(problems(TaskSpec.of("w", new Action.Probe("a", "", "", 1_000)))).contains("absolute");
-    assertThat(problems(TaskSpec.of("w", new Action.Probe("/a", "", "", 999)))).contains("at least 1s");
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("a", "", "", 1_000))))
+        .contains("absolute");
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("/a", "", "", 999))))
+        .contains("at least 1s");
     assertThat(problems(TaskSpec.of("w", new Action.Probe("/a", "", "x", 1_000)))).contains("url");
     assertThat(problems(TaskSpec.of("w", new Action.Probe("", "http://u:p@h/", "", 1_000))))
         .contains("without a user");

@@ -1,11 +1,10 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.reason.Reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.CalendarSpan;
 import dev.signalbox.core.registry.JobDefinition;
@@ -15,6 +14,7 @@ import dev.signalbox.core.registry.Schedule.Overlap;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,8 @@ class WindowDependenciesTest {
   private void plan(String job, Tick... ticks) {
     long knownMs = story.state.plans().get(job).orElseThrow().knownMs();
     story.accept(
-        new ScheduleCommand.PlanTicks(job, knownMs, List.of(ticks), ticks[ticks.length - 1].timeMs()));
+        new ScheduleCommand.PlanTicks(
+            job, knownMs, List.of(ticks), ticks[ticks.length - 1].timeMs()));
   }
 
   private void reportBeforeOrders() {

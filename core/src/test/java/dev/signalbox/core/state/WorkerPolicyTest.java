@@ -1,16 +1,16 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.machine.Command;
 import static dev.signalbox.core.state.Story.WORKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;

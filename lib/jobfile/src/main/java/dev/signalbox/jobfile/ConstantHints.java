@@ -1,23 +1,23 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.job.Action;
-import java.util.ArrayList;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
-import java.util.List;
-import java.util.Locale;
-import dev.signalbox.core.value.Numbers;
-import java.util.Optional;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.run.RunKind;
-import dev.signalbox.core.text.Spans;
-import java.util.stream.Stream;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.Numbers;
 import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.jobfile.yaml.Problems;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds comparisons with a constant that the other side can never have. */
 record ConstantHints(JobSpec job) {
@@ -30,7 +30,9 @@ record ConstantHints(JobSpec job) {
     for (Condition part : Condition.parts(condition, true)) {
       if (part instanceof Condition.Binary binary && binary.operator().compares()) {
         boolean equality = binary.operator().isEquality();
-        hint(binary.left(), binary.right(), equality).or(() -> hint(binary.right(), binary.left(), equality)).ifPresent(hints::add);
+        hint(binary.left(), binary.right(), equality)
+            .or(() -> hint(binary.right(), binary.left(), equality))
+            .ifPresent(hints::add);
       }
     }
     return hints;
@@ -44,36 +46,59 @@ record ConstantHints(JobSpec job) {
       return Optional.empty();
     }
     return declaration(reference)
-        .map(declared -> equality ? declared : new Parameter(declared.name(), declared.type(), List.of(), ""))
+        .map(
+            declared ->
+                equality
+                    ? declared
+                    : new Parameter(declared.name(), declared.type(), List.of(), ""))
         .filter(declared -> !canBe(declared, value))
         .map(
             declared ->
                 "%s is compared with %s, but it is %s"
-                    .formatted(reference.path(), Problems.quote(value.text()), declared.choices().isEmpty() ? declared.type().form() : "one of " + String.join(", ", shown(declared.choices()))));
+                    .formatted(
+                        reference.path(),
+                        Problems.quote(value.text()),
+                        declared.choices().isEmpty()
+                            ? declared.type().form()
+                            : "one of " + String.join(", ", shown(declared.choices()))));
   }
 
   private static List<String> shown(List<String> choices) {
-    return choices.equals(STATES) ? STATES.subList(STATES.indexOf("succeeded"), STATES.size()) : choices;
+    return choices.equals(STATES)
+        ? STATES.subList(STATES.indexOf("succeeded"), STATES.size())
+        : choices;
   }
 
   /** The values that a name can have, in the form of a parameter. */
   private Optional<Parameter> declaration(Expression reference) {
     String path = reference.path();
     if (path.equals("run.kind") || path.equals("run.trigger")) {
-      return oneOf(Stream.of(RunKind.values()).filter(kind -> kind != RunKind.RETRY || path.equals("run.kind")).map(RunKind::word).toList());
+      return oneOf(
+          Stream.of(RunKind.values())
+              .filter(kind -> kind != RunKind.RETRY || path.equals("run.kind"))
+              .map(RunKind::word)
+              .toList());
     }
     if (path.equals("run.latest") || path.equals("run.date")) {
-      return Optional.of(new Parameter(path, path.equals("run.date") ? Parameter.Type.DATE : Parameter.Type.BOOLEAN, List.of(), ""));
+      return Optional.of(
+          new Parameter(
+              path,
+              path.equals("run.date") ? Parameter.Type.DATE : Parameter.Type.BOOLEAN,
+              List.of(),
+              ""));
     }
     int task = ValueNames.isOutput(path) ? job.indexOf(ValueNames.taskOf(path)) : -1;
     if (task < 0) {
-      return job.parameters().stream().filter(each -> path.equals("params." + each.name())).findFirst();
+      return job.parameters().stream()
+          .filter(each -> path.equals("params." + each.name()))
+          .findFirst();
     }
     String output = path.substring(path.lastIndexOf('.') + 1);
     if (output.equals("state")) {
       return oneOf(STATES);
     }
-    return job.tasks().get(task).action() instanceof Action.Approval approval && job.tasks().get(task).fanOut().isNone()
+    return job.tasks().get(task).action() instanceof Action.Approval approval
+            && job.tasks().get(task).fanOut().isNone()
         ? approval.form().inputs().stream().filter(each -> each.name().equals(output)).findFirst()
         : Optional.empty();
   }
@@ -88,12 +113,19 @@ record ConstantHints(JobSpec job) {
       return true;
     }
     if (!declared.choices().isEmpty() && declared.type() != Parameter.Type.LIST) {
-      return declared.choices().stream().anyMatch(choice -> Condition.areEqual(new TypedValue(choice, declared.type().valueType()), constant));
+      return declared.choices().stream()
+          .anyMatch(
+              choice ->
+                  Condition.areEqual(
+                      new TypedValue(choice, declared.type().valueType()), constant));
     }
     return switch (declared.type()) {
       case TEXT -> true;
       case INTEGER, NUMBER -> Numbers.isNumber(text);
-      case BOOLEAN -> Stream.of("true", "false").anyMatch(each -> Condition.areEqual(new TypedValue(each, ValueType.BOOLEAN), constant));
+      case BOOLEAN ->
+          Stream.of("true", "false")
+              .anyMatch(
+                  each -> Condition.areEqual(new TypedValue(each, ValueType.BOOLEAN), constant));
       case DATE, DATETIME -> text.matches("[0-9]{4}-[0-9]{2}-[0-9]{2}([T ][0-9]{2}:.*)?");
       case TIME -> text.matches("[0-9]{2}:[0-9]{2}(:.*)?");
       case DURATION -> Spans.parse(text, Long.MAX_VALUE).isPresent() || text.startsWith("P");

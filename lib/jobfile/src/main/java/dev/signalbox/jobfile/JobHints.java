@@ -1,15 +1,14 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.expression.References;
-import java.util.stream.Stream;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Problems;
 import java.util.LinkedHashMap;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds what is valid in a job but probably not intended, such as an unreplaced reference. */
 public final class JobHints {
@@ -68,7 +68,9 @@ public final class JobHints {
     job.hints().forEach(hint -> found.hints.put(hint, hint));
     found.checkWindows(job);
     ConstantHints constants = new ConstantHints(job.spec());
-    constants.in(job.schedule().on().condition()).forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
+    constants
+        .in(job.schedule().on().condition())
+        .forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
     for (TaskSpec task : job.spec().tasks()) {
       found.check(task);
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
@@ -117,8 +119,16 @@ public final class JobHints {
       references(task, script.text(), false);
     }
     task.texts().forEach(text -> nearMisses(task, text));
-    neverReplaced(task, "\"container\"", Stream.concat(task.container().entrypoint().stream(), Stream.concat(task.container().mounts().stream(), Stream.of(task.container().user(), task.container().network()))));
-    neverReplaced(task, "an initial value of \"state\"", task.get(TaskOption.STATE).values().stream());
+    neverReplaced(
+        task,
+        "\"container\"",
+        Stream.concat(
+            task.container().entrypoint().stream(),
+            Stream.concat(
+                task.container().mounts().stream(),
+                Stream.of(task.container().user(), task.container().network()))));
+    neverReplaced(
+        task, "an initial value of \"state\"", task.get(TaskOption.STATE).values().stream());
     if (task.action() instanceof Action.Copy copy) {
       neverReplaced(task, "\"keys\"", copy.target().keys().stream());
     } else if (task.action() instanceof Action.Approval approval) {
@@ -142,7 +152,10 @@ public final class JobHints {
   }
 
   private void neverReplaced(TaskSpec task, String where, Stream<String> texts) {
-    texts.flatMap(References::braces).filter(text -> Expression.parse(text).isPresent()).forEach(text -> add(task, "${" + text + "} is not replaced in " + where));
+    texts
+        .flatMap(References::braces)
+        .filter(text -> Expression.parse(text).isPresent())
+        .forEach(text -> add(task, "${" + text + "} is not replaced in " + where));
   }
 
   private void nearMisses(TaskSpec task, String text) {

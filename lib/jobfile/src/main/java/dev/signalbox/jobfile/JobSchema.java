@@ -1,20 +1,20 @@
 package dev.signalbox.jobfile;
 
-import java.util.stream.Stream;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.jobfile.keys.TaskKeys;
-import dev.signalbox.jobfile.keys.TaskKind;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.KeyTable;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The JSON Schema of job files, for editors. It is generated from the key tables. */
 public final class JobSchema {
@@ -57,9 +57,15 @@ public final class JobSchema {
     object.put("required", required);
     object.put("properties", properties);
     if (tables.equals(List.of(TaskKeys.TABLE)) || tables.equals(List.of(TaskKeys.HOOK))) {
-      object.put("allOf", Stream.of(TaskKind.values()).map(kind -> restriction(kind, TaskKeys.TABLE)).toList());
+      object.put(
+          "allOf",
+          Stream.of(TaskKind.values()).map(kind -> restriction(kind, TaskKeys.TABLE)).toList());
     } else if (tables.contains(JobKeys.SINGLE_TASK)) {
-      object.put("allOf", Stream.of(TaskKind.values()).map(kind -> restriction(kind, JobKeys.SINGLE_TASK)).toList());
+      object.put(
+          "allOf",
+          Stream.of(TaskKind.values())
+              .map(kind -> restriction(kind, JobKeys.SINGLE_TASK))
+              .toList());
     }
     return object;
   }
@@ -73,8 +79,17 @@ public final class JobSchema {
       selector.put("required", List.of(kind.action(), TaskKeys.WAIT.name()));
       selector.put("properties", Map.of(TaskKeys.WAIT.name(), Map.of("const", false)));
     }
-    List<String> others = table.keys().stream().filter(key -> !kind.accepts(key)).flatMap(key -> key.names().stream()).toList();
-    return new TreeMap<>(Map.of("if", selector, "then", Map.of("propertyNames", Map.of("not", Map.of("enum", others)))));
+    List<String> others =
+        table.keys().stream()
+            .filter(key -> !kind.accepts(key))
+            .flatMap(key -> key.names().stream())
+            .toList();
+    return new TreeMap<>(
+        Map.of(
+            "if",
+            selector,
+            "then",
+            Map.of("propertyNames", Map.of("not", Map.of("enum", others)))));
   }
 
   /** Replaces each table by a reference to its definition. */

@@ -1,7 +1,7 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.stream.Stream;
 
@@ -12,10 +12,13 @@ public final class TaskTexts {
   public static Stream<String> of(TaskSpec task) {
     Stream<String> program =
         switch (task.action()) {
- case Action.Probe probe -> Stream.of(probe.file());
- case Action.Program other -> Stream.concat(ActionCodec.command(other).map(argv -> String.join(" ", argv)).stream(), other.code().stream());
- default -> Stream.empty();
-};
+          case Action.Probe probe -> Stream.of(probe.file());
+          case Action.Program other ->
+              Stream.concat(
+                  ActionCodec.command(other).map(argv -> String.join(" ", argv)).stream(),
+                  other.code().stream());
+          default -> Stream.empty();
+        };
     return Stream.concat(program, task.env().values().stream());
   }
 }

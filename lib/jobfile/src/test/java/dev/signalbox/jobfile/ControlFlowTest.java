@@ -1,22 +1,22 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.reason.Reasons;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.retry.RetryPlanner.Selection;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.reason.Reasons;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,8 +50,7 @@ class ControlFlowTest {
   }
 
   private Decision answer(boolean approved, Map<String, String> inputs) {
-    return jobs.apply(
-        new AnswerApproval(jobs.current, "ok", approved, inputs, "tester", ""));
+    return jobs.apply(new AnswerApproval(jobs.current, "ok", approved, inputs, "tester", ""));
   }
 
   @Test
@@ -184,7 +183,8 @@ class ControlFlowTest {
     jobs.current = first;
     AttemptKey stale = jobs.key("job");
     jobs.end("job", Outcome.exited(1).with(Map.of("w", "9")));
-    jobs.apply(new AttemptCommand.ReportEnded(stale, Outcome.exited(0).with(Map.of("w", "8")), 0, 0));
+    jobs.apply(
+        new AttemptCommand.ReportEnded(stale, Outcome.exited(0).with(Map.of("w", "8")), 0, 0));
     assertThat(jobs.arguments("job")).containsExactly("0");
     jobs.output("job", "w", "5");
     jobs.current = second;

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.access.ValueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.JobSpec;

@@ -1,20 +1,20 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.dataset.ChangeDatasets;
-import java.util.Optional;
-import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.schedule.Tick;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,8 +32,7 @@ record DatasetDriver(JobDriver driver) {
   }
 
   Decision announce(Announcement content, String id) {
-    return driver.apply(
-        new ChangeDatasets(new DatasetRequest.Announce(content, "test", id)));
+    return driver.apply(new ChangeDatasets(new DatasetRequest.Announce(content, "test", id)));
   }
 
   void update(String dataset) {
@@ -80,7 +79,10 @@ record DatasetDriver(JobDriver driver) {
   private static String describe(Run run) {
     Stream<String> updates =
         Pattern.compile("\"dataset\":\"(.*?)\".*?\"number\":(\\d+)")
-            .matcher(Optional.ofNullable(RunMetadata.of(run).updates()).map(RunDetails.Updates::json).orElse(""))
+            .matcher(
+                Optional.ofNullable(RunMetadata.of(run).updates())
+                    .map(RunDetails.Updates::json)
+                    .orElse(""))
             .results()
             .map(each -> each.group(1) + each.group(2));
     return Stream.of(

@@ -1,20 +1,20 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.setting.ChangeSettings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.setting.ChangeSettings;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
@@ -214,7 +214,8 @@ class DatasetTriggersTest {
     long nowMs = driver.state.clockMs();
     long dueMs = nowMs + 3_600_000;
     driver.apply(
-        new ScheduleCommand.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
+        new ScheduleCommand.PlanTicks(
+            "c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
     data.update("a", 27);
     driver.pass(3_600_000);
     assertThat(driver.state.delay("c").waitsFor()).startsWith("dataset a for 2026-02-28T11:00:00Z");
@@ -299,7 +300,8 @@ class DatasetTriggersTest {
     long nowMs = driver.state.clockMs();
     long dueMs = nowMs + 3_600_000;
     driver.apply(
-        new ScheduleCommand.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
+        new ScheduleCommand.PlanTicks(
+            "c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
     data.update("a", "2026-03-01T09:00Z", "2026-03-01T10:00Z");
     driver.pass(3_600_000);
     assertThat(driver.state.nextRun()).isOne();

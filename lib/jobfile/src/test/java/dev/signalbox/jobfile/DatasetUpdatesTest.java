@@ -1,14 +1,13 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.dataset.DatasetRequest;
@@ -17,13 +16,14 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.RetryPlanner;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

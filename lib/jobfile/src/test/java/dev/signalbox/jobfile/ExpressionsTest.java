@@ -1,20 +1,20 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.expression.JobParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.util.List;
@@ -119,7 +119,8 @@ class ExpressionsTest {
     long hour = 3_600_000;
     jobs.pass(2 * hour + 1);
     for (long at = start; at < start + 3 * hour; at += hour) {
-      jobs.apply(new ScheduleCommand.PlanTicks("job", at, List.of(new Tick(at + hour, at, 0)), at + hour));
+      jobs.apply(
+          new ScheduleCommand.PlanTicks("job", at, List.of(new Tick(at + hour, at, 0)), at + hour));
       jobs.pass(1);
     }
     assertThat(jobs.arguments("job")).containsExactly("false", "scheduled");

@@ -1,23 +1,23 @@
 package dev.signalbox.jobfile;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.function.Predicate;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.jobfile.keys.Key;
-import dev.signalbox.jobfile.keys.TaskKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.KeyTable;
 import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -72,7 +72,10 @@ class JobFileReferenceTest {
   @Test
   void theTableOfKindsIsCurrent() throws IOException {
     String current =
-        Files.readString(PAGE).replaceFirst("(?s)(<!-- kinds -->\n).*?(<!-- end -->)", "$1" + Matcher.quoteReplacement(kinds()) + "$2");
+        Files.readString(PAGE)
+            .replaceFirst(
+                "(?s)(<!-- kinds -->\n).*?(<!-- end -->)",
+                "$1" + Matcher.quoteReplacement(kinds()) + "$2");
     if ("write".equals(System.getProperty("signalbox.golden"))) {
       Files.writeString(PAGE, current);
     }
@@ -84,9 +87,17 @@ class JobFileReferenceTest {
     Map<String, List<String>> rows = new LinkedHashMap<>();
     for (TaskKind kind : TaskKind.values()) {
       String row =
-          names(key -> kind.accepts(key) && !key.name().equals(kind.action()) && !TaskKind.COMMON.contains(key.name()))
+          names(
+                  key ->
+                      kind.accepts(key)
+                          && !key.name().equals(kind.action())
+                          && !TaskKind.COMMON.contains(key.name()))
               + " | "
-              + names(key -> kind.accepts(key) && TaskKeys.DEFAULTS.keys().contains(key) && !kind.inherits(key));
+              + names(
+                  key ->
+                      kind.accepts(key)
+                          && TaskKeys.DEFAULTS.keys().contains(key)
+                          && !kind.inherits(key));
       rows.computeIfAbsent(row, _ -> new ArrayList<>()).add("`" + kind.title() + "`");
     }
     return rows.entrySet().stream()
@@ -94,12 +105,17 @@ class JobFileReferenceTest {
         .collect(
             Collectors.joining(
                 "",
-                "Every task accepts " + names(key -> TaskKind.COMMON.contains(key.name())) + ".\n\n| kind | further keys | not taken from `defaults` |\n|---|---|---|\n",
+                "Every task accepts "
+                    + names(key -> TaskKind.COMMON.contains(key.name()))
+                    + ".\n\n| kind | further keys | not taken from `defaults` |\n|---|---|---|\n",
                 ""));
   }
 
   private static String names(Predicate<Key<TaskSpec, ?>> selected) {
-    return TaskKeys.TABLE.keys().stream().filter(selected).map(key -> "`" + key.name() + "`").collect(Collectors.joining(", "));
+    return TaskKeys.TABLE.keys().stream()
+        .filter(selected)
+        .map(key -> "`" + key.name() + "`")
+        .collect(Collectors.joining(", "));
   }
 
   private String section(String name) {

@@ -1,8 +1,8 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.expression.JobParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;

@@ -1,18 +1,18 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.RunCodec;
-import dev.signalbox.core.machine.Decision;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,28 +1,29 @@
 package dev.signalbox.jobfile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.job.Action;
-import java.util.ArrayList;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.text.JsonArray;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.access.SharedValue;
-import java.util.stream.Stream;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -47,7 +48,11 @@ class ReferenceMatrixTest {
     BOOLEAN("true", "true", "'yes'", "false"),
     DATE("2026-01-31", "\"2026-01-31\"", "'2026-01-31T00:00Z'", "'2026-02-01'"),
     TIME("09:30", "\"09:30\"", "'09:30:00'", "'10:00'"),
-    DATETIME("2026-01-31T09:30:00+01:00", "\"2026-01-31T09:30:00+01:00\"", "'2026-01-31T08:30Z'", "'2026-01-31T09:00Z'"),
+    DATETIME(
+        "2026-01-31T09:30:00+01:00",
+        "\"2026-01-31T09:30:00+01:00\"",
+        "'2026-01-31T08:30Z'",
+        "'2026-01-31T09:00Z'"),
     DURATION("90m", "\"90m\"", "'1h30m'", "'2h'"),
     LIST("[\"a,b\",\"12\"]", "[\"a,b\",\"12\"]", "'[\"a,b\", \"12\"]'", "'[]'"),
     OBJECT("{\"a\":1,\"b\":2}", "{\"a\":1,\"b\":2}", "'{\"b\": 2, \"a\": 1}'", "'{}'");
@@ -159,13 +164,18 @@ class ReferenceMatrixTest {
     for (Sample sample : Stream.of(Sample.values()).filter(name::canHave).toList()) {
       Cell cell = new Cell(name, sample, place);
       if (!place.knows(name)) {
-        String written = place.isCondition() ? name.reference + " == 'x'" : "${" + name.reference + "}";
-        assertThat(JobDriver.read(cell.file(written))).as("%s", cell).isInstanceOf(JobFile.Result.Bad.class);
+        String written =
+            place.isCondition() ? name.reference + " == 'x'" : "${" + name.reference + "}";
+        assertThat(JobDriver.read(cell.file(written)))
+            .as("%s", cell)
+            .isInstanceOf(JobFile.Result.Bad.class);
       } else if (place.isCondition()) {
         checkConditions(cell);
       } else if (place == Place.SQL) {
         JobDriver jobs = cell.run("select getvariable('" + name.reference + "')");
-        assertThat(jobs.run().inputs(cell.task(jobs)).text(name.reference)).as("%s", cell).contains(sample.text);
+        assertThat(jobs.run().inputs(cell.task(jobs)).text(name.reference))
+            .as("%s", cell)
+            .contains(sample.text);
       } else if (place == Place.FOR_EACH) {
         checkItems(cell);
       } else {
@@ -195,7 +205,9 @@ class ReferenceMatrixTest {
     if (cell.sample() == Sample.LIST) {
       assertThat(items).as("%s", cell).containsExactly("\"a,b\"", "\"12\"");
     } else {
-      assertThat(items.stream().map(item -> TypedValue.ofJson(item).text())).as("%s", cell).containsExactly(cell.sample().text);
+      assertThat(items.stream().map(item -> TypedValue.ofJson(item).text()))
+          .as("%s", cell)
+          .containsExactly(cell.sample().text);
     }
   }
 
@@ -228,18 +240,25 @@ class ReferenceMatrixTest {
       JobDriver jobs = new JobDriver();
       jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "p", sample.text, "test"));
       jobs.register("name: callee\nparams: {v: none}\ncommand: [x, '${params.v}']");
-      Outcome withValue = Outcome.exited(0).with(Values.NONE.with("p", TypedValue.ofJson(sample.json)));
+      Outcome withValue =
+          Outcome.exited(0).with(Values.NONE.with("p", TypedValue.ofJson(sample.json)));
       if (name == Name.STATE) {
         jobs.submit("name: job\ntasks: {t: {script: x, state: {p: initial}}}");
         jobs.end("t", withValue);
       }
       if (name == Name.NESTED_PARAMETER) {
         jobs.register(file(written));
-        jobs.submit("name: top\nparams: {p: {type: list, default: []}}\ntasks: {outer: {job: job}}");
+        jobs.submit(
+            "name: top\nparams: {p: {type: list, default: []}}\ntasks: {outer: {job: job}}");
       } else {
-        jobs.submit(Submission.of(JobDriver.parse(file(written))).withParams(Map.of("tick", Sample.DATETIME.text)));
+        jobs.submit(
+            Submission.of(JobDriver.parse(file(written)))
+                .withParams(Map.of("tick", Sample.DATETIME.text)));
       }
-      jobs.end(prefix() + "up", withValue.with(withValue.values().with("items", TypedValue.ofJson("[" + sample.json + "]"))));
+      jobs.end(
+          prefix() + "up",
+          withValue.with(
+              withValue.values().with("items", TypedValue.ofJson("[" + sample.json + "]"))));
       RunId run = jobs.current;
       jobs.apply(new AnswerApproval(run, prefix() + "ask", true, Map.of(), "", ""));
       if (place == Place.UNTIL) {
@@ -274,7 +293,9 @@ class ReferenceMatrixTest {
       int task = task(jobs);
       Run sent = RunCodec.decode(RunCodec.encode(here.only(task)));
       String text = textIn(here.resolver(task).task(here.taskSpec(task)));
-      assertThat(textIn(sent.resolver(0).task(sent.taskSpec(0)))).as("on a separate worker").isEqualTo(text);
+      assertThat(textIn(sent.resolver(0).task(sent.taskSpec(0))))
+          .as("on a separate worker")
+          .isEqualTo(text);
       return text;
     }
 

@@ -1,33 +1,62 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.job.JobSpec;
-import java.util.List;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.job.TaskSpec;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TaskKindTest {
   /** A valid value for each key that is not an action, other than its default. */
   private static final List<String> KEYS =
       List.of(
-          "needs: a", "when: all-done, needs: a", "tears-down: a", "optional: true", "if: 1 == 1",
-          "for-each: [x, y]", "at-most: 1, for-each: [x, y]", "item-of: t", "requirements: r.txt", "datasource: db",
-          "setup: select 2", "parallel: true", "retry: statement", "params: {p: q}", "wait: false",
-          "into: {table: u, mode: append}", "env: {A: b}", "secrets: [s]", "secret-files: [s]",
-          "workdir: /w", "artifacts: [f]", "artifacts-from: []", "retries: 1", "timeout: 1m",
-          "on-timeout: skip", "exit-codes: {skip: 3}", "repeat: {until: self.done, at-most: 2}",
-          "state: {s: t}", "produces: d", "reads: d", "pool: p", "priority: 1", "grace: 1s",
-          "limits: {open-files: 100}", "runs-on: gpu", "container: image");
+          "needs: a",
+          "when: all-done, needs: a",
+          "tears-down: a",
+          "optional: true",
+          "if: 1 == 1",
+          "for-each: [x, y]",
+          "at-most: 1, for-each: [x, y]",
+          "item-of: t",
+          "requirements: r.txt",
+          "datasource: db",
+          "setup: select 2",
+          "parallel: true",
+          "retry: statement",
+          "params: {p: q}",
+          "wait: false",
+          "into: {table: u, mode: append}",
+          "env: {A: b}",
+          "secrets: [s]",
+          "secret-files: [s]",
+          "workdir: /w",
+          "artifacts: [f]",
+          "artifacts-from: []",
+          "retries: 1",
+          "timeout: 1m",
+          "on-timeout: skip",
+          "exit-codes: {skip: 3}",
+          "repeat: {until: self.done, at-most: 2}",
+          "state: {s: t}",
+          "produces: d",
+          "reads: d",
+          "pool: p",
+          "priority: 1",
+          "grace: 1s",
+          "limits: {open-files: 100}",
+          "runs-on: gpu",
+          "container: image");
 
   private static String action(TaskKind kind) {
     return switch (kind) {
@@ -62,16 +91,23 @@ class TaskKindTest {
       if (TaskKeys.ACTIONS.contains(key) || action(kind).contains(key.name() + ": ")) {
         continue;
       }
-      String written = KEYS.stream().filter(each -> each.startsWith(key.name() + ":")).findFirst().orElseThrow();
+      String written =
+          KEYS.stream().filter(each -> each.startsWith(key.name() + ":")).findFirst().orElseThrow();
       String file = file(action(kind) + ", " + written);
       if (JobDriver.read(file) instanceof JobFile.Result.Good good) {
         assertThat(kind.accepts(key)).as(file).isTrue();
-        assertThat(!good.spec().equals(plain) || !TypedValuesTest.hints(file).isEmpty()).as(file).isTrue();
+        assertThat(!good.spec().equals(plain) || !TypedValuesTest.hints(file).isEmpty())
+            .as(file)
+            .isTrue();
         var submit = new RunCommand.SubmitRun(Submission.of(good.spec()));
         assertThat(Entry.decodeCommand(Entry.encode(submit))).as(file).isEqualTo(submit);
       } else {
         // These also need a timeout, a program, or another name.
-        assertThat(kind.accepts(key) && !List.of("on-timeout", "container", "item-of").contains(key.name())).as(file).isFalse();
+        assertThat(
+                kind.accepts(key)
+                    && !List.of("on-timeout", "container", "item-of").contains(key.name()))
+            .as(file)
+            .isFalse();
       }
     }
   }
@@ -79,7 +115,8 @@ class TaskKindTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUERY")
   void aParsedTaskHasTheKindThatWasWritten(TaskKind kind) {
-    assertThat(TaskKind.of(JobDriver.parse(file(action(kind))).tasks().getLast().action())).isEqualTo(kind);
+    assertThat(TaskKind.of(JobDriver.parse(file(action(kind))).tasks().getLast().action()))
+        .isEqualTo(kind);
   }
 
   @ParameterizedTest
@@ -97,10 +134,18 @@ class TaskKindTest {
 
   @Test
   void aDotInANameMakesNoLoopAndALoopMayHaveOne() {
-    JobSpec job = JobDriver.parse("tasks: {group.a: {job: j}, group.b: {job: j}, my.loop: {job: j, for-each: [x, y]}}");
-    var submit = (RunCommand.SubmitRun) Entry.decodeCommand(Entry.encode(new RunCommand.SubmitRun(Submission.of(job))));
-    assertThat(submit.submission().spec().tasks()).map(TaskSpec::listLoop).containsExactly("", "", "my.loop", "my.loop");
-    JobSpec older = job.withTasks(job.tasks().stream().map(task -> task.storableAt(FeatureLevel.L4)).toList());
-    assertThat(Entry.rejectionAt(FeatureLevel.L4, new RunCommand.SubmitRun(Submission.of(older)))).isEmpty();
+    JobSpec job =
+        JobDriver.parse(
+            "tasks: {group.a: {job: j}, group.b: {job: j}, my.loop: {job: j, for-each: [x, y]}}");
+    var submit =
+        (RunCommand.SubmitRun)
+            Entry.decodeCommand(Entry.encode(new RunCommand.SubmitRun(Submission.of(job))));
+    assertThat(submit.submission().spec().tasks())
+        .map(TaskSpec::listLoop)
+        .containsExactly("", "", "my.loop", "my.loop");
+    JobSpec older =
+        job.withTasks(job.tasks().stream().map(task -> task.storableAt(FeatureLevel.L4)).toList());
+    assertThat(Entry.rejectionAt(FeatureLevel.L4, new RunCommand.SubmitRun(Submission.of(older))))
+        .isEmpty();
   }
 }

@@ -1,42 +1,43 @@
 package dev.signalbox.jobfile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
-import java.time.Instant;
-import java.util.List;
-import java.time.LocalTime;
-import java.util.Map;
-import java.time.OffsetDateTime;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.expression.Scope;
-import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.TaskState;
-import org.junit.jupiter.api.Test;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.signalbox.jobfile.schedule.ScheduleTimes;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import java.util.SplittableRandom;
 
 class TypedValuesTest {
   private static final String SEND =
@@ -70,20 +71,36 @@ class TypedValuesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Europe/Berlin", "America/Santiago", "Australia/Lord_Howe", "Africa/Casablanca"})
+  @ValueSource(
+      strings = {"Europe/Berlin", "America/Santiago", "Australia/Lord_Howe", "Africa/Casablanca"})
   void runTimesComputeAsTheJdkDoesInTheirZone(String id) throws ExpressionException {
     ZoneId zone = ZoneId.of(id);
-    var command = new ScheduleCommand.SetTimeZone(TimeZoneRules.of(id, zone.getRules()).orElseThrow());
-    TimeZoneRules rules = ((ScheduleCommand.SetTimeZone) Entry.decodeCommand(Entry.encode(command))).zone();
+    var command =
+        new ScheduleCommand.SetTimeZone(TimeZoneRules.of(id, zone.getRules()).orElseThrow());
+    TimeZoneRules rules =
+        ((ScheduleCommand.SetTimeZone) Entry.decodeCommand(Entry.encode(command))).zone();
     TaskSpec task = JobDriver.parse("command: ['${run.time}']").tasks().getFirst();
     SplittableRandom random = new SplittableRandom(id.hashCode());
     for (int i = 0; i < 300; i++) {
-      Instant change = zone.getRules().nextTransition(Instant.ofEpochSecond(random.nextLong(1_300_000_000, 1_700_000_000))).getInstant();
-      ZonedDateTime time = change.plus(30L * random.nextInt(-100, 100), ChronoUnit.MINUTES).atZone(zone);
+      Instant change =
+          zone.getRules()
+              .nextTransition(Instant.ofEpochSecond(random.nextLong(1_300_000_000, 1_700_000_000)))
+              .getInstant();
+      ZonedDateTime time =
+          change.plus(30L * random.nextInt(-100, 100), ChronoUnit.MINUTES).atZone(zone);
       int amount = random.nextInt(-2, 3);
-      Resolver resolver = Resolver.of(task, new Scope(Values.of(Map.of("run.time", iso(time))), List.of(), rules, FeatureLevel.CURRENT));
-      assertThat(resolver.text("${run.time | add " + amount + "d}")).isEqualTo(iso(time.plusDays(amount)));
-      assertThat(resolver.text("${run.time | add " + amount + "h | add 6M}")).isEqualTo(iso(time.plusHours(amount).plusMonths(6)));
+      Resolver resolver =
+          Resolver.of(
+              task,
+              new Scope(
+                  Values.of(Map.of("run.time", iso(time))),
+                  List.of(),
+                  rules,
+                  FeatureLevel.CURRENT));
+      assertThat(resolver.text("${run.time | add " + amount + "d}"))
+          .isEqualTo(iso(time.plusDays(amount)));
+      assertThat(resolver.text("${run.time | add " + amount + "h | add 6M}"))
+          .isEqualTo(iso(time.plusHours(amount).plusMonths(6)));
       assertThat(OffsetDateTime.parse(resolver.text("${run.time | format %FT02:15%z}")).toInstant())
           .isEqualTo(time.with(LocalTime.of(2, 15)).toInstant());
     }
@@ -96,10 +113,13 @@ class TypedValuesTest {
   @Test
   void aRunAndItsRetryKeepTheZoneOfTheSchedule() throws ExpressionException {
     JobDriver jobs = new JobDriver();
-    jobs.register("schedule: {cron: '0 1 * * *', timezone: Europe/Berlin}\ncommand: [x, '${params.tick | add 1d}']");
+    jobs.register(
+        "schedule: {cron: '0 1 * * *', timezone: Europe/Berlin}\ncommand: [x, '${params.tick | add 1d}']");
     RegisteredJob job = jobs.state.jobs().get("job").orElseThrow();
-    jobs.apply(new ScheduleCommand.SetTimeZone(ScheduleTimes.zoneRules(job.schedule()).orElseThrow()));
-    Submission run = Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
+    jobs.apply(
+        new ScheduleCommand.SetTimeZone(ScheduleTimes.zoneRules(job.schedule()).orElseThrow()));
+    Submission run =
+        Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
     jobs.submit(run.withOrigin(Origin.ofVersion(1)));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
     jobs.submit(RunMetadata.repeating(jobs.run(), run));
@@ -116,9 +136,12 @@ class TypedValuesTest {
           time; 09:30; format %H%M; 0930
           text; 12; json; "12"
           """)
-  void declaredTypesCompute(String type, String value, String filter, String result) throws ExpressionException {
+  void declaredTypesCompute(String type, String value, String filter, String result)
+      throws ExpressionException {
     JobDriver jobs = new JobDriver();
-    jobs.submit("params: {p: {type: %s, default: '%s'}}\ncommand: [x, '${params.p | %s}']".formatted(type, value, filter));
+    jobs.submit(
+        "params: {p: {type: %s, default: '%s'}}\ncommand: [x, '${params.p | %s}']"
+            .formatted(type, value, filter));
     assertThat(jobs.arguments("job")).containsExactly(result);
   }
 
@@ -126,7 +149,8 @@ class TypedValuesTest {
   void aWrittenItemHasItsReferencesReplacedEverywhere() throws ExpressionException {
     JobDriver jobs = new JobDriver();
     jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "v", "north", "test"));
-    jobs.submit("tasks: {t: {for-each: ['${vars.v}/${run.id}'], at-most: 1, command: [x, '${each}', '${each | json}']}}");
+    jobs.submit(
+        "tasks: {t: {for-each: ['${vars.v}/${run.id}'], at-most: 1, command: [x, '${each}', '${each | json}']}}");
     assertThat(jobs.arguments("t.1")).containsExactly("north/r1", "\"north/r1\"");
   }
 
@@ -135,7 +159,9 @@ class TypedValuesTest {
     JobDriver jobs = new JobDriver();
     jobs.register("name: inner\ntasks: {a: {script: x}, b: {needs: a, script: x}}");
     jobs.submit("tasks: {j: {job: inner}, t: {needs: j, for-each: '${tasks.j.v}', script: x}}");
-    jobs.end("j.a", Outcome.exited(0).with(Values.NONE.with("v", new TypedValue("one, text", ValueType.TEXT))));
+    jobs.end(
+        "j.a",
+        Outcome.exited(0).with(Values.NONE.with("v", new TypedValue("one, text", ValueType.TEXT))));
     jobs.output("j.b", "v", "x,y");
     assertThat(jobs.running()).containsExactly("t.x", "t.y");
   }
@@ -154,7 +180,8 @@ class TypedValuesTest {
         "command: [x, '${params.n.field}']"
       })
   void aNameThatCannotBeKnownIsRejected(String keys) {
-    assertThat(JobDriver.read("params: {n: {type: integer}}\ntasks:\n  t: {" + keys + "}")).isInstanceOf(JobFile.Result.Bad.class);
+    assertThat(JobDriver.read("params: {n: {type: integer}}\ntasks:\n  t: {" + keys + "}"))
+        .isInstanceOf(JobFile.Result.Bad.class);
   }
 
   @ParameterizedTest
@@ -176,7 +203,10 @@ class TypedValuesTest {
     String file =
         "params: {env: {choices: [dev, prod]}, n: {type: integer}, wait: {type: duration}, at: {type: time}}\n"
             + "tasks: {a: {script: x}, b: {needs: a, script: x, if: '%s'}}";
-    assertThat(hints(file.formatted(wrong))).singleElement().asString().contains("is compared with");
+    assertThat(hints(file.formatted(wrong)))
+        .singleElement()
+        .asString()
+        .contains("is compared with");
     assertThat(hints(file.formatted(right))).isEmpty();
   }
 

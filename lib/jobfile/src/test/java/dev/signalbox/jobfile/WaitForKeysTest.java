@@ -1,10 +1,10 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.job.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile.Result.Bad;

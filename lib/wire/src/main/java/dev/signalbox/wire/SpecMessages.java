@@ -1,6 +1,5 @@
 package dev.signalbox.wire;
 
-import dev.signalbox.core.job.ActionCodec;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.Fake;
@@ -13,6 +12,7 @@ import dev.signalbox.api.v1.SqlProgram;
 import dev.signalbox.api.v1.SubJob;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.token.SecretSeal;
@@ -83,15 +83,24 @@ public final class SpecMessages {
                   .setRetryStatement(database.sql().retryStatement()));
       case Action.Fake fake -> task.setFake(Fake.newBuilder().setScript(fake.script()));
       case Action.JobCall job ->
-          task.setJob(SubJob.newBuilder().setName(job.name()).putAllParams(job.params()).setVersion(job instanceof Action.NestedJob nested ? nested.version() : 0));
+          task.setJob(
+              SubJob.newBuilder()
+                  .setName(job.name())
+                  .putAllParams(job.params())
+                  .setVersion(job instanceof Action.NestedJob nested ? nested.version() : 0));
       case Action.Delay delay -> task.getWaitForBuilder().setDelay(duration(delay.ms()));
       case Action.Until until -> task.getWaitForBuilder().setTime(until.time());
       case Action.Approval approval -> task.getWaitForBuilder().setApproval(approval.question());
       case Action.DatasetWait wait -> task.getWaitForBuilder().setDataset(wait.dataset());
       case Action.Probe probe ->
-          task.getWaitForBuilder().setFile(probe.file()).setUrl(probe.url()).setContains(probe.contains()).setEvery(duration(probe.everyMs()));
+          task.getWaitForBuilder()
+              .setFile(probe.file())
+              .setUrl(probe.url())
+              .setContains(probe.contains())
+              .setEvery(duration(probe.everyMs()));
       // Any further kind is only in the run's definition.
-      default -> ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
+      default ->
+          ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
     }
   }
 

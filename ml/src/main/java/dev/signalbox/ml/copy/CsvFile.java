@@ -1,12 +1,12 @@
 package dev.signalbox.ml.copy;
 
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Value;
-import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.ml.run.CsvReader;
 import dev.signalbox.ml.run.CsvReader.Field;
 import dev.signalbox.ml.table.TableLoad;
 import dev.signalbox.ml.table.TypedRows;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.sql.database.Cancellation;
 import java.io.IOException;
 import java.io.InputStream;

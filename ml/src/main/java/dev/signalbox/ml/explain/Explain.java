@@ -1,9 +1,6 @@
 package dev.signalbox.ml.explain;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Picture;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.learn.Predictor;
 import dev.signalbox.ml.model.Model;
@@ -18,6 +15,9 @@ import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.ml.table.TypedRows;
 import dev.signalbox.ml.tree.Booster;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Picture;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;

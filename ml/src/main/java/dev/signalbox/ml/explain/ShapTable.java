@@ -1,10 +1,10 @@
 package dev.signalbox.ml.explain;
 
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.TypedRows;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.signalbox.ml.feature;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.read.ColumnData;
+import dev.signalbox.rows.output.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.read.ColumnNames;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.Expression.Binary;
 import dev.signalbox.sql.extended.Expression.Call;

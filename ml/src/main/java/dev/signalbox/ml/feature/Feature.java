@@ -2,10 +2,10 @@ package dev.signalbox.ml.feature;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.read.ColumnData;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Value;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

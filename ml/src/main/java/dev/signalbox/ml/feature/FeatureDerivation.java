@@ -1,10 +1,10 @@
 package dev.signalbox.ml.feature;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.Feature.Combiner;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.Expression.Call;
 import dev.signalbox.sql.extended.Expression.Name;

@@ -1,9 +1,9 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Scoring;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.ColumnNames;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.Attributes;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.signalbox.ml.feature;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.math.BigInteger;
 import java.util.ArrayList;

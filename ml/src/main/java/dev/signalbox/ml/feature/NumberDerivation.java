@@ -1,9 +1,9 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.Feature.Unit;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Value;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;

@@ -1,10 +1,10 @@
 package dev.signalbox.ml.feature;
 
+import dev.signalbox.ml.read.ColumnData;
+import dev.signalbox.ml.read.Spool;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.ml.read.ColumnData;
-import dev.signalbox.ml.read.Spool;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

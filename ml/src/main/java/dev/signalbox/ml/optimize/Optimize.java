@@ -1,13 +1,13 @@
 package dev.signalbox.ml.optimize;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.table.ComputedColumns;
 import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Expression.Name;

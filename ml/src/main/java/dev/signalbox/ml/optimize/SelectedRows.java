@@ -1,9 +1,9 @@
 package dev.signalbox.ml.optimize;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.math.BigDecimal;

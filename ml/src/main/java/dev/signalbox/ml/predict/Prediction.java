@@ -1,7 +1,6 @@
 package dev.signalbox.ml.predict;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Predictor;
@@ -15,6 +14,7 @@ import dev.signalbox.ml.table.ComputedColumns;
 import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.ExtendedException;

@@ -1,10 +1,10 @@
 package dev.signalbox.ml.predict;
 
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.store.Models.Version;
 import dev.signalbox.ml.table.ListRows;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;

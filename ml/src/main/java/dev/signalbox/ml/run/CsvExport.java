@@ -2,9 +2,9 @@ package dev.signalbox.ml.run;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.ml.table.TypedRows;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedStatement;

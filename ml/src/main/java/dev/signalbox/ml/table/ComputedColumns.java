@@ -1,8 +1,8 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Dialect;
 import java.math.BigDecimal;

@@ -1,8 +1,8 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;

@@ -1,10 +1,10 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.Select;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.database.Rows;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.TypeId;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.rows.output.TypeId;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.ml.table.Session.Product;
 import java.math.BigDecimal;
 import java.util.EnumSet;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.ml.table.Session.Product;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

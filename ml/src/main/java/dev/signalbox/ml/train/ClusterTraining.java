@@ -1,7 +1,6 @@
 package dev.signalbox.ml.train;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.cluster.Centers;
 import dev.signalbox.ml.cluster.ClusterTotals;
 import dev.signalbox.ml.cluster.KMeans;
@@ -16,6 +15,7 @@ import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Extension.Context;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;

@@ -1,7 +1,6 @@
 package dev.signalbox.ml.train;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.feature.ColumnClauses;
 import dev.signalbox.ml.feature.FeatureDerivation;
 import dev.signalbox.ml.feature.FeatureMapping;
@@ -18,6 +17,7 @@ import dev.signalbox.ml.store.ModelStore;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.train.MemoryBudget.Need;
 import dev.signalbox.ml.tree.NativeLibrary;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Extension.Context;
 import dev.signalbox.sql.database.ReadOnlyException;
 import dev.signalbox.sql.extended.Attributes;

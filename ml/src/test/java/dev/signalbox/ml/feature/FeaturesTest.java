@@ -4,13 +4,13 @@ import static java.lang.Float.NaN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.ColumnData;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import dev.signalbox.sql.extended.Parser;
 import java.util.ArrayList;

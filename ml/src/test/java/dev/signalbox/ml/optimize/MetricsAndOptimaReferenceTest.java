@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.signalbox.rows.output.Frame;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Metrics;
 import dev.signalbox.ml.learn.Scoring;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.extended.Metric;
 import java.nio.charset.StandardCharsets;

@@ -1,15 +1,15 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.TransferLeaderRequest;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;

@@ -1,8 +1,8 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.Address;

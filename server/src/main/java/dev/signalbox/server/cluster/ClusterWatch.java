@@ -1,12 +1,12 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.Replica;

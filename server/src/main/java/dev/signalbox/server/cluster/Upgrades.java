@@ -1,11 +1,11 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.api.members.v1.RaiseLevelRequest;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.server.raft.leader.RenewalInterval;
 import dev.signalbox.server.raft.log.Group;
@@ -174,7 +174,8 @@ public final class Upgrades {
       }
       replica
           .commands()
-          .proposeHere(List.of(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
+          .proposeHere(
+              List.of(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
           .getFirst()
           .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

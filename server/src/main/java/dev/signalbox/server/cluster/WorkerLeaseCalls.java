@@ -1,9 +1,9 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.v1.Build;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.log.Group;
@@ -135,7 +135,8 @@ public final class WorkerLeaseCalls {
             ? replica
                 .leases()
                 .renew(
-                    new QueueCommand.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
+                    new QueueCommand.RegisterWorker(
+                        id, request.getSlots(), request.getLabelsList()),
                     request.getRefusal().isEmpty() && !request.getStopping())
             : CompletableFuture.completedStage(Duration.ZERO);
     if (request.getStopping()) {

@@ -1,7 +1,7 @@
 package dev.signalbox.server.ops;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.StoredOutput;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.Replica;

@@ -1,10 +1,10 @@
 package dev.signalbox.server.store;
 
-import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.metrics.Scrape;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.store;
 
-import dev.signalbox.core.note.ChangeNote;
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.note.RunNotes;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.RunHistory;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.platform.DataDir;

@@ -1,12 +1,12 @@
 package dev.signalbox.server.worker;
 
 import dev.signalbox.api.members.v1.Held;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.testing.ServerPlan;

@@ -1,15 +1,15 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.template.RunAssets;

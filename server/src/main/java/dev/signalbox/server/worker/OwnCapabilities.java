@@ -1,7 +1,7 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.Capabilities;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;

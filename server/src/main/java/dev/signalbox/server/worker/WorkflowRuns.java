@@ -1,10 +1,11 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.RunStage;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -12,7 +13,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
-import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;

@@ -1,7 +1,5 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,12 +11,14 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.DecisionCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;

@@ -1,14 +1,14 @@
 package dev.signalbox.server.store;
 
-import dev.signalbox.core.note.ChangeNote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.note.RunNote;
 import dev.signalbox.server.service.FakeReplica;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.rows.sql.ContainerOrder;
 import dev.signalbox.rows.sql.FrameLine;
 import dev.signalbox.rows.sql.SqlOrder;

@@ -1,14 +1,14 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.value.Numbers;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.value.Items;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.Numbers;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.LimitExceeded;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -135,7 +135,15 @@ final class OutputColumn {
     ValueType type = json ? ValueType.UNKNOWN : list ? listType(text) : scalarType(text);
     // The type is a line of its own, whose name is longer and must be valid too.
     Map<String, String> lines = Values.NONE.with(name, new TypedValue(text, type)).encoded();
-    Values all = Values.of(outputs).with(name, new TypedValue(text, lines.keySet().stream().allMatch(Bounds::isVariable) ? type : ValueType.UNKNOWN));
+    Values all =
+        Values.of(outputs)
+            .with(
+                name,
+                new TypedValue(
+                    text,
+                    lines.keySet().stream().allMatch(Bounds::isVariable)
+                        ? type
+                        : ValueType.UNKNOWN));
     outputs.clear();
     outputs.putAll(all.encoded());
   }

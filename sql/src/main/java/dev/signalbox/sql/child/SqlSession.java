@@ -1,9 +1,9 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.rows.output.Frame;
-import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.rows.sql.SqlMessage;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;

@@ -108,7 +108,8 @@ public final class DuckDb implements Database {
     Values values = Values.of(params);
     for (Map.Entry<String, String> param : values.texts().entrySet()) {
       String name = param.getKey().replace("\"", "\"\"");
-      String value = DuckDbVariables.placeholder(connection, values.find(param.getKey()).orElseThrow());
+      String value =
+          DuckDbVariables.placeholder(connection, values.find(param.getKey()).orElseThrow());
       try (PreparedStatement set =
           connection.prepareStatement("SET VARIABLE \"" + name + "\" = " + value)) {
         set.setString(1, param.getValue());

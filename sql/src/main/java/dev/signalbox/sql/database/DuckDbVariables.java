@@ -17,8 +17,7 @@ final class DuckDbVariables {
   private DuckDbVariables() {}
 
   /** The expression that makes a variable's value of its bound text. */
-  static String placeholder(Connection connection, TypedValue value)
-      throws SQLException {
+  static String placeholder(Connection connection, TypedValue value) throws SQLException {
     if (value.type() != ValueType.JSON) {
       return "?";
     }

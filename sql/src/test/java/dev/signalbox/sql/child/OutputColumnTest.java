@@ -1,9 +1,9 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Files;
@@ -41,7 +41,10 @@ final class OutputColumnTest {
       rows.forEach(row -> column.add(List.of(new Value.Text(Value.Kind.STRING, row))));
       Map<String, String> outputs = new TreeMap<>();
       column.putInto(outputs);
-      assertThat(Items.of(outputs.getOrDefault("v", "?"), Values.of(outputs).find("v").orElseThrow().type()))
+      assertThat(
+              Items.of(
+                  outputs.getOrDefault("v", "?"),
+                  Values.of(outputs).find("v").orElseThrow().type()))
           .isEqualTo(rows);
     }
   }

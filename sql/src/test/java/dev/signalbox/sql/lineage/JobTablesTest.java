@@ -123,12 +123,18 @@ hive | insert overwrite table t partition (d = 1) select * from a | a | t
     assertThat(tables(into(task("from a", "default"), "t_${params.day}")).produces()).isEmpty();
     assertThat(
             tables(
-                TaskSpec.of("t", new Action.Sql("select * from a TO TRAIN LinearRegressor LABEL y INTO m", "default").into(CopySpec.ofModels("db")))))
+                TaskSpec.of(
+                    "t",
+                    new Action.Sql(
+                            "select * from a TO TRAIN LinearRegressor LABEL y INTO m", "default")
+                        .into(CopySpec.ofModels("db")))))
         .isEqualTo(new DatasetUse(List.of("a"), names("m")));
   }
 
   private static TaskSpec into(TaskSpec task, String table) {
-    return task.withAction(((Action.Sql) task.action()).into(new CopySpec("", "db", table, CopySpec.Mode.REPLACE, List.of(), "", true)));
+    return task.withAction(
+        ((Action.Sql) task.action())
+            .into(new CopySpec("", "db", table, CopySpec.Mode.REPLACE, List.of(), "", true)));
   }
 
   @Test

@@ -1,15 +1,15 @@
 package dev.signalbox.bench;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.api.members.v1.Held;
-import dev.signalbox.core.job.Action;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.backoff.Backoff;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.server.worker.session.ServerSession;
 import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.session.WorkerPort;
@@ -115,7 +115,9 @@ final class SimulatedWorker implements WorkerPort {
     if (attempt.run().taskSpec(attempt.task()).action().equals(SHORT)) {
       Command end = new AttemptCommand.ReportEnded(key, Outcome.exited(0).silently(), nowMs, 0.5);
       if (seen.add(key.fence())) {
-        report(new AttemptCommand.ReportStarted(key, nowMs), () -> report(end, counts.ended()::increment));
+        report(
+            new AttemptCommand.ReportStarted(key, nowMs),
+            () -> report(end, counts.ended()::increment));
       }
     } else if (running.add(key)) {
       report(new AttemptCommand.ReportStarted(key, nowMs), counts.started()::increment);

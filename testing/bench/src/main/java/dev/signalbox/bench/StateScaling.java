@@ -1,21 +1,21 @@
 package dev.signalbox.bench;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

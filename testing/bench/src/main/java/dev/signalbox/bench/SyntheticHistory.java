@@ -1,6 +1,5 @@
 package dev.signalbox.bench;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -18,6 +17,7 @@ import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.raft.log.ratis.OfflineLog;
 import dev.signalbox.server.raft.replica.OfflineReplay;

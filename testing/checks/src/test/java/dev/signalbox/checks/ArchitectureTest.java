@@ -58,7 +58,8 @@ final class ArchitectureTest {
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
           Map.entry("worker", List.of("core", "rows", "files")),
-          Map.entry("cli", List.of("core", "rows", "api", "arrow", "files", "jobfile", "sql", "wire")),
+          Map.entry(
+              "cli", List.of("core", "rows", "api", "arrow", "files", "jobfile", "sql", "wire")),
           Map.entry(
               "server",
               List.of(
@@ -87,7 +88,8 @@ final class ArchitectureTest {
                   "core.queue",
                   "core.state"),
           "core.run", List.of("core.retry", "core.queue", "core.state"),
-          "core.machine", List.of("core.registry", "core.setting", "core.request", "core.note", "core.timer"),
+          "core.machine",
+              List.of("core.registry", "core.setting", "core.request", "core.note", "core.timer"),
           "core.setting", List.of("core.auth", "core.backup"),
           "core.backup", List.of("core.auth"),
           "core.queue", List.of("core.state"),
@@ -312,7 +314,9 @@ final class ArchitectureTest {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(own)
-                .or(resideInAnyPackage(ROOT + "core..", ROOT + "rows..", "java..", "org.jspecify..")))
+                .or(
+                    resideInAnyPackage(
+                        ROOT + "core..", ROOT + "rows..", "java..", "org.jspecify..")))
         .check(product());
   }
 

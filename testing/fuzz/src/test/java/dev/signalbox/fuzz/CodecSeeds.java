@@ -3,14 +3,14 @@ package dev.signalbox.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.rows.output.Frame;
-import dev.signalbox.rows.output.StreamKind;
-import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.Cursor;
 import dev.signalbox.core.token.Token;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.rows.output.Value;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

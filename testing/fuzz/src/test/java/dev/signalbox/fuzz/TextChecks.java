@@ -1,17 +1,17 @@
 package dev.signalbox.fuzz;
 
-import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.expression.Scope;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.expression.ExpressionException;
 import static dev.signalbox.fuzz.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.crontab.Crontab;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -45,7 +45,11 @@ final class TextChecks {
       Resolver names = Resolver.plain(new Scope(Values.of(values), List.of(), null, level));
       try {
         Condition condition = Condition.parse(lines[0], false);
-        require(Condition.references(lines[0], false).stream().map(Expression::path).allMatch(lines[0]::contains), "names are in the text");
+        require(
+            Condition.references(lines[0], false).stream()
+                .map(Expression::path)
+                .allMatch(lines[0]::contains),
+            "names are in the text");
         boolean negated = new Condition.Not(condition).holds(names);
         require(negated != condition.holds(names), "! negates");
       } catch (ExpressionException e) {

@@ -1,10 +1,12 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueEvent;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Attempt;
@@ -15,12 +17,10 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.core.submission.RunCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,16 +1,16 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Decision.Reason;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.raft.replica.Replica;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,17 +1,17 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -19,10 +19,10 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +91,8 @@ final class DatasetClients {
   private void intervene(State state, String consumer) {
     switch (world.below(12)) {
       case 0, 1, 2 -> change(state, List.of(world.pick(JOBS)));
-      case 3, 4, 5 -> propose(new RegistryCommand.PauseJob(consumer, !state.jobs().isPaused(consumer)));
+      case 3, 4, 5 ->
+          propose(new RegistryCommand.PauseJob(consumer, !state.jobs().isPaused(consumer)));
       case 6 -> propose(new ChangeDatasets(new DatasetRequest.Discard(consumer)));
       case 7 -> run(state, consumer);
       case 8 -> backfill(world.pick(DatasetJobs.PRODUCERS));

@@ -1,15 +1,15 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.registry.RegistryEvent;
-import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Pending;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +134,9 @@ final class DatasetTriggerRules {
   }
 
   private void consume(Subscriber subscriber, Run run, String day) {
-    RunDetails.Updates facts = Objects.requireNonNullElse(RunMetadata.of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
+    RunDetails.Updates facts =
+        Objects.requireNonNullElse(
+            RunMetadata.of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
     List<String> ids =
         UPDATE
             .matcher(facts.json())

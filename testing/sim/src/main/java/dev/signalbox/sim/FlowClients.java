@@ -1,26 +1,26 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.note.ChangeNote;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.ChangeNote;
+import dev.signalbox.core.note.RunNote;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,8 +137,7 @@ final class FlowClients {
       return;
     }
     var answer =
-        new AnswerApproval(
-            run.id(), task, world.chance(0.7), Map.of(), "user" + answers++, "");
+        new AnswerApproval(run.id(), task, world.chance(0.7), Map.of(), "user" + answers++, "");
     var _ =
         server
             .get()

@@ -1,9 +1,6 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.OnTimeout;
@@ -11,6 +8,10 @@ import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -19,9 +20,8 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.SetTaskState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -270,7 +270,8 @@ final class FlowRules {
     TaskSpec spec = spec(ref);
     if (spec.startsRun()) {
       Violation.unless(
-          unclaimed.remove(outcome.values().texts().getOrDefault("run", "")) && attempts(ref).size() == 1,
+          unclaimed.remove(outcome.values().texts().getOrDefault("run", ""))
+              && attempts(ref).size() == 1,
           "started jobs",
           ref,
           " has not started one run: ",
@@ -331,9 +332,7 @@ final class FlowRules {
         ref,
         " repeats too often");
     note("repeat", successes > 1);
-    note(
-        "delay",
-        successes > 0 && spec.action() instanceof Action.Delay);
+    note("delay", successes > 0 && spec.action() instanceof Action.Delay);
     note("optional failure", state == TaskState.FAILED && spec.get(TaskOption.OPTIONAL));
   }
 

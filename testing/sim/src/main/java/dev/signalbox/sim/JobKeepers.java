@@ -1,19 +1,19 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.run.Origin;
@@ -21,9 +21,9 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.setting.ChangeSettings;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -110,9 +110,7 @@ final class JobKeepers {
     Optional<NodeIdentity> known = node.get().node().state().auth().get(NodeIdentity.KIND, id);
     NodeIdentity next =
         known.map(NodeIdentity::revoke).orElse(new NodeIdentity(id, false, "key", 0, false));
-    ask(
-        new ChangeSettings(
-            known.isPresent() ? List.of(known.get()) : List.of(), List.of(next)));
+    ask(new ChangeSettings(known.isPresent() ? List.of(known.get()) : List.of(), List.of(next)));
   }
 
   /** Begins one, or does something with one that goes on. */
@@ -130,7 +128,9 @@ final class JobKeepers {
     boolean goesOn = world.chance(0.5);
     int atMost = 1 + world.below(3);
     String id = "backfill " + texts++;
-    ask(new ScheduleCommand.BeginBackfill(new BackfillOrder(id, job.name(), "", atMost, goesOn, ticks)));
+    ask(
+        new ScheduleCommand.BeginBackfill(
+            new BackfillOrder(id, job.name(), "", atMost, goesOn, ticks)));
   }
 
   private void control(Backfill backfill, Backfill.Action action) {

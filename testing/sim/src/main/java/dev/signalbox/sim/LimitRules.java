@@ -42,7 +42,8 @@ final class LimitRules {
       RunLimits theirs = other.spec().limits();
       if (other.spec().name().equals(run.spec().name())
           && theirs.ofRuns()
-          && JobParameters.concurrencyKey(theirs, other.submission().effectiveParams()).equals(key)) {
+          && JobParameters.concurrencyKey(theirs, other.submission().effectiveParams())
+              .equals(key)) {
         running += other.state() == RunState.RUNNING ? 1 : 0;
         atMost = theirs.atMost();
       }

@@ -2,10 +2,10 @@ package dev.signalbox.sim;
 
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;

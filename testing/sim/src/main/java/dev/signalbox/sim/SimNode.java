@@ -3,11 +3,11 @@ package dev.signalbox.sim;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
@@ -227,7 +227,8 @@ final class SimNode implements Served {
                 long startedMs,
                 double random,
                 DatasetReport datasets) ->
-            new AttemptCommand.ReportEnded(checker.liveKey(key), outcome, startedMs, random, datasets);
+            new AttemptCommand.ReportEnded(
+                checker.liveKey(key), outcome, startedMs, random, datasets);
         default -> command;
       };
     }

@@ -1,8 +1,8 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.server.store.output.OutputSource.Located;
 import dev.signalbox.server.store.output.OutputStore;
 import dev.signalbox.worker.engine.fake.FakeEngine;

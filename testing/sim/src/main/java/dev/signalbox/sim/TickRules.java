@@ -1,14 +1,14 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.Backfills;
-import dev.signalbox.core.machine.Event;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

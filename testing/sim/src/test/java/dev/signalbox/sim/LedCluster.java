@@ -1,9 +1,13 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
@@ -11,11 +15,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;

@@ -1,12 +1,12 @@
 package dev.signalbox.worker.engine;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
-import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.output.Mask;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.files.SharedDirectory;
+import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;

@@ -1,13 +1,13 @@
 package dev.signalbox.worker.engine;
 
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -190,7 +190,8 @@ public record AttemptOrder(
     env.put("SIGNALBOX_JOB", job);
     env.put("SIGNALBOX_TASK", key.task());
     env.put("SIGNALBOX_ATTEMPT_NUMBER", Integer.toString(key.number()));
-    Values.of(params).texts()
+    Values.of(params)
+        .texts()
         .forEach(
             (name, value) -> {
               // What other tasks have handed on has longer names, and gets here by the task's env.

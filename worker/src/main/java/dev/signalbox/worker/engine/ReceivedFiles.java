@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.files.ReusedFiles;
+import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.files.FileSet;

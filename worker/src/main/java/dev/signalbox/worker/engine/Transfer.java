@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.files.FilePlan;
 import java.util.Optional;
 
 /**

@@ -1,11 +1,8 @@
 package dev.signalbox.worker.python;
 
+import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
-import java.util.TreeMap;
-import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskOption;
@@ -13,6 +10,8 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
@@ -54,7 +54,8 @@ public final class RunnerScript {
   private RunnerScript() {}
 
   /** Returns any other kind of task as it is. Its references must be resolved. */
-  public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index) throws ExpressionException {
+  public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index)
+      throws ExpressionException {
     if (!(resolved.action() instanceof Action.PythonProgram task)) {
       return resolved;
     }
@@ -77,25 +78,30 @@ public final class RunnerScript {
                 Map.Entry::getKey,
                 param ->
                     JsonArray.of(
-                        List.of(
-                            param.getValue().text(),
-                            json.getOrDefault(param.getKey(), "")))),
+                        List.of(param.getValue().text(), json.getOrDefault(param.getKey(), "")))),
             JsonArray.of(ChildTasks.done(run, index)));
     return resolved.withAction(new Action.Script(Head.TEXT + ",[" + arguments + "])\n"));
   }
 
   /** An argument that is one reference has the type of that value. */
-  private static String json(Action.Argument written, Resolver resolver, TaskSpec task) throws ExpressionException {
+  private static String json(Action.Argument written, Resolver resolver, TaskSpec task)
+      throws ExpressionException {
     String text = resolver.text(written.text());
     Matcher reference = Expression.BRACES.matcher(written.text());
-    TypedValue value = (reference.matches() ? resolver.value(reference.group(1)) : Optional.<TypedValue>empty()).orElse(TypedValue.untyped(text));
+    TypedValue value =
+        (reference.matches() ? resolver.value(reference.group(1)) : Optional.<TypedValue>empty())
+            .orElse(TypedValue.untyped(text));
     if (written.json() && value.type() != ValueType.NUMBER) {
       return text.isEmpty() ? "null" : new TypedValue(text, ValueType.JSON).json();
     }
-    if (task.get(TaskOption.TYPED_ITEMS) && !task.get(TaskOption.TEXT_ITEM) && written.text().equals(task.env().get(FanOut.VARIABLE))) {
+    if (task.get(TaskOption.TYPED_ITEMS)
+        && !task.get(TaskOption.TEXT_ITEM)
+        && written.text().equals(task.env().get(FanOut.VARIABLE))) {
       value = value.structured();
     }
-    return value.type() == ValueType.UNKNOWN || value.type().isText() ? JsonArray.quoted(text) : value.exactJson();
+    return value.type() == ValueType.UNKNOWN || value.type().isText()
+        ? JsonArray.quoted(text)
+        : value.exactJson();
   }
 
   private static <T> String dictionary(

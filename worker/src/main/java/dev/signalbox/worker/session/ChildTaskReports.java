@@ -1,14 +1,14 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.rows.output.FrameCodec;
-import dev.signalbox.rows.output.WholeLines;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.WholeLines;
 import dev.signalbox.worker.background.Uncaught;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -72,7 +72,8 @@ final class ChildTaskReports implements Reports {
         ? reports.report(command)
         : reader
             .flush()
-            .thenCompose(_ -> reports.report(reader.tables.addTo((AttemptCommand.ReportEnded) command)));
+            .thenCompose(
+                _ -> reports.report(reader.tables.addTo((AttemptCommand.ReportEnded) command)));
   }
 
   @Override

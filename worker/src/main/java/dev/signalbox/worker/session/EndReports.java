@@ -1,13 +1,13 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.value.Values;
-import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.engine.Announcements;
 
 /** Builds the report of an attempt's end. */
@@ -24,14 +24,15 @@ final class EndReports {
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A program that continues at its failed statement inherits the announcements as outputs.
-    if (outcome.values().isEmpty()
-        || (!succeeded && outcome.values().has(SqlSteps.RESUME_VALUE))) {
+    if (outcome.values().isEmpty() || (!succeeded && outcome.values().has(SqlSteps.RESUME_VALUE))) {
       return plain;
     }
     Outcome told =
-        outcome.with((succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
+        outcome.with(
+            (succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
     try {
-      return with(plain, told, succeeded ? Announcements.in(outcome.values().texts()) : DatasetReport.NONE);
+      return with(
+          plain, told, succeeded ? Announcements.in(outcome.values().texts()) : DatasetReport.NONE);
     } catch (IllegalArgumentException e) {
       return refused(plain, String.valueOf(e.getMessage()));
     }
@@ -39,7 +40,8 @@ final class EndReports {
 
   static AttemptCommand.ReportEnded with(
       AttemptCommand.ReportEnded end, Outcome outcome, DatasetReport datasets) {
-    return new AttemptCommand.ReportEnded(end.key(), outcome, end.startedMs(), end.random(), datasets);
+    return new AttemptCommand.ReportEnded(
+        end.key(), outcome, end.startedMs(), end.random(), datasets);
   }
 
   /** A success whose updates cannot be recorded is a failure, because other jobs wait for them. */

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.session;
 
-import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.AttemptKey;
 import java.util.concurrent.CompletionStage;
 
 /** Where a worker's reports go: the leader's log. */

@@ -1,19 +1,19 @@
 package dev.signalbox.worker.session;
 
-import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.retry.CopyIds;
-import dev.signalbox.rows.sql.CopyOrder;
-import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.session.WorkerPort.Held;
 import java.util.List;
@@ -123,7 +123,11 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     return getsUrl()
         ? runnable.withVariable(
             isToRun() ? "SQLFLOW_DATASOURCE" : "SIGNALBOX_DATASOURCE", url(task.workdir()))
-        : runnable.withSource(withCopy(task.action() instanceof Action.Database database ? database.target() : CopySpec.NONE));
+        : runnable.withSource(
+            withCopy(
+                task.action() instanceof Action.Database database
+                    ? database.target()
+                    : CopySpec.NONE));
   }
 
   private SourceLogin withCopy(CopySpec copy) {

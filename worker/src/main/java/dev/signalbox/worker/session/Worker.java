@@ -1,15 +1,17 @@
 package dev.signalbox.worker.session;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -20,8 +22,6 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
@@ -378,8 +378,18 @@ public final class Worker implements WorkerPort, AttemptListener {
     return switch (task.action()) {
       // RunnerScript turns these into scripts.
       case Action.Python _, Action.Dbt _ -> "command";
-      case Action.Command _, Action.Script _, Action.Sync _, Action.Sql _, Action.Copy _, Action.Fake _,
-          Action.Approval _, Action.Until _, Action.Delay _, Action.Probe _, Action.DatasetWait _ -> task.action().kind();
+      case Action.Command _,
+          Action.Script _,
+          Action.Sync _,
+          Action.Sql _,
+          Action.Copy _,
+          Action.Fake _,
+          Action.Approval _,
+          Action.Until _,
+          Action.Delay _,
+          Action.Probe _,
+          Action.DatasetWait _ ->
+          task.action().kind();
       // The state machine runs these, so no engine has their kind.
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };

@@ -2,12 +2,12 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
-import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.machine.Effect;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.supervisor;
 
-import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.worker.output.MaskedSink;
 import dev.signalbox.worker.output.OutputFile;
 import dev.signalbox.worker.output.PipeReader;

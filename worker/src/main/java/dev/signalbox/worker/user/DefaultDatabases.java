@@ -2,8 +2,8 @@ package dev.signalbox.worker.user;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.rows.sql.DatabaseFrame;
 import dev.signalbox.files.FileProblem;
+import dev.signalbox.rows.sql.DatabaseFrame;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;

@@ -3,15 +3,15 @@ package dev.signalbox.worker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.files.SharedDirectory;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.files.SharedDirectory;
 import dev.signalbox.files.BlobPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

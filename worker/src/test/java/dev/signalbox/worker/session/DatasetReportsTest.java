@@ -1,8 +1,8 @@
 package dev.signalbox.worker.session;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.job.Action;
@@ -10,12 +10,12 @@ import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.worker.engine.process.ValuesReader;
 import java.nio.charset.StandardCharsets;

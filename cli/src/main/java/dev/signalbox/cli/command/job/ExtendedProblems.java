@@ -63,7 +63,8 @@ public final class ExtendedProblems {
             database.sql().datasource().equals(Datasource.DEFAULT)
                 ? Optional.of(Dialect.DUCKDB)
                 : Dialect.ofUrl(database.sql().datasource());
-        known.ifPresent(dialect -> problems.addAll(ofTask(task.name(), database.sql().text(), dialect)));
+        known.ifPresent(
+            dialect -> problems.addAll(ofTask(task.name(), database.sql().text(), dialect)));
       }
     }
     return problems.isEmpty() ? job : new JobFile.Result.Bad(problems);

@@ -1,8 +1,5 @@
 package dev.signalbox.cli.command.job;
 
-import dev.signalbox.cli.command.sync.SyncOptions;
-import dev.signalbox.cli.command.sync.SyncRun;
-import dev.signalbox.cli.command.sync.SyncTask;
 import com.google.protobuf.Message;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
@@ -15,6 +12,9 @@ import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
+import dev.signalbox.cli.command.sync.SyncOptions;
+import dev.signalbox.cli.command.sync.SyncRun;
+import dev.signalbox.cli.command.sync.SyncTask;
 import dev.signalbox.cli.render.JobText;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.HelpOption;

@@ -119,7 +119,8 @@ final class SqlRuns {
   static RunRequest.Builder request(
       ProcessContext context, Session session, Where where, String program, boolean input) {
     String datasource = where.datasource();
-    Action.Sql sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
+    Action.Sql sql =
+        new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
     TaskSpec task = input ? TaskSpec.of("sql", sql).withInput() : TaskSpec.of("sql", sql);
     RunRequest.Builder request = RunRequest.newBuilder().setRequestId("cli-" + UUID.randomUUID());
     new SingleTask(

@@ -1,11 +1,11 @@
 package dev.signalbox.cli.command.sync;
 
-import dev.signalbox.core.job.Action;
 import static dev.signalbox.core.text.JsonArray.quoted;
 
 import dev.signalbox.api.v1.KeptJob;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.text.JsonArray;

@@ -1,7 +1,7 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.jobfile.yaml.Fields;

@@ -97,7 +97,8 @@ public final class CopyKeys {
     if (!copy.artifact().isEmpty() && !artifacts.contains(copy.artifact())) {
       artifacts.add(copy.artifact());
     }
-    return task.withAction(task.action() instanceof Action.Sql sql ? sql.into(copy) : task.action()).withFiles(task.files().withArtifacts(artifacts));
+    return task.withAction(task.action() instanceof Action.Sql sql ? sql.into(copy) : task.action())
+        .withFiles(task.files().withArtifacts(artifacts));
   }
 
   private static void check(CopySpec copy, Fields map) {

@@ -58,7 +58,8 @@ public final class PythonKeys {
 
   private PythonKeys() {}
 
-  private static Key<Action.PythonProgram, String> dbt(String name, Type<String> type, String description) {
+  private static Key<Action.PythonProgram, String> dbt(
+      String name, Type<String> type, String description) {
     return DBT.key(name, type, description).alwaysWritten().from(task -> task.options().get(name));
   }
 

@@ -1,6 +1,5 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.core.job.ActionCodec;
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
 import static dev.signalbox.jobfile.keys.Type.SCALAR;
@@ -14,6 +13,7 @@ import static dev.signalbox.jobfile.keys.Type.text;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.ExitCodes;
@@ -109,7 +109,10 @@ public final class TaskKeys {
 
   public static final Key<TaskSpec, String> ITEM_OF =
       TABLE
-          .key("item-of", Type.NAME, "The loop that this task is an item of. A run's definition has it, because it lists the items of a plain list as tasks.")
+          .key(
+              "item-of",
+              Type.NAME,
+              "The loop that this task is an item of. A run's definition has it, because it lists the items of a plain list as tasks.")
           .from(task -> task.env().containsKey(FanOut.VARIABLE) ? null : task.listLoop());
 
   public static final Key<TaskSpec, List<String>> COMMAND =
@@ -124,7 +127,11 @@ public final class TaskKeys {
                   .with("minItems", 1),
               "A program and its arguments, run without a shell.")
           .alwaysWritten()
-          .from(task -> task.action() instanceof Action.PythonProgram ? null : ActionCodec.command(task.action()).orElse(null));
+          .from(
+              task ->
+                  task.action() instanceof Action.PythonProgram
+                      ? null
+                      : ActionCodec.command(task.action()).orElse(null));
   public static final Key<TaskSpec, String> SCRIPT =
       TABLE
           .key(
@@ -173,7 +180,10 @@ public final class TaskKeys {
               "into",
               CopyKeys.INTO.type(),
               "The [table or artifact](#copy-targets) that gets the rows of `load`, or of the last statement of `sql`.")
-          .from(action(Action.Database.class, own -> own.target().isNone() ? null : CopyKeys.INTO.write(own.target())));
+          .from(
+              action(
+                  Action.Database.class,
+                  own -> own.target().isNone() ? null : CopyKeys.INTO.write(own.target())));
   public static final Key<TaskSpec, String> DATASOURCE =
       TABLE
           .key(
@@ -203,7 +213,10 @@ public final class TaskKeys {
               oneOf(List.of("program", "statement")),
               "What `retries` repeats in a `sql` task: the whole program, or only a [failed read-only statement](../guides/sql.md#statement-retries).")
           .byDefault("program")
-          .from(action(Action.Database.class, own -> own.sql().retryStatement() ? "statement" : "program"));
+          .from(
+              action(
+                  Action.Database.class,
+                  own -> own.sql().retryStatement() ? "statement" : "program"));
   public static final Key<TaskSpec, String> FAKE =
       TABLE
           .key(
@@ -241,8 +254,7 @@ public final class TaskKeys {
               WaitForKeys.TABLE.type(),
               "A [file, URL, time or query](../guides/waiting.md) to wait for, or an [approval](../guides/approvals.md). The task uses no worker slot.")
           .from(
-              task ->
-                  task.action() instanceof Action.Wait ? WaitForKeys.TABLE.write(task) : null);
+              task -> task.action() instanceof Action.Wait ? WaitForKeys.TABLE.write(task) : null);
 
   public static final Key<TaskSpec, Map<String, String>> ENV =
       TABLE
@@ -369,7 +381,8 @@ public final class TaskKeys {
   /** The place of a hook in the graph is fixed. */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
-          "hook", key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF).contains(key));
+          "hook",
+          key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF).contains(key));
 
   /** What describes a task's own work or its outcome cannot be a default. */
   public static final KeyTable<TaskSpec> DEFAULTS =
@@ -377,7 +390,19 @@ public final class TaskKeys {
           "defaults",
           key ->
               !ACTIONS.contains(key)
-                  && !List.of(IF, OPTIONAL, PARAMS, WAIT, INTO, PRODUCES, READS, ARTIFACTS, ON_TIMEOUT, REPEAT, STATE).contains(key));
+                  && !List.of(
+                          IF,
+                          OPTIONAL,
+                          PARAMS,
+                          WAIT,
+                          INTO,
+                          PRODUCES,
+                          READS,
+                          ARTIFACTS,
+                          ON_TIMEOUT,
+                          REPEAT,
+                          STATE)
+                      .contains(key));
 
   private TaskKeys() {}
 
@@ -389,7 +414,8 @@ public final class TaskKeys {
   }
 
   /** A getter for a key that belongs to one kind of action. */
-  static <A, T> Function<TaskSpec, @Nullable T> action(Class<A> kind, Function<A, @Nullable T> get) {
+  static <A, T> Function<TaskSpec, @Nullable T> action(
+      Class<A> kind, Function<A, @Nullable T> get) {
     return task -> kind.isInstance(task.action()) ? get.apply(kind.cast(task.action())) : null;
   }
 
@@ -399,11 +425,12 @@ public final class TaskKeys {
   }
 
   private static @Nullable Object writeParams(TaskSpec task) {
-    Map<String, ?> params = switch (task.action()) {
- case Action.JobCall job -> job.params();
- case Action.PythonProgram python -> PythonKeys.writeParams(python);
- default -> Map.of();
-};
+    Map<String, ?> params =
+        switch (task.action()) {
+          case Action.JobCall job -> job.params();
+          case Action.PythonProgram python -> PythonKeys.writeParams(python);
+          default -> Map.of();
+        };
     return params.isEmpty() ? null : params;
   }
 
@@ -431,7 +458,9 @@ public final class TaskKeys {
 
   private static @Nullable String datasource(TaskSpec task) {
     String name = Datasource.of(task);
-    return (name.isEmpty() || (task.action() instanceof Action.Copy copy && copy.loadsFile())) ? null : name;
+    return (name.isEmpty() || (task.action() instanceof Action.Copy copy && copy.loadsFile()))
+        ? null
+        : name;
   }
 
   private static Object items(FanOut each) {
@@ -442,7 +471,8 @@ public final class TaskKeys {
     if (!task.files().sqlFile().isEmpty()) {
       return SQL_SOURCE.write(task.files().sqlFile());
     }
-    return task.action() instanceof Action.Database database && !database.loadsFile() ? database.sql().text()
+    return task.action() instanceof Action.Database database && !database.loadsFile()
+        ? database.sql().text()
         : null;
   }
 }

@@ -1,11 +1,11 @@
 package dev.signalbox.jobfile.keys;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.yaml.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.jobfile.yaml.Fields;
 
 /**
  * Which keys each kind of task accepts. The parser, {@code defaults}, the JSON Schema and the
@@ -31,7 +31,8 @@ public enum TaskKind {
 
   /** The keys that every kind accepts. */
   public static final List<String> COMMON =
-      List.of("needs", "when", "optional", "if", "for-each", "at-most", "item-of", "produces", "reads");
+      List.of(
+          "needs", "when", "optional", "if", "for-each", "at-most", "item-of", "produces", "reads");
 
   /** An error for a key names the actions that accept it, if there are at most so many. */
   private static final int NAMED_ACTIONS_MAX = 3;
@@ -70,7 +71,13 @@ public enum TaskKind {
    * @param more the keys that it accepts besides those of its group
    * @param notInherited the keys that it accepts, but does not get from {@code defaults}
    */
-  TaskKind(Key<TaskSpec, ?> action, String target, String option, Group group, String more, String notInherited) {
+  TaskKind(
+      Key<TaskSpec, ?> action,
+      String target,
+      String option,
+      Group group,
+      String more,
+      String notInherited) {
     this.action = action.name();
     this.target = target;
     this.option = option;
@@ -83,7 +90,12 @@ public enum TaskKind {
   public static Optional<TaskKind> of(Fields task) {
     return Stream.of(values())
         .filter(kind -> task.has(kind.action))
-        .filter(kind -> kind.option.isEmpty() || task.node("wait").filter(node -> node.text().equalsIgnoreCase("false")).isPresent())
+        .filter(
+            kind ->
+                kind.option.isEmpty()
+                    || task.node("wait")
+                        .filter(node -> node.text().equalsIgnoreCase("false"))
+                        .isPresent())
         // A wait without a target is read as one for a file, which then reports it.
         .filter(kind -> kind.target.isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target))
         .findFirst();
@@ -121,16 +133,22 @@ public enum TaskKind {
 
   /** How a job file selects it, such as {@code wait-for: delay}. */
   public String title() {
-    return action + (target.isEmpty() ? "" : ": " + target) + (option.isEmpty() ? "" : ", " + option);
+    return action
+        + (target.isEmpty() ? "" : ": " + target)
+        + (option.isEmpty() ? "" : ", " + option);
   }
 
   public boolean accepts(Key<TaskSpec, ?> key) {
-    return key.name().equals(action) || COMMON.contains(key.name()) || keys.contains(" " + key.name() + " ");
+    return key.name().equals(action)
+        || COMMON.contains(key.name())
+        || keys.contains(" " + key.name() + " ");
   }
 
   /** Whether it gets the key from the job's {@code defaults}. */
   public boolean inherits(Key<TaskSpec, ?> key) {
-    return accepts(key) && TaskKeys.DEFAULTS.keys().contains(key) && !notInherited.contains(" " + key.name() + " ");
+    return accepts(key)
+        && TaskKeys.DEFAULTS.keys().contains(key)
+        && !notInherited.contains(" " + key.name() + " ");
   }
 
   /** Reports each key of the task that this kind does not accept. */
@@ -159,6 +177,8 @@ public enum TaskKind {
     return "requires "
         + (first.isEmpty() ? "" : first + " or ")
         + actions.getLast()
-        + (key.equals(TaskKeys.PARAMS) ? "; declare the job's own parameters at the top level" : "");
+        + (key.equals(TaskKeys.PARAMS)
+            ? "; declare the job's own parameters at the top level"
+            : "");
   }
 }

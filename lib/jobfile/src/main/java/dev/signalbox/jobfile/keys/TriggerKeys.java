@@ -148,7 +148,13 @@ public final class TriggerKeys {
           "must name an event, or datasets as in {all: [orders]}");
       return OnEvent.NONE;
     }
-    Condition.problem(condition, false).or(() -> Condition.references(condition, false).stream().filter(each -> each.root().equals("tasks")).findFirst().map(each -> each.path() + " has no value before a run starts"))
+    Condition.problem(condition, false)
+        .or(
+            () ->
+                Condition.references(condition, false).stream()
+                    .filter(each -> each.root().equals("tasks"))
+                    .findFirst()
+                    .map(each -> each.path() + " has no value before a run starts"))
         .ifPresent(
             why ->
                 job.report(

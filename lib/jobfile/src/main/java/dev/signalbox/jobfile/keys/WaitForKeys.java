@@ -68,7 +68,9 @@ public final class WaitForKeys {
               "An ISO time, or a time of day on the run's date.")
           .from(TaskKeys.action(Action.Until.class, Action.Until::time));
   private static final Key<TaskSpec, Long> DELAY =
-      TABLE.key("delay", Type.DURATION, "How long to wait.").from(TaskKeys.action(Action.Delay.class, Action.Delay::ms));
+      TABLE
+          .key("delay", Type.DURATION, "How long to wait.")
+          .from(TaskKeys.action(Action.Delay.class, Action.Delay::ms));
   private static final Key<TaskSpec, String> DATASET =
       TABLE
           .key(
@@ -97,7 +99,10 @@ public final class WaitForKeys {
               Type.anyOf(Type.SCALAR, ParameterKeys.TABLE.type()).map(),
               "Values that the approver enters, declared like [parameters](#parameter).")
           .from(
-              TaskKeys.action(Action.Approval.class, approval -> ParameterKeys.write(approval.form().inputs(), approval.form().defaults())));
+              TaskKeys.action(
+                  Action.Approval.class,
+                  approval ->
+                      ParameterKeys.write(approval.form().inputs(), approval.form().defaults())));
 
   private static final List<Key<TaskSpec, ?>> TARGETS =
       List.of(FILE, URL, SQL, TIME, DELAY, DATASET, APPROVAL);
@@ -163,7 +168,8 @@ public final class WaitForKeys {
   private static Action.Wait waitOf(Fields map, TaskSpec task, String directory, long everyMs) {
     if (TIME.isIn(map)) {
       String time = TIME.get(map);
-      return new Action.Until(time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time);
+      return new Action.Until(
+          time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time);
     }
     if (DELAY.isIn(map)) {
       return new Action.Delay(Math.max(1, DELAY.get(map)));

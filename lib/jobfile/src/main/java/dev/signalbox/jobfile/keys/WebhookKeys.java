@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.auth.Rate;
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.Schedule;
@@ -101,7 +101,9 @@ public final class WebhookKeys {
         .forEach(each -> tested.add(ValueNames.key(each.path())));
     Set<String> needed =
         new TreeSet<>(
-            schedule.isNone() ? JobParameters.required(spec) : JobParameters.missingInSchedule(spec));
+            schedule.isNone()
+                ? JobParameters.required(spec)
+                : JobParameters.missingInSchedule(spec));
     if (schedule.on().isNone()) {
       needed.addAll(tested);
     }

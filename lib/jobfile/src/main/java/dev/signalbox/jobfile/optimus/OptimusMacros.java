@@ -121,6 +121,7 @@ final class OptimusMacros {
 
   /** Whether the text is a secret and nothing else. */
   boolean isSecret() {
-    return secrets.size() == 1 && references().equals(SecretReferences.to(secrets.iterator().next()));
+    return secrets.size() == 1
+        && references().equals(SecretReferences.to(secrets.iterator().next()));
   }
 }

@@ -1,6 +1,5 @@
 package dev.signalbox.jobfile.schedule;
 
-import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.registry.Holidays;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
@@ -8,6 +7,7 @@ import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.schedule.Windows;
 import dev.signalbox.core.text.Times;
+import dev.signalbox.core.value.TimeZoneRules;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -256,7 +256,10 @@ final class ForEach {
     if (!reserve(TaskSize.ofCopies(task, of.texts()), of.place())) {
       return List.of();
     }
-    List<TaskSpec> copies = FanOut.tasks(task, of.texts(), taken).stream().map(copy -> copy.withListLoop(task.name())).toList();
+    List<TaskSpec> copies =
+        FanOut.tasks(task, of.texts(), taken).stream()
+            .map(copy -> copy.withListLoop(task.name()))
+            .toList();
     copies.forEach(copy -> graph.addTask(copy.name(), graph.placeOf(task.name())));
     return copies;
   }

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Cycle;

@@ -1,18 +1,18 @@
 package dev.signalbox.jobfile.tasks;
 
-import java.util.ArrayList;
 import dev.signalbox.core.job.Datasource;
-import java.util.EnumSet;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.jobfile.yaml.Fields;
-import dev.signalbox.jobfile.yaml.Problems;
-import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.TaskKind;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Finds keys that a task accepts, but that have no effect with its other keys. */
 final class IdleKeys {
@@ -35,11 +35,16 @@ final class IdleKeys {
     if (kind == TaskKind.QUERY && TaskKeys.PARALLEL.isIn(task)) {
       hints.add(prefix + "\"parallel\" is deprecated, and has no effect");
     }
-    if (kind == TaskKind.LOAD && TaskKeys.DATASOURCE.isIn(task) && (hasInside(task, "into", "datasource") || hasInside(task, "into", "artifact"))) {
+    if (kind == TaskKind.LOAD
+        && TaskKeys.DATASOURCE.isIn(task)
+        && (hasInside(task, "into", "datasource") || hasInside(task, "into", "artifact"))) {
       hints.add(prefix + "\"datasource\" has no effect, because \"into\" says where the rows go");
     }
-    if ((kind == TaskKind.COMMAND || kind == TaskKind.SCRIPT) && isText(task, TaskKeys.DATASOURCE, Datasource.DEFAULT)) {
-      hints.add(prefix + "\"datasource: default\" has no effect, because only SQL can open that database");
+    if ((kind == TaskKind.COMMAND || kind == TaskKind.SCRIPT)
+        && isText(task, TaskKeys.DATASOURCE, Datasource.DEFAULT)) {
+      hints.add(
+          prefix
+              + "\"datasource: default\" has no effect, because only SQL can open that database");
     }
   }
 
@@ -47,8 +52,12 @@ final class IdleKeys {
   List<String> hints(@Nullable Fields defaults) {
     List<String> all = new ArrayList<>(hints);
     for (Key<TaskSpec, ?> key : TaskKeys.DEFAULTS.keys()) {
-      if (defaults != null && key.isIn(defaults) && kinds.stream().noneMatch(kind -> kind.inherits(key))) {
-        all.add(key + " in \"defaults\" has no effect, because no task of this job inherits it; set it in the tasks that need it");
+      if (defaults != null
+          && key.isIn(defaults)
+          && kinds.stream().noneMatch(kind -> kind.inherits(key))) {
+        all.add(
+            key
+                + " in \"defaults\" has no effect, because no task of this job inherits it; set it in the tasks that need it");
       }
     }
     return all;

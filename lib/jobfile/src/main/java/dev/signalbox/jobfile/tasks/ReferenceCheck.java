@@ -1,25 +1,25 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.core.job.Action;
-import java.util.ArrayList;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.level.FeatureLevel;
-import java.util.List;
-import java.util.Optional;
-import dev.signalbox.core.job.Parameter;
-import java.util.regex.Pattern;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
-import java.util.stream.Stream;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.keys.TaskKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds references that can never have a value where they stand. In the arguments and environment
@@ -28,17 +28,22 @@ import dev.signalbox.jobfile.keys.TaskKind;
 record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   /** The ways to read a variable that cannot be an ordinary string. */
   private static final Pattern READ_IN_SQL =
-      Pattern.compile("(?i:getvariable\\s*\\(\\s*'|current_setting\\s*\\(\\s*'signalbox\\.)((?:run|state|tasks)\\.[\\w.-]+)'");
+      Pattern.compile(
+          "(?i:getvariable\\s*\\(\\s*'|current_setting\\s*\\(\\s*'signalbox\\.)((?:run|state|tasks)\\.[\\w.-]+)'");
 
-  private static final Pattern SETS_VARIABLE = Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
+  private static final Pattern SETS_VARIABLE =
+      Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
 
   List<String> problems() {
     List<String> problems = new ArrayList<>();
     for (Expression each : Condition.references(task.when().condition(), true)) {
       if (each.root().equals("self")) {
-        problems.add(each.path() + " has no value in \"if\", which is evaluated before the first attempt");
+        problems.add(
+            each.path() + " has no value in \"if\", which is evaluated before the first attempt");
       } else if (each.root().equals("state") && task.fanOut().isDue()) {
-        problems.add(each.path() + " has no value in the \"if\" of a loop, because each item has its own state");
+        problems.add(
+            each.path()
+                + " has no value in the \"if\" of a loop, because each item has its own state");
       } else if (each.root().equals("state")) {
         undeclaredState(each).ifPresent(problems::add);
       }
@@ -46,7 +51,9 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
     Condition.references(task.get(TaskOption.REPEAT).until(), true).stream()
         .filter(each -> each.root().equals("state"))
         .forEach(each -> undeclaredState(each).ifPresent(problems::add));
-    ownTexts().flatMap(References::braces).forEach(text -> inOwnText(text).ifPresent(problems::add));
+    ownTexts()
+        .flatMap(References::braces)
+        .forEach(text -> inOwnText(text).ifPresent(problems::add));
     inSql().forEach(name -> inSql(name).ifPresent(problems::add));
     References.expressions(task).forEach(each -> wrongType(each).ifPresent(problems::add));
     return problems;
@@ -54,43 +61,64 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
 
   /** The texts that only Signalbox reads. */
   private Stream<String> ownTexts() {
-    boolean passedOn = task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy);
-    return Stream.of(passedOn ? List.<String>of() : task.action().texts(), List.of(task.workdir(), task.files().workspace()), task.files().artifacts())
+    boolean passedOn =
+        task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy);
+    return Stream.of(
+            passedOn ? List.<String>of() : task.action().texts(),
+            List.of(task.workdir(), task.files().workspace()),
+            task.files().artifacts())
         .flatMap(List::stream);
   }
 
   private Optional<String> inOwnText(String text) {
     Expression found = Expression.parse(text).orElse(null);
     if (found == null) {
-      return text.matches("run\\.\\w+") ? Optional.of(text + " is not a known name") : Optional.empty();
+      return text.matches("run\\.\\w+")
+          ? Optional.of(text + " is not a known name")
+          : Optional.empty();
     }
     if (Expression.parse(text, task).isPresent()) {
       return Optional.empty();
     }
     return switch (found.root()) {
-      case "each" -> Optional.of("${" + text + "} has no value, because the task has no \"for-each\"");
-      case "self" -> Optional.of("${%s} has no value in the first attempt; give it a default, as in ${%s:-none}".formatted(text, found.path()));
+      case "each" ->
+          Optional.of("${" + text + "} has no value, because the task has no \"for-each\"");
+      case "self" ->
+          Optional.of(
+              "${%s} has no value in the first attempt; give it a default, as in ${%s:-none}"
+                  .formatted(text, found.path()));
       default -> undeclaredState(found);
     };
   }
 
   private Stream<String> inSql() {
-    String code = task.action() instanceof Action.Database ? String.join("\n", task.action().code()) : "";
-    return code.isEmpty() || SETS_VARIABLE.matcher(code).find() ? Stream.empty() : READ_IN_SQL.matcher(code).results().map(found -> found.group(1));
+    String code =
+        task.action() instanceof Action.Database ? String.join("\n", task.action().code()) : "";
+    return code.isEmpty() || SETS_VARIABLE.matcher(code).find()
+        ? Stream.empty()
+        : READ_IN_SQL.matcher(code).results().map(found -> found.group(1));
   }
 
   private Optional<String> inSql(String name) {
     Expression found = Expression.parse(name).orElse(null);
     if (found == null) {
-      return name.equals("run.commit") ? Optional.empty() : Optional.of(name + " is not a known name");
+      return name.equals("run.commit")
+          ? Optional.empty()
+          : Optional.of(name + " is not a known name");
     }
     if (found.root().equals("state")) {
       return undeclaredState(found);
     }
-    boolean upstream = found.source(source -> task.needs().contains(source) || task.get(TaskOption.READS).contains(source)).isPresent();
+    boolean upstream =
+        found
+            .source(
+                source ->
+                    task.needs().contains(source) || task.get(TaskOption.READS).contains(source))
+            .isPresent();
     return !found.root().equals("tasks") || upstream
         ? Optional.empty()
-        : Optional.of(name + " has no value, because it names no upstream task; add its task to \"needs\"");
+        : Optional.of(
+            name + " has no value, because it names no upstream task; add its task to \"needs\"");
   }
 
   private Optional<String> undeclaredState(Expression reference) {
@@ -100,7 +128,9 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
     }
     TaskKind kind = TaskKind.of(task.action());
     return Optional.of(
-        "state." + name + " has no value; "
+        "state."
+            + name
+            + " has no value; "
             + (task.action() instanceof Action.Program
                 ? "declare it, as in state: {" + name + ": INITIAL}"
                 : "a task with \"" + kind.action() + "\" has no state"));
@@ -109,7 +139,8 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   /** Evaluates the reference with a sample of its parameter's type. */
   private Optional<String> wrongType(Expression reference) {
     String name = ValueNames.key(reference.name(List.of()));
-    Parameter parameter = declared.stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
+    Parameter parameter =
+        declared.stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     // The fields of lists and objects, and what is written in a text, are not declared.
     if (parameter == null
         || parameter.type() == Parameter.Type.TEXT
@@ -128,9 +159,18 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           case OBJECT -> "{}";
         };
     // What a filter makes of a list depends on its items, so only the first filter is tried.
-    Expression first = new Expression(reference.path(), null, reference.filters().stream().limit(1).toList());
+    Expression first =
+        new Expression(reference.path(), null, reference.filters().stream().limit(1).toList());
     try {
-      var _ = Resolver.of(task, new Scope(Values.NONE.with(name, TypedValue.untyped(sample)), declared, null, FeatureLevel.CURRENT)).evaluate(first);
+      var _ =
+          Resolver.of(
+                  task,
+                  new Scope(
+                      Values.NONE.with(name, TypedValue.untyped(sample)),
+                      declared,
+                      null,
+                      FeatureLevel.CURRENT))
+              .evaluate(first);
       return Optional.empty();
     } catch (ExpressionException e) {
       return Optional.of(
@@ -138,7 +178,9 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
               .formatted(
                   name,
                   parameter.type().word(),
-                  ValueNames.key(reference.path()).equals(name) ? "no such filter: " + first.filters().getFirst().name() : "no fields"));
+                  ValueNames.key(reference.path()).equals(name)
+                      ? "no such filter: " + first.filters().getFirst().name()
+                      : "no fields"));
     }
   }
 }

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.core.expression.References;
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -22,7 +22,9 @@ final class TaskExpressions {
 
   /** Those in the task's texts and conditions, and the variables of its SQL. */
   static List<Expression> of(TaskSpec task) {
-    return Stream.of(References.expressions(task), References.inItems(task), References.inSql(task)).flatMap(List::stream).toList();
+    return Stream.of(References.expressions(task), References.inItems(task), References.inSql(task))
+        .flatMap(List::stream)
+        .toList();
   }
 
   static List<TaskSpec> enable(List<TaskSpec> tasks) {

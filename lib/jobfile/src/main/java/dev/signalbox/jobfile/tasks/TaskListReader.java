@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -152,7 +152,8 @@ public final class TaskListReader {
   /** The approximate stored size of the settings that a task can inherit from the defaults. */
   private static long inheritableSize(TaskSpec task) {
     List<String> sql =
-        task.action() instanceof Action.Database action ? List.of(action.sql().setup(), action.sql().datasource())
+        task.action() instanceof Action.Database action
+            ? List.of(action.sql().setup(), action.sql().datasource())
             : List.of();
     return Stream.of(
             sql,

@@ -1,8 +1,5 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.jobfile.keys.TaskKind;
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.expression.SecretReferences;
 import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
 import static dev.signalbox.jobfile.keys.TaskKeys.CONTAINER;
 import static dev.signalbox.jobfile.keys.TaskKeys.IF;
@@ -16,7 +13,9 @@ import static dev.signalbox.jobfile.keys.TaskKeys.WORKDIR;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.CopySpec;
@@ -39,6 +38,7 @@ import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.PythonKeys;
 import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.jobfile.keys.WaitForKeys;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
@@ -103,7 +103,9 @@ final class TaskReader {
     TaskKind kind = TaskKind.of(fields).orElse(null);
     if (kind == null) {
       if (fields.isMap() && !fields.hasUnknown()) {
-        fields.report(ErrorCode.JOB_MISSING_KEY, "has no action; add command, script, python, dbt, sql, job or wait-for");
+        fields.report(
+            ErrorCode.JOB_MISSING_KEY,
+            "has no action; add command, script, python, dbt, sql, job or wait-for");
       }
     } else {
       kind.rejectOthers(fields);
@@ -113,7 +115,9 @@ final class TaskReader {
     FanOut fanOut = forEach.read(name, fields);
     // A task without an action is read as a script, so that its other problems are reported too.
     TaskKind read = kind == null ? TaskKind.SCRIPT : kind;
-    TaskSpec task = settings(TaskSpec.of(name, kind == null ? INVALID : action(kind, fields, job)), fields, read);
+    TaskSpec task =
+        settings(
+            TaskSpec.of(name, kind == null ? INVALID : action(kind, fields, job)), fields, read);
     if (read.accepts(TaskKeys.ENV)) {
       task = program(task, fields);
     }
@@ -121,18 +125,27 @@ final class TaskReader {
       task = WaitForKeys.readInto(task, fields, directory);
     }
     task = read.accepts(TaskKeys.INTO) ? CopyKeys.readInto(task, fields) : task;
-    Engines.problem(task).ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
-    task = task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut).with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields));
+    Engines.problem(task)
+        .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
+    task =
+        task.withNeeds(needs.toArray(String[]::new))
+            .withWhen(trigger(fields))
+            .withFanOut(fanOut)
+            .with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields));
     return outcomes(inLoop(task, fields), fields, read);
   }
 
   /** In a run's definition, a program's item is marked by its variable, and others by a key. */
   private static TaskSpec inLoop(TaskSpec task, Fields fields) {
     String loop = TaskKeys.ITEM_OF.get(fields);
-    if (!loop.isEmpty() && (!task.name().startsWith(loop + ".") || TaskKeys.FOR_EACH.isIn(fields))) {
-      TaskKeys.ITEM_OF.reject(fields, "requires a task named " + loop + ".ITEM, without \"for-each\"");
+    if (!loop.isEmpty()
+        && (!task.name().startsWith(loop + ".") || TaskKeys.FOR_EACH.isIn(fields))) {
+      TaskKeys.ITEM_OF.reject(
+          fields, "requires a task named " + loop + ".ITEM, without \"for-each\"");
     }
-    return loop.isEmpty() && task.env().containsKey(FanOut.VARIABLE) ? task : task.withListLoop(loop);
+    return loop.isEmpty() && task.env().containsKey(FanOut.VARIABLE)
+        ? task
+        : task.withListLoop(loop);
   }
 
   private void inherit(TaskKind kind, Fields fields) {
@@ -147,14 +160,20 @@ final class TaskReader {
 
   /** Checks the keys that decide how a task ends. A teardown needs its set-up tasks. */
   private TaskSpec outcomes(TaskSpec plain, Fields fields, TaskKind kind) {
-    TaskSpec task = kind == TaskKind.NESTED_JOB && TaskKeys.REPEAT.isIn(fields) ? rounds(plain, fields) : plain;
+    TaskSpec task =
+        kind == TaskKind.NESTED_JOB && TaskKeys.REPEAT.isIn(fields) ? rounds(plain, fields) : plain;
     if (task.get(TaskOption.DATASETS).produces().size() > DatasetUse.NAMES_MAX) {
       TaskKeys.PRODUCES.reject(fields, "has more than " + DatasetUse.NAMES_MAX + " datasets");
     }
     boolean repeats = !task.get(TaskOption.REPEAT).isNone();
     if (task.timeoutMs() == 0 && !repeats && kind.accepts(TaskKeys.ON_TIMEOUT)) {
-      rejectAny(fields, List.of(TaskKeys.ON_TIMEOUT), "requires a timeout in the same task, under \"tasks\"");
-    } else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && !repeats && !WAIT_FOR.isIn(fields)) {
+      rejectAny(
+          fields,
+          List.of(TaskKeys.ON_TIMEOUT),
+          "requires a timeout in the same task, under \"tasks\"");
+    } else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED
+        && !repeats
+        && !WAIT_FOR.isIn(fields)) {
       TaskKeys.ON_TIMEOUT.reject(fields, "can be \"succeed\" only with wait-for or repeat");
     }
     if (task.get(TaskOption.TEARS_DOWN).isEmpty()) {
@@ -269,7 +288,9 @@ final class TaskReader {
           "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
     }
     String name = FullName.in(namespace, JOB.get(fields));
-    return TaskKeys.WAIT.get(fields) ? new Action.NestedJob(name, TaskKeys.params(fields)) : new Action.DetachedJob(name, TaskKeys.params(fields));
+    return TaskKeys.WAIT.get(fields)
+        ? new Action.NestedJob(name, TaskKeys.params(fields))
+        : new Action.DetachedJob(name, TaskKeys.params(fields));
   }
 
   private static void rejectAny(Fields fields, List<Key<TaskSpec, ?>> keys, String predicate) {

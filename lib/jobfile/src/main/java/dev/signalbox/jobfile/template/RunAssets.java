@@ -1,7 +1,7 @@
 package dev.signalbox.jobfile.template;
 
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
@@ -83,15 +83,14 @@ public final class RunAssets {
   /** What templates know, by name. Never what tasks have handed on, and no secret. */
   private static Map<String, String> values(Run run, Map<String, String> inputs) {
     Map<String, String> values = new TreeMap<>();
-    inputs
-        .forEach(
-            (name, value) -> {
-              if (ValueNames.isVariable(name)) {
-                values.put("vars." + ValueNames.nameOfVariable(name), value);
-              } else if (!name.contains(".")) {
-                values.put("params." + name, value);
-              }
-            });
+    inputs.forEach(
+        (name, value) -> {
+          if (ValueNames.isVariable(name)) {
+            values.put("vars." + ValueNames.nameOfVariable(name), value);
+          } else if (!name.contains(".")) {
+            values.put("params." + name, value);
+          }
+        });
     for (String name : List.of("tick", "window.start", "window.end", "window.date")) {
       String value = inputs.get(name.replace('.', '_'));
       if (value != null) {

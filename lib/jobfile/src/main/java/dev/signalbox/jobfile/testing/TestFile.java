@@ -1,9 +1,6 @@
 package dev.signalbox.jobfile.testing;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.run.Outcome;
@@ -11,6 +8,9 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.text.Times;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.testing.JobTest.Expected;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -362,7 +362,8 @@ public final class TestFile {
       if (Bounds.isVariable(entry.key().text())) {
         ValueType type =
             entry.value() instanceof YamlNode.Scalar ? ValueType.UNKNOWN : ValueType.JSON;
-        outputs.put(entry.key().text(), new TypedValue(first(YamlJson.flatten(entry.value())), type));
+        outputs.put(
+            entry.key().text(), new TypedValue(first(YamlJson.flatten(entry.value())), type));
       } else {
         problems.add(
             entry.key().place(),

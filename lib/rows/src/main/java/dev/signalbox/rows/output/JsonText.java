@@ -38,7 +38,8 @@ public final class JsonText {
       case Value.Int number -> json.append(number.value());
       case Value.Real real ->
           number(Double.toString(real.value()), Double.isFinite(real.value()), json);
-      case Value.Bytes bytes -> JsonString.quote(Base64.getEncoder().encodeToString(bytes.value()), json);
+      case Value.Bytes bytes ->
+          JsonString.quote(Base64.getEncoder().encodeToString(bytes.value()), json);
       case Value.Text text -> append(text, json);
       case Value.Array array -> {
         json.append('[');
@@ -55,7 +56,8 @@ public final class JsonText {
     switch (text.kind()) {
       case DECIMAL -> number(text.value(), NUMBER.matcher(text.value()).matches(), json);
       case JSON -> json.append(documents.apply(text.value()));
-      case STRING, DATE, TIME, TIMESTAMP, TIMESTAMP_TZ, INTERVAL, UUID -> JsonString.quote(text.value(), json);
+      case STRING, DATE, TIME, TIMESTAMP, TIMESTAMP_TZ, INTERVAL, UUID ->
+          JsonString.quote(text.value(), json);
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.signalbox.server.ops.backup;
 
-import dev.signalbox.core.setting.Settings;
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.backup.BackupProgress;
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.jobfile.schedule.CronRule;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.wire.doctor.Checks;

@@ -1,8 +1,8 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.core.registry.JobResult;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.registry.JobResult;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.platform.runtime.DurationHistogram;
@@ -58,7 +58,8 @@ public final class RunMetrics {
       submitted.incrementAndGet(run.submission().cause().ordinal());
       if (run.submission().cause() == Cause.SCHEDULE) {
         long jitterMs = state.plans().get(run.spec().name()).map(Plan::delayMs).orElse(0L);
-        run.submission().tickMs()
+        run.submission()
+            .tickMs()
             .ifPresent(tickMs -> scheduleLags.recordMs(run.createdMs() - tickMs - jitterMs));
       }
     } else if (event instanceof RunEvent.RunStarted started) {

@@ -2,8 +2,8 @@ package dev.signalbox.server.raft.leader;
 
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,28 +1,27 @@
 package dev.signalbox.server.raft.leader;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.registry.Schedule;
-import java.util.stream.Stream;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.raft.log.Log.Origin;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The duties of the leader. An instance lives for one term. Callers hold the replica's lock, except
@@ -125,8 +125,13 @@ public final class Leader {
       case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
       // Before the client gets its response, and so before any run that it asks for.
-      case RegistryCommand.ChangeJobs change -> recordZones(change.changes().stream().flatMap(each -> state.jobs().get(each.job()).stream()).map(RegisteredJob::schedule));
-      case ClusterCommand.RaiseLevel _ -> recordZones(state.plans().all().stream().map(Plan::schedule));
+      case RegistryCommand.ChangeJobs change ->
+          recordZones(
+              change.changes().stream()
+                  .flatMap(each -> state.jobs().get(each.job()).stream())
+                  .map(RegisteredJob::schedule));
+      case ClusterCommand.RaiseLevel _ ->
+          recordZones(state.plans().all().stream().map(Plan::schedule));
       case RunCommand.SubmitRun submitted -> {
         if (decision instanceof Decision.Accepted accepted) {
           accepted.events().forEach(this::beginLease);
@@ -254,7 +259,9 @@ public final class Leader {
       if (finding.add(plan.job())) {
         ScheduleTimes.Found found =
             new ScheduleTimes(plan.schedule()).next(plan, nowMs, TICKS_AHEAD);
-        propose(new ScheduleCommand.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+        propose(
+            new ScheduleCommand.PlanTicks(
+                plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
       }
     }
   }
@@ -284,7 +291,8 @@ public final class Leader {
     configured = true;
     settings
         .queues()
-        .forEach((name, concurrency) -> propose(new QueueCommand.ConfigureQueue(name, concurrency)));
+        .forEach(
+            (name, concurrency) -> propose(new QueueCommand.ConfigureQueue(name, concurrency)));
     state.queues().stream()
         .filter(queue -> !settings.queues().containsKey(queue.name()))
         .forEach(queue -> propose(new QueueCommand.ConfigureQueue(queue.name(), 0)));

@@ -1,8 +1,8 @@
 package dev.signalbox.server.raft.leader;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.state.State;
 import java.time.Duration;
 import java.util.Optional;

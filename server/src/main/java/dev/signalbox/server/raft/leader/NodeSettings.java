@@ -38,7 +38,8 @@ public record NodeSettings(
   /** With a worker that has no labels of its own. */
   public NodeSettings(
       WorkerId worker, int slots, Limits limits, Duration lease, Map<String, Integer> queues) {
-    this(new QueueCommand.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
+    this(
+        new QueueCommand.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
   }
 
   /** The name of this node's own worker. */

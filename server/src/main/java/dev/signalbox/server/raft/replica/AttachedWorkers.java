@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.worker.session.WorkerPort;

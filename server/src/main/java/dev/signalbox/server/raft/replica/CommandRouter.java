@@ -1,16 +1,16 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.raft.leader.NodeSettings;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.Log;
@@ -57,7 +57,8 @@ public final class CommandRouter implements Proposals {
    */
   public CompletionStage<Decision> report(Command command) {
     Command readable =
-        (command instanceof AttemptCommand.ReportEnded end && !applier.state().level().has(Feature.QUOTAS))
+        (command instanceof AttemptCommand.ReportEnded end
+                && !applier.state().level().has(Feature.QUOTAS))
             ? end.withoutOutputBytes()
             : command;
     return route(List.of(readable), Origin.INTERNAL).getFirst();

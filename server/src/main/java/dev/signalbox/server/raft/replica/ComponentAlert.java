@@ -15,7 +15,9 @@ public record ComponentAlert(Replica replica, String component) {
         && !alerts.outboxes().isEmpty()
         && alerts.serversDown().contains(id) != failing) {
       var _ =
-          replica.commands().report(new AlertCommand.ReportServer(id, failing, Bounds.message(detail)));
+          replica
+              .commands()
+              .report(new AlertCommand.ReportServer(id, failing, Bounds.message(detail)));
     }
   }
 }

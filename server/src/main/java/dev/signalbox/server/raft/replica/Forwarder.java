@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.log.LogException.Kind;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;

@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.LogException;
 import java.util.List;

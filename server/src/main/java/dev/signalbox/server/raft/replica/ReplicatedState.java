@@ -2,11 +2,11 @@ package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Backfills;
-import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.state.State;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,18 +1,18 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;

@@ -28,7 +28,8 @@ final class WaitingRuns {
               + " --concurrency N`, or cancel the run");
     }
     return state
-        .lines().lacking(run)
+        .lines()
+        .lacking(run)
         .map(why -> waiting(run, why + ", but none is available; see signalbox workers"))
         .orElse(run);
   }

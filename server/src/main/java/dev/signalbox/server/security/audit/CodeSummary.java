@@ -1,12 +1,12 @@
 package dev.signalbox.server.security.audit;
 
-import dev.signalbox.core.job.ActionCodec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.Datasource;
@@ -53,7 +53,8 @@ final class CodeSummary {
     ByteWriter encoded = new ByteWriter(256);
     SpecCodec.write(job, encoded);
     Map<String, String> details = new TreeMap<>();
-    details.put("sha256", Hashes.sha256Hex(encoded.map(submission.values().encoded()).toByteArray()));
+    details.put(
+        "sha256", Hashes.sha256Hex(encoded.map(submission.values().encoded()).toByteArray()));
     details.put("job", Details.withoutCredentials(job.name()));
     details.put("tasks", Integer.toString(job.tasks().size()));
     for (TaskSpec task : job.tasks().stream().limit(TASKS_MAX).toList()) {
@@ -96,7 +97,7 @@ final class CodeSummary {
     String action =
         switch (task.action()) {
           case Action.Command command -> "command " + program(command.argv().stream());
- case Action.Sync _ -> "command " + Action.Sync.PROGRAM;
+          case Action.Sync _ -> "command " + Action.Sync.PROGRAM;
           case Action.Script script ->
               "script "
                   + program(

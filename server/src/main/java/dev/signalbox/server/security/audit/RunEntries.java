@@ -5,10 +5,10 @@ import dev.signalbox.api.v1.InputRequest;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ExecutionObserver;
 import dev.signalbox.worker.session.WorkerPort;
@@ -58,7 +58,8 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
               .setResource("run/" + run.id())
               .putDetails("offset", Long.toString(chunk.getOffset()))
               .putAllDetails(
-                  CodeSummary.ofSqlInput(chunk.getData().toByteArray(), database.sql().datasource())));
+                  CodeSummary.ofSqlInput(
+                      chunk.getData().toByteArray(), database.sql().datasource())));
     }
   }
 

@@ -1,14 +1,14 @@
 package dev.signalbox.server.security.auth;
 
-import dev.signalbox.server.service.common.SettingStore;
-import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.setting.Setting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.SettingStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.security.rotation;
 
-import dev.signalbox.core.access.ValueCommand;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.AuthGrpc;
@@ -8,6 +7,7 @@ import dev.signalbox.api.v1.RotateSecretKeyResponse;
 import dev.signalbox.core.access.Reencryption;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.SecretKeyRing;

@@ -1,10 +1,10 @@
 package dev.signalbox.server.security.rotation;
 
-import dev.signalbox.core.setting.ChangeSettings;
 import com.google.protobuf.ByteString;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.SecretKeyRing;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.tls.Pem;

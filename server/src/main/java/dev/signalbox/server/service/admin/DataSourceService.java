@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.admin;
 
-import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.api.v1.DataSource;
 import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DeleteDataSourceRequest;
@@ -12,6 +11,7 @@ import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.auth.Role;

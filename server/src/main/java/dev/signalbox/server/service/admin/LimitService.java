@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.admin;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.v1.DeleteQueueRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListNamespacesResponse;
@@ -17,13 +16,14 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.NamespaceCounts;
 import dev.signalbox.core.queue.NamespaceLine;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.admin;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.v1.DeletePoolRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListPoolsRequest;
@@ -11,10 +10,11 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.admin;
 
-import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.api.v1.DeleteValueRequest;
 import dev.signalbox.api.v1.ListValuesRequest;
 import dev.signalbox.api.v1.ListValuesResponse;
@@ -9,6 +8,7 @@ import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;

@@ -1,7 +1,7 @@
 package dev.signalbox.server.service.alert;
 
-import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.level.Feature;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.service.common;
 
 import dev.signalbox.api.v1.InputRequest;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.rpc.Caller;
 import java.util.concurrent.CompletionStage;
 

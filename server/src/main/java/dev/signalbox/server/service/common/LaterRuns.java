@@ -1,17 +1,17 @@
 package dev.signalbox.server.service.common;
 
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.run.RunDetails;
-import dev.signalbox.core.expression.ValueNames;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -73,19 +73,23 @@ public final class LaterRuns {
       Origin origin = submission.origin();
       List<TaskSpec> tasks = submission.spec().tasks();
       boolean single = origin.version() == 0 && tasks.size() == 1 && origin.hasWholeJob();
-      Map<String, String> params = new TreeMap<>(ValueNames.withoutVariables(submission.values()).texts());
+      Map<String, String> params =
+          new TreeMap<>(ValueNames.withoutVariables(submission.values()).texts());
       params
           .keySet()
           .removeIf(name -> ValueNames.isOutput(name) || ValueNames.OF_SCHEDULE.contains(name));
       // Ad hoc commands are named after their program, so the name says little.
       String command =
-          single ? ActionCodec.command(tasks.getFirst().action()).map(List::toString).orElse("")
+          single
+              ? ActionCodec.command(tasks.getFirst().action()).map(List::toString).orElse("")
               : "";
       // Without a window, only the updates say which data a run is about.
       String updates =
           submission.params().containsKey("tick")
               ? ""
-              : Optional.ofNullable(origin.details().updates()).map(RunDetails.Updates::json).orElse("");
+              : Optional.ofNullable(origin.details().updates())
+                  .map(RunDetails.Updates::json)
+                  .orElse("");
       return new Work(
           run.id(),
           origin.retried(),

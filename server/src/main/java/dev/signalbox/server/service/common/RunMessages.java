@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.StatusChange;
 import dev.signalbox.api.v1.Task;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Container;
@@ -14,7 +15,6 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
@@ -210,7 +210,9 @@ public final class RunMessages {
     }
     return (job instanceof Action.DetachedJob ? "starts " : "runs ")
         + job.name()
-        + (job instanceof Action.NestedJob nested && nested.begun() ? " version " + nested.version() : "");
+        + (job instanceof Action.NestedJob nested && nested.begun()
+            ? " version " + nested.version()
+            : "");
   }
 
   private static dev.signalbox.api.v1.Attempt attempt(Attempt attempt) {

@@ -1,14 +1,14 @@
 package dev.signalbox.server.service.common;
 
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.setting.ChangeSettings;
-import java.util.List;
-import java.util.Optional;
 import dev.signalbox.core.setting.Setting;
-import java.util.function.UnaryOperator;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.core.machine.Decision;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Changes the cluster's settings by compare-and-set. */
 public record SettingStore(ReplicatedState replica, Proposals proposals) {

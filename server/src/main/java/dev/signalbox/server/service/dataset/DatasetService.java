@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.dataset;
 
-import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DeleteDatasetResponse;
@@ -13,17 +12,18 @@ import dev.signalbox.api.v1.UpdateDatasetRequest;
 import dev.signalbox.api.v1.UpdateDatasetResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -152,8 +152,7 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
   }
 
   private Decision change(DatasetRequest request) {
-    Decision decision =
-        proposals.propose(new ChangeDatasets(request)).toCompletableFuture().join();
+    Decision decision = proposals.propose(new ChangeDatasets(request)).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }

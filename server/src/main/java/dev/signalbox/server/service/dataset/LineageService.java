@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.dataset;
 
-import dev.signalbox.core.run.RunDetails;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
@@ -18,8 +17,9 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskState;

@@ -1,8 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.BackfillRequest;
@@ -15,10 +12,15 @@ import dev.signalbox.api.v1.ListBackfillsResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.RunId;
@@ -27,10 +29,8 @@ import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;

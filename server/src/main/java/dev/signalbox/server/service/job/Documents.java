@@ -1,10 +1,10 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.expression.JobParameters;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -147,7 +147,8 @@ public final class Documents {
   private static List<Problem> paramsWithoutValue(Good job) {
     Map<String, String> runs = new LinkedHashMap<>();
     if (!job.schedule().isNone()) {
-      JobParameters.missingInSchedule(job.spec()).forEach(name -> runs.put(name, "a scheduled run"));
+      JobParameters.missingInSchedule(job.spec())
+          .forEach(name -> runs.put(name, "a scheduled run"));
     }
     JobDatasets datasets = job.schedule().datasets();
     if (!datasets.trigger().isNone()) {

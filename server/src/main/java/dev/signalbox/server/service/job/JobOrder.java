@@ -1,7 +1,7 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.JobResults;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
 import java.nio.charset.StandardCharsets;

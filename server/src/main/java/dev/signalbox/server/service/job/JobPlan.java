@@ -1,8 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.SecretReferences;
-import java.util.stream.Stream;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValue;
@@ -10,6 +7,8 @@ import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -17,6 +16,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.JobChange;
@@ -25,7 +25,6 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
@@ -45,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What must change so that the kept jobs are as some documents say. */
@@ -184,7 +184,9 @@ final class JobPlan {
     Set<String> lacking = new TreeSet<>();
     Set<String> variables = new TreeSet<>();
     for (String job : names) {
-      Stream.concat(afterwards(job).stream().flatMap(spec -> Variables.expected(spec).stream()), eventVariables(job).stream())
+      Stream.concat(
+              afterwards(job).stream().flatMap(spec -> Variables.expected(spec).stream()),
+              eventVariables(job).stream())
           .map(name -> FullName.in(FullName.namespace(job), name))
           .filter(name -> values.variable(name).isEmpty())
           .forEach(variables::add);

@@ -1,8 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.signalbox.api.v1.ApplyJobsRequest;
@@ -16,23 +13,26 @@ import dev.signalbox.api.v1.ListJobsResponse;
 import dev.signalbox.api.v1.Parameter;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobResult;
 import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.schedule.Delay;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.state.Entry;
-import dev.signalbox.core.registry.JobResult;
 import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -214,7 +214,8 @@ public record JobService(
       throw ApiErrors.badRequest("skip_missed applies only when a job is resumed");
     }
     return proposals
-        .propose(new RegistryCommand.PauseJob(job.name(), !request.getResume(), request.getSkipMissed()))
+        .propose(
+            new RegistryCommand.PauseJob(job.name(), !request.getResume(), request.getSkipMissed()))
         .thenCompose(
             decision -> done(decision, () -> brief(job).setPaused(!request.getResume()).build()));
   }

@@ -35,7 +35,8 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
         && (Datasource.all(task).anyMatch(sources::isFile)
             || (task.action() instanceof Action.Database database
                 && !database.sql().datasource().equals(Datasource.DEFAULT)
-                && Stream.of(database.sql().setup(), database.sql().text()).anyMatch(ATTACH.asPredicate())));
+                && Stream.of(database.sql().setup(), database.sql().text())
+                    .anyMatch(ATTACH.asPredicate())));
   }
 
   /** The worker's machine is the only one known to have the directory. */

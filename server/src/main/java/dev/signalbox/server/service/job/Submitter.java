@@ -62,7 +62,9 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
                     "a parameter in the concurrency key cannot have a variable in its default")));
       }
     }
-    JobSpec storable = job.withTasks(job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
+    JobSpec storable =
+        job.withTasks(
+            job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
     return rules.withChains(storable, valuesFor(job.name()));
   }
 }

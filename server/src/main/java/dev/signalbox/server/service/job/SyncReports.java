@@ -1,11 +1,11 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.api.v1.JobChange;
 import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
@@ -13,6 +13,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -20,7 +21,6 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.Upload;

@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.taskstate.SetTaskState;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.api.v1.ClearTaskStateRequest;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.ListTaskStatesResponse;
@@ -14,11 +12,13 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -80,8 +80,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     }
     TaskValues.check(request.getValuesMap(), ErrorCode.REQUEST_INVALID);
     change(
-        new SetTaskState(
-            key, request.getValuesMap(), Roles.author(caller, request.getAuthor())));
+        new SetTaskState(key, request.getValuesMap(), Roles.author(caller, request.getAuthor())));
     OwnWrites.await(replica);
     return message(states(key.job()).getOrDefault(key.task(), unset(key)));
   }

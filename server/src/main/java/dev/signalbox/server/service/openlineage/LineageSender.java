@@ -1,10 +1,10 @@
 package dev.signalbox.server.service.openlineage;
 
-import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.openlineage.LineageEvent;
 import dev.signalbox.core.openlineage.LineageOutbox;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.server.platform.config.OpenLineageConfig;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.raft.replica.ReplicatedState;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.service.output;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.server.store.output.OutputSource;
 import dev.signalbox.server.store.output.OutputSource.Located;
 import java.util.List;

@@ -1,10 +1,8 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.run.ApprovalOutcomes;
-import dev.signalbox.core.approval.AnswerApproval;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.auth.SessionRules;
@@ -12,9 +10,11 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.ApprovalOutcomes;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -84,13 +84,18 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     }
     Outcome outcome =
         answer.approved()
-            ? ApprovalOutcomes.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), FeatureLevel.CURRENT)
+            ? ApprovalOutcomes.approved(
+                approval.form(),
+                answer.inputs(),
+                answer.by(),
+                answer.reason(),
+                FeatureLevel.CURRENT)
             : ApprovalOutcomes.rejected(answer.by(), answer.reason());
     return run.task(task)
-            .last()
-            .filter(last -> last.state() == outcome.state())
-            .filter(last -> last.values().equals(outcome.values()))
-            .isPresent();
+        .last()
+        .filter(last -> last.state() == outcome.state())
+        .filter(last -> last.values().equals(outcome.values()))
+        .isPresent();
   }
 
   private void requireApprover(Caller caller, Run run, TaskSpec task) {
@@ -100,7 +105,8 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
         parent >= 0 && run.taskSpec(parent).action() instanceof Action.NestedJob nested
             ? nested.name()
             : run.spec().name();
-    List<String> by = task.action() instanceof Action.Approval approval ? approval.form().by() : List.of();
+    List<String> by =
+        task.action() instanceof Action.Approval approval ? approval.form().by() : List.of();
     if (by.isEmpty() || caller.equals(Caller.ANONYMOUS)) {
       Roles.require(caller, Role.RUNNER, job);
       return;

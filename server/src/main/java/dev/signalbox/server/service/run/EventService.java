@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.value.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.JobServiceGrpc;
@@ -12,11 +10,13 @@ import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
@@ -89,7 +89,9 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
       return false;
     }
     try {
-      if (on.condition().isEmpty() || on.holdsFor(job.spec(), Values.of(event.getFieldsMap()), jobs.replica().values()::variable)) {
+      if (on.condition().isEmpty()
+          || on.holdsFor(
+              job.spec(), Values.of(event.getFieldsMap()), jobs.replica().values()::variable)) {
         return true;
       }
       answer

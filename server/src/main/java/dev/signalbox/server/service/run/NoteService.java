@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.note.ChangeNote;
 import com.google.common.hash.Hashing;
 import dev.signalbox.api.v1.AddNoteRequest;
 import dev.signalbox.api.v1.DeleteNoteRequest;
@@ -11,10 +10,11 @@ import dev.signalbox.api.v1.NoteServiceGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.note.RunNotes;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -96,8 +96,7 @@ public record NoteService(RunFinder runs, Proposals proposals) {
   }
 
   private void change(RunNote note) {
-    Decision decision =
-        proposals.propose(new ChangeNote(note)).toCompletableFuture().join();
+    Decision decision = proposals.propose(new ChangeNote(note)).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }

@@ -1,14 +1,13 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.ValueNames;
-import dev.signalbox.core.value.Values;
 import static dev.signalbox.server.service.run.TaskSelections.rejected;
 
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
@@ -21,19 +20,20 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
-import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.retry.CopyIds;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.Roles;
@@ -98,7 +98,8 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(CopyIds.inherit(before, withDetails(build(rules).submission())));
+    return TaskSelections.checkSize(
+        CopyIds.inherit(before, withDetails(build(rules).submission())));
   }
 
   private Submission withDetails(Submission plain) {
@@ -370,7 +371,8 @@ final class Retries {
     if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
       throw rejected("params", "some tasks were generated from the old values" + advice);
     }
-    Optional<String> decided = PartialRetry.staleCondition(before, job, request.getParamsMap().keySet());
+    Optional<String> decided =
+        PartialRetry.staleCondition(before, job, request.getParamsMap().keySet());
     if (decided.isPresent()) {
       throw rejected(
           "params", "task " + decided.get() + " was skipped because of the old values" + advice);

@@ -1,11 +1,11 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.CompareRunsRequest;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.RunComparison;
 import dev.signalbox.api.v1.RunComparison.ValueChange;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;

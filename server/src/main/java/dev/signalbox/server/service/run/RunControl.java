@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.MarkRequest;
@@ -8,11 +7,12 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.ApiErrors;

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListTasksRequest;
 import dev.signalbox.api.v1.ListTasksResponse;
@@ -11,12 +10,13 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunSummary;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskGraph;
+import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;

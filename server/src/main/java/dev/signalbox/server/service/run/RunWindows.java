@@ -1,9 +1,9 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Quoting;
@@ -23,7 +23,10 @@ import java.util.function.Supplier;
 record RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
   /** The window of the time in {@code tick}, or else of the latest scheduled time. */
   Submission addTo(Submission asked, Schedule schedule) {
-    return schedule.isNone() ? asked : RunMetadata.inZone(withWindow(asked, schedule), ScheduleTimes.zoneRules(schedule), level.get());
+    return schedule.isNone()
+        ? asked
+        : RunMetadata.inZone(
+            withWindow(asked, schedule), ScheduleTimes.zoneRules(schedule), level.get());
   }
 
   private Submission withWindow(Submission asked, Schedule schedule) {

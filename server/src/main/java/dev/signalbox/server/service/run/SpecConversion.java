@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.expression.JobParameters;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.JobSpec;
@@ -10,7 +8,9 @@ import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.ResourceLimits;

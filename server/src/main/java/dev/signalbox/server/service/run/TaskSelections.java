@@ -1,20 +1,20 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.retry.EarlierResults;
-import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;

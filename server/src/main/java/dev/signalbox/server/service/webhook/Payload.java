@@ -1,16 +1,16 @@
 package dev.signalbox.server.service.webhook;
 
-import dev.signalbox.core.value.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.DeliverWebhookRequest;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.Webhook;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.server.rpc.ServiceException;
 import java.net.URLDecoder;
 import java.util.List;
@@ -86,8 +86,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
     Values.Builder fields = Values.NONE.edit();
     webhook
         .params()
-        .forEach(
-            (name, source) -> value(json, source).ifPresent(value -> fields.put(name, value)));
+        .forEach((name, source) -> value(json, source).ifPresent(value -> fields.put(name, value)));
     return new Item(id(json, position), fields.build());
   }
 

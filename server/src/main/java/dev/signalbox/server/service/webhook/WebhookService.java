@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.webhook;
 
-import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.JobParameters;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.DeliverWebhookRequest;
@@ -15,14 +13,16 @@ import dev.signalbox.core.auth.Rate;
 import dev.signalbox.core.auth.TokenBucket;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Webhook;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.platform.metrics.Scrape;
@@ -254,7 +254,8 @@ public final class WebhookService {
    */
   private boolean addEarlier(
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {
-    Submission same = RunMetadata.startedByWebhook(Submission.of(job.spec()).withRequestId(requestId));
+    Submission same =
+        RunMetadata.startedByWebhook(Submission.of(job.spec()).withRequestId(requestId));
     Optional<RunId> earlier = replica.read(state -> RequestLookup.run(state, same));
     earlier.ifPresent(
         run ->

@@ -1,9 +1,9 @@
 package dev.signalbox.server.store.archive;
 
-import dev.signalbox.core.setting.Settings;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.signalbox.core.backup.ArchiveOwner;
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.server.platform.bucket.Bucket;
 import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.platform.disk.ReadableFile;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.store.blob;
 
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.registry.JobRegistry;
-import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.files.Download;

@@ -1,8 +1,8 @@
 package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.rows.output.Frame;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.signalbox.server.transport.http;
 
-import dev.signalbox.core.text.JsonString;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Row;
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.text.JsonString;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package dev.signalbox.server.worker.session;
 
-import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.api.members.v1.Begin;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.worker.session.WorkerPort;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;

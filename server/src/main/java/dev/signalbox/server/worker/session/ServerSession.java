@@ -1,7 +1,5 @@
 package dev.signalbox.server.worker.session;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
@@ -15,12 +13,14 @@ import dev.signalbox.api.members.v1.WorkRequest;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.FileServiceGrpc;
-import dev.signalbox.core.queue.Capabilities;
-import dev.signalbox.core.queue.Capability;
-import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.DecisionCodec;
+import dev.signalbox.core.queue.Capabilities;
+import dev.signalbox.core.queue.Capability;
+import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Builds;
@@ -335,7 +335,9 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   @Override
   public CompletionStage<Decision> report(Command command) {
-    if (oldServer && command instanceof AttemptCommand.ReportEnded end && !end.datasets().isNone()) {
+    if (oldServer
+        && command instanceof AttemptCommand.ReportEnded end
+        && !end.datasets().isNone()) {
       // The server would fail to decode it, however often it is repeated.
       return CompletableFuture.completedStage(
           new Decision.Rejected(

@@ -10,15 +10,15 @@ import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.worker.session.WorkerPort;
 
 /** What a worker is told, as messages and back. */

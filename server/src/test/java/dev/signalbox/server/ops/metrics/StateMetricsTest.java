@@ -1,27 +1,27 @@
 package dev.signalbox.server.ops.metrics;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.platform.metrics.Metrics;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.List;
@@ -54,7 +54,9 @@ class StateMetricsTest {
   }
 
   private void register(List<String> names) {
-    apply(new RegistryCommand.ChangeJobs(names.stream().map(StateMetricsTest::scheduled).toList(), ""));
+    apply(
+        new RegistryCommand.ChangeJobs(
+            names.stream().map(StateMetricsTest::scheduled).toList(), ""));
   }
 
   private static JobChange scheduled(String name) {

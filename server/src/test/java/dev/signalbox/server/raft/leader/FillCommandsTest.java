@@ -1,10 +1,10 @@
 package dev.signalbox.server.raft.leader;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
 import java.util.List;
@@ -27,7 +27,8 @@ class FillCommandsTest {
 
     commands.choose(WORKERS.subList(2, 100));
 
-    assertThat(commands.current()).isEqualTo(new AttemptCommand.FillSlotsExcept(WORKERS.subList(0, 2)));
+    assertThat(commands.current())
+        .isEqualTo(new AttemptCommand.FillSlotsExcept(WORKERS.subList(0, 2)));
   }
 
   @Test

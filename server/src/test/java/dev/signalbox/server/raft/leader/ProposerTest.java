@@ -1,12 +1,12 @@
 package dev.signalbox.server.raft.leader;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.Log.Origin;

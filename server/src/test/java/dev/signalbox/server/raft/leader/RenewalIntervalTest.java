@@ -1,9 +1,9 @@
 package dev.signalbox.server.raft.leader;
 
-import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
 import java.time.Duration;

@@ -1,21 +1,21 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -74,7 +74,9 @@ class ChangeLogTest {
     log.append(1, apply(1, worker));
     var _ = reader.after(1);
 
-    log.append(2, apply(2, worker, new ClusterCommand.PassTime(), new AttemptCommand.FillSlots(List.of())));
+    log.append(
+        2,
+        apply(2, worker, new ClusterCommand.PassTime(), new AttemptCommand.FillSlots(List.of())));
     assertThat(waiter.await(Duration.ZERO)).isFalse();
 
     log.append(3, apply(3, new QueueCommand.SetQueue("etl/load", 2)));

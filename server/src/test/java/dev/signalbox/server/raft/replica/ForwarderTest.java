@@ -1,20 +1,20 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.access.ValueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.log.LogException.Kind;

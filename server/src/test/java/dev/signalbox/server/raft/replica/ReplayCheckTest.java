@@ -1,19 +1,19 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.store.history.HistoryArchive;
 import dev.signalbox.server.store.history.HistoryConfig;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;

@@ -1,12 +1,12 @@
 package dev.signalbox.server.security.rotation;
 
-import dev.signalbox.core.access.ValueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.SecretKeyRing;
 import dev.signalbox.core.token.SecretSeal;

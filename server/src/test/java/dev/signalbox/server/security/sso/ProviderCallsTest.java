@@ -1,7 +1,5 @@
 package dev.signalbox.server.security.sso;
 
-import dev.signalbox.core.setting.SettingCodec;
-import dev.signalbox.core.state.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,8 @@ import dev.signalbox.api.v1.ProviderSettings;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.setting.SettingCodec;
+import dev.signalbox.core.state.Entry;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.Tokens;
 import java.util.List;
@@ -85,7 +85,8 @@ final class ProviderCallsTest {
   @Test
   void theSecretIsStoredEncryptedAndStaysWithItsClient() {
     ProviderInfo info = sso.settings.set(sso.request().setClientSecret("s3cret").build());
-    assertThat(info.toString() + sso.store.replica().state().settings().all()).doesNotContain("s3cret");
+    assertThat(info.toString() + sso.store.replica().state().settings().all())
+        .doesNotContain("s3cret");
     var _ = sso.settings.set(sso.request().setKeepClientSecret(true).build());
     assertThat(deviceRequest().authorization()).isEqualTo("Basic c2lnbmFsYm94OnMzY3JldA==");
     provider.respond(

@@ -1,14 +1,14 @@
 package dev.signalbox.server.service.alert;
 
-import dev.signalbox.core.alert.AlertCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.registry.AlertEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

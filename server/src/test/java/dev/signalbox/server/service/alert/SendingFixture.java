@@ -1,14 +1,14 @@
 package dev.signalbox.server.service.alert;
 
-import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.server.platform.config.AlertConfig;
 import dev.signalbox.server.platform.config.MailConfig;
 import java.util.List;

@@ -1,8 +1,5 @@
 package dev.signalbox.server.service.openlineage;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.submission.RunCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,20 +7,23 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.openlineage.LineageOutbox;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.server.platform.config.OpenLineageConfig;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.alert.AlertSender;
@@ -118,7 +118,9 @@ final class LineageSenderTest implements AlertSender.Port {
                         "2026-01-31T00:00:00Z"))));
     apply(new AttemptCommand.AssignAttempt(id, 0, 1, WORKER));
     Run run = replica.state().run(id).orElseThrow();
-    apply(new AttemptCommand.ReportEnded(run.key(0, run.liveAttempt(0)), Outcome.exited(exitCode), 0, 0));
+    apply(
+        new AttemptCommand.ReportEnded(
+            run.key(0, run.liveAttempt(0)), Outcome.exited(exitCode), 0, 0));
   }
 
   private List<String> types() {

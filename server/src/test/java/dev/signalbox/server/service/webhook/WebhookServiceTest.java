@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.webhook;
 
-import dev.signalbox.core.submission.RunCommand;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,11 +10,12 @@ import dev.signalbox.api.v1.DeliverWebhookRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.machine.Command;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.Caller;

@@ -1,12 +1,12 @@
 package dev.signalbox.server.store.output;
 
-import dev.signalbox.core.setting.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.api.v1.LogWindow;
 import dev.signalbox.api.v1.ReadLogRequest;
 import dev.signalbox.core.backup.ArchiveOwner;
+import dev.signalbox.core.setting.Settings;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import dev.signalbox.server.store.archive.ArchivedObjects;
 import dev.signalbox.server.store.archive.MemoryBucket;

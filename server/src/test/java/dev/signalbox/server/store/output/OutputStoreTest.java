@@ -3,12 +3,12 @@ package dev.signalbox.server.store.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.RowPieces;
 import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.store.output.OutputSource.Located;
 import java.io.ByteArrayOutputStream;

@@ -2,11 +2,11 @@ package dev.signalbox.server.store.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.core.run.RunId;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.signalbox.e2e.cluster;
 
-import dev.signalbox.core.queue.QueueCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.members.v1.Held;
+import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.machine.Effect;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ThreeServers;

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.argo;
 
-import dev.signalbox.core.job.SqlSteps;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodSecurity;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs;

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.argo;
 
-import dev.signalbox.core.job.SqlSteps;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;

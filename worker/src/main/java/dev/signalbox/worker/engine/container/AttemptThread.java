@@ -1,7 +1,7 @@
 package dev.signalbox.worker.engine.container;
 
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.backoff.Backoff;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;

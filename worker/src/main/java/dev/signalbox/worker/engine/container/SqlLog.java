@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.container;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.sql.FrameLine;
 import dev.signalbox.worker.output.OutputWriter;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.fake;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
-import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;

@@ -1,11 +1,11 @@
 package dev.signalbox.worker.engine.fake;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.rows.output.Frame;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.fake.FakeScript.Step;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;

@@ -1,11 +1,11 @@
 package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.rows.output.FrameCodec;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.rows.sql.FrameLine;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.AttemptNotes.Progress;

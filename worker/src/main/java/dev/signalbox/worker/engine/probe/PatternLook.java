@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.probe;
 
-import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.user.OsUser;
 import java.io.IOException;
@@ -54,10 +54,7 @@ record PatternLook(Path pattern, String user) implements Look {
     }
     return new Seen(
         first.text(),
-        first
-            .end()
-            .map(
-                end -> end.with(end.values().with("paths", TypedValue.ofJson(all)))));
+        first.end().map(end -> end.with(end.values().with("paths", TypedValue.ofJson(all)))));
   }
 
   private List<String> matches() throws IOException {

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.probe;
 
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.Quoting;

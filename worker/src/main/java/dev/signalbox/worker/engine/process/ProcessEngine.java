@@ -47,8 +47,7 @@ public final class ProcessEngine extends SupervisedEngine {
         yield Launch.once(
             script.text().startsWith("#!") ? List.of(file) : List.of("/bin/sh", file), limits);
       }
-      default ->
-          throw new IllegalArgumentException("no process: " + order.task().action().kind());
+      default -> throw new IllegalArgumentException("no process: " + order.task().action().kind());
     };
   }
 

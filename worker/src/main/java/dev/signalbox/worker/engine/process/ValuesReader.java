@@ -1,13 +1,13 @@
 package dev.signalbox.worker.engine.process;
 
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.engine.Announcements;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.output.Mask;

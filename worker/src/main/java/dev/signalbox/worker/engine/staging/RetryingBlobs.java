@@ -1,7 +1,7 @@
 package dev.signalbox.worker.engine.staging;
 
-import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.backoff.Backoff;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.files.BlobPort;
 import java.io.IOException;
 import java.io.InterruptedIOException;

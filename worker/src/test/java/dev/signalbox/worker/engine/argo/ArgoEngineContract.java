@@ -1,11 +1,11 @@
 package dev.signalbox.worker.engine.argo;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.files.SharedDirectory;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.files.SharedDirectory;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.rows.output.Frame;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine.StopReason;
 import dev.signalbox.worker.engine.tck.Recorder;

@@ -3,11 +3,11 @@ package dev.signalbox.worker.engine.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.rows.output.Frame;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.tck.ProgramContract;

@@ -2,13 +2,13 @@ package dev.signalbox.worker.engine.staging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.files.BlobPort;

@@ -3,9 +3,9 @@ package dev.signalbox.worker.engine.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine.StopReason;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package dev.signalbox.worker.engine.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.StreamKind;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
