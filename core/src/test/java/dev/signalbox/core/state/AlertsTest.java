@@ -216,7 +216,7 @@ class AlertsTest {
     story.accept(channels(OPS, TEAM));
     keep("job");
     RunId run = story.submit("job");
-    story.accept(TransitionTableTest.away("job", 1));
+    story.accept(TransitionCases.away("job", 1));
     story.attempt(run, 0, AttemptState.FAILED);
     assertThat(box("ops").gathering().count(AlertEvent.FAILURE)).isEqualTo(1);
     assertThat(box("team").gathering().isEmpty()).isTrue();
@@ -251,7 +251,7 @@ class AlertsTest {
     story.accept(channels(OPS));
     end("job", AttemptState.FAILED);
     assertThat(story.state.alerts().failing()).hasSize(1);
-    story.accept(TransitionTableTest.away("job", 1));
+    story.accept(TransitionCases.away("job", 1));
     assertThat(story.state.alerts().failing()).isEmpty();
     assertThat(box("ops").gathering().isEmpty()).isFalse();
     story.accept(channels(TEAM));

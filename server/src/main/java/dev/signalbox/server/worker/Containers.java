@@ -15,6 +15,7 @@ import dev.signalbox.worker.engine.kubernetes.Pods;
 import dev.signalbox.worker.engine.kubernetes.Workload;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.engine.staging.StagingEngine;
+import dev.signalbox.worker.session.EngineKinds;
 import dev.signalbox.worker.session.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,9 +49,10 @@ public final class Containers {
       KubernetesEngine.Config engine = kubernetes(SqlContainers.NONE, run -> false);
       Pods pods = new Pods(engine.place(), cluster);
       worker.with(
-          List.of(Worker.POD),
+          List.of(EngineKinds.POD),
           staging.around(
-              Worker.POD, listener -> new KubernetesEngine(engine, pods, pods.single(), listener)));
+              EngineKinds.POD,
+              listener -> new KubernetesEngine(engine, pods, pods.single(), listener)));
     }
   }
 
@@ -70,9 +72,9 @@ public final class Containers {
     Optional<Workflows> argo = config.engines().argo().map(of -> new Workflows(of, pods, runs));
     Workload.Kind workflows = argo.isPresent() ? argo.get() : pods.single();
     worker.with(
-        List.of(Worker.POD),
+        List.of(EngineKinds.POD),
         staging.around(
-            Worker.POD, listener -> new KubernetesEngine(engine, pods, workflows, listener)));
+            EngineKinds.POD, listener -> new KubernetesEngine(engine, pods, workflows, listener)));
     return argo.map(all -> new Suspensions(all::suspend, all::isSuspended))
         .orElse(Suspensions.NONE);
   }
@@ -88,9 +90,9 @@ public final class Containers {
               config.outputMax().value(),
               sql);
       worker.with(
-          List.of(Worker.CONTAINER),
+          List.of(EngineKinds.CONTAINER),
           staging.around(
-              Worker.CONTAINER, listener -> new DockerEngine(engine, keepers, listener)));
+              EngineKinds.CONTAINER, listener -> new DockerEngine(engine, keepers, listener)));
     }
   }
 

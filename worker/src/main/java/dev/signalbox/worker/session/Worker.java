@@ -6,7 +6,6 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -22,7 +21,6 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
-import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -56,12 +54,6 @@ import org.slf4j.LoggerFactory;
 public final class Worker implements WorkerPort, AttemptListener {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
   private static final long RETRY_MS = 200;
-
-  /** The kind of all tasks in containers, whatever they do there. */
-  public static final String CONTAINER = "container";
-
-  /** The same for those that are to run on Kubernetes. */
-  public static final String POD = "pod";
 
   /** A start waits so long for its end, which then tells of both: short attempts are many. */
   private static final long START_REPORT_MS = 10;
@@ -299,9 +291,8 @@ public final class Worker implements WorkerPort, AttemptListener {
       ended(attempt.key(), noPlace(attempt), 0, 0);
       return;
     }
-    Run run = attempt.run();
     AttemptKey key = attempt.key();
-    TaskSpec spec = attempt.policy().applyUmask(run.taskSpec(attempt.task()));
+    TaskSpec spec = attempt.policy().applyUmask(attempt.run().taskSpec(attempt.task()));
     TaskSecrets secrets = context.opening().apply(attempt.secrets());
     TaskSource source = new TaskSource(attempt, secrets);
     Optional<String> problem =
@@ -313,18 +304,13 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      Resolver resolver = run.resolver(attempt.task());
-      Map<String, String> params = resolver.values().encoded();
-      TaskSpec task =
-          RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
-              .withEnv(resolver.environment(spec, secrets.values()));
-      var output = context.files().file(key, attempt.task());
+      AttemptOrder order = resolvedOrder(attempt, spec, secrets);
       assign(attempt, place);
       masks.add(place, key, source.masked());
       deadlines.begin(key, timeoutMs(attempt));
       place.start(
           source
-              .applyTo(new AttemptOrder(key, run.spec().name(), task, params, output))
+              .applyTo(order)
               .withPolicy(attempt.policy())
               .withLease(period)
               .withLogTimes(attempt.logTimes())
@@ -339,6 +325,18 @@ public final class Worker implements WorkerPort, AttemptListener {
       String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
       ended(key, Outcome.failed(message), 0, 0);
     }
+  }
+
+  private AttemptOrder resolvedOrder(Held attempt, TaskSpec spec, TaskSecrets secrets)
+      throws IOException, ExpressionException {
+    Run run = attempt.run();
+    Resolver resolver = run.resolver(attempt.task());
+    Map<String, String> params = resolver.values().encoded();
+    TaskSpec task =
+        RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
+            .withEnv(resolver.environment(spec, secrets.values()));
+    var output = context.files().file(attempt.key(), attempt.task());
+    return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }
 
   /** Of the attempt, or of its whole run if that is shorter and ends the task; 0 for none. */
@@ -364,40 +362,13 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private @Nullable Engine placeOf(Held attempt) {
-    return engines.get(kind(attempt));
-  }
-
-  private static String kind(Held attempt) {
-    TaskSpec task = attempt.run().taskSpec(attempt.task());
-    if (Engines.isInPod(task)) {
-      return POD;
-    }
-    if (Engines.isInContainer(task)) {
-      return CONTAINER;
-    }
-    return switch (task.action()) {
-      // RunnerScript turns these into scripts.
-      case Action.Python _, Action.Dbt _ -> "command";
-      case Action.Command _,
-          Action.Script _,
-          Action.Sync _,
-          Action.Sql _,
-          Action.Copy _,
-          Action.Fake _,
-          Action.Approval _,
-          Action.Until _,
-          Action.Delay _,
-          Action.Probe _,
-          Action.DatasetWait _ ->
-          task.action().kind();
-      // The state machine runs these, so no engine has their kind.
-      case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
-    };
+    return engines.get(EngineKinds.of(attempt));
   }
 
   private static Outcome noPlace(Held attempt) {
     return Outcome.failed(
-        ErrorCode.ENGINE_NOT_FOUND, "this worker cannot run tasks of kind " + kind(attempt));
+        ErrorCode.ENGINE_NOT_FOUND,
+        "this worker cannot run tasks of kind " + EngineKinds.of(attempt));
   }
 
   private static Engine.StopReason reason(StopCause cause) {

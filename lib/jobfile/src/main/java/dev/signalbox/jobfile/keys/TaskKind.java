@@ -12,22 +12,22 @@ import java.util.stream.Stream;
  * reference page all follow this table.
  */
 public enum TaskKind {
-  COMMAND(TaskKeys.COMMAND, "", "", Group.PROGRAM, "", "datasource"),
-  SCRIPT(TaskKeys.SCRIPT, "", "", Group.PROGRAM, "", "datasource"),
-  DETACHED_JOB(TaskKeys.JOB, "", "wait: false", Group.CALL, "", ""),
-  NESTED_JOB(TaskKeys.JOB, "", "", Group.CALL, "repeat on-timeout", ""),
-  PYTHON(TaskKeys.PYTHON, "", "", Group.PROGRAM, "requirements params", ""),
-  DBT(TaskKeys.DBT, "", "", Group.PROGRAM, "requirements params", ""),
-  SQL(TaskKeys.SQL, "", "", Group.PROGRAM, "setup parallel retry into", "container"),
-  LOAD(TaskKeys.LOAD, "", "", Group.PROGRAM, "into", "container"),
-  FAKE(TaskKeys.FAKE, "", "", Group.PROGRAM, "", "datasource container"),
-  QUERY(TaskKeys.WAIT_FOR, "sql", "", Group.QUERY, "", "container"),
-  DELAY(TaskKeys.WAIT_FOR, "delay", "", Group.DELAY, "", "runs-on"),
-  TIME(TaskKeys.WAIT_FOR, "time", "", Group.WAIT, "", ""),
-  APPROVAL(TaskKeys.WAIT_FOR, "approval", "", Group.WAIT, "", ""),
-  DATASET_WAIT(TaskKeys.WAIT_FOR, "dataset", "", Group.WAIT, "", ""),
-  URL(TaskKeys.WAIT_FOR, "url", "", Group.WAIT, "", ""),
-  FILE(TaskKeys.WAIT_FOR, "file", "", Group.WAIT, "", "");
+  COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "", "datasource"),
+  SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "", "datasource"),
+  DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "", ""),
+  NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "repeat on-timeout", ""),
+  PYTHON(TaskKeys.PYTHON, "", Group.PROGRAM, "requirements params", ""),
+  DBT(TaskKeys.DBT, "", Group.PROGRAM, "requirements params", ""),
+  SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container"),
+  LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container"),
+  FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container"),
+  QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container"),
+  DELAY(TaskKeys.WAIT_FOR, "delay", Group.DELAY, "", "runs-on"),
+  TIME(TaskKeys.WAIT_FOR, "time", Group.WAIT, "", ""),
+  APPROVAL(TaskKeys.WAIT_FOR, "approval", Group.WAIT, "", ""),
+  DATASET_WAIT(TaskKeys.WAIT_FOR, "dataset", Group.WAIT, "", ""),
+  URL(TaskKeys.WAIT_FOR, "url", Group.WAIT, "", ""),
+  FILE(TaskKeys.WAIT_FOR, "file", Group.WAIT, "", "");
 
   /** The keys that every kind accepts. */
   public static final List<String> COMMON =
@@ -59,28 +59,21 @@ public enum TaskKind {
   }
 
   private final String action;
-  private final String target;
-  private final String option;
+  private final String selector;
   private final Group group;
   private final String keys;
   private final String notInherited;
 
   /**
-   * @param target the key inside {@code wait-for} that selects it, or empty
-   * @param option the task's key and value that select it, or empty
+   * @param selector what tells it from other kinds with that action: a key inside {@code wait-for},
+   *     or a key and value of the task; or empty
    * @param more the keys that it accepts besides those of its group
    * @param notInherited the keys that it accepts, but does not get from {@code defaults}
    */
   TaskKind(
-      Key<TaskSpec, ?> action,
-      String target,
-      String option,
-      Group group,
-      String more,
-      String notInherited) {
+      Key<TaskSpec, ?> action, String selector, Group group, String more, String notInherited) {
     this.action = action.name();
-    this.target = target;
-    this.option = option;
+    this.selector = selector;
     this.group = group;
     this.keys = " " + group.keys + " " + more + " ";
     this.notInherited = " " + notInherited + " ";
@@ -92,12 +85,13 @@ public enum TaskKind {
         .filter(kind -> task.has(kind.action))
         .filter(
             kind ->
-                kind.option.isEmpty()
+                kind != DETACHED_JOB
                     || task.node("wait")
                         .filter(node -> node.text().equalsIgnoreCase("false"))
                         .isPresent())
         // A wait without a target is read as one for a file, which then reports it.
-        .filter(kind -> kind.target.isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target))
+        .filter(
+            kind -> kind.target().isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target()))
         .findFirst();
   }
 
@@ -128,14 +122,12 @@ public enum TaskKind {
 
   /** The key inside {@code wait-for} that selects it, or empty. */
   public String target() {
-    return target;
+    return action.equals(TaskKeys.WAIT_FOR.name()) ? selector : "";
   }
 
   /** How a job file selects it, such as {@code wait-for: delay}. */
   public String title() {
-    return action
-        + (target.isEmpty() ? "" : ": " + target)
-        + (option.isEmpty() ? "" : ", " + option);
+    return selector.isEmpty() ? action : action + (target().isEmpty() ? ", " : ": ") + selector;
   }
 
   public boolean accepts(Key<TaskSpec, ?> key) {

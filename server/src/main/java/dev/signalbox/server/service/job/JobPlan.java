@@ -2,13 +2,11 @@ package dev.signalbox.server.service.job;
 
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
-import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
-import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -29,7 +27,6 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
 import dev.signalbox.core.validation.DefaultEngines;
-import dev.signalbox.core.validation.Variables;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
@@ -44,7 +41,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What must change so that the kept jobs are as some documents say. */
@@ -181,34 +177,12 @@ final class JobPlan {
    * later.
    */
   JobPlan warn(SharedValues values) {
-    Set<String> lacking = new TreeSet<>();
-    Set<String> variables = new TreeSet<>();
+    MissingValues missing = new MissingValues(values);
     for (String job : names) {
-      Stream.concat(
-              afterwards(job).stream().flatMap(spec -> Variables.expected(spec).stream()),
-              eventVariables(job).stream())
-          .map(name -> FullName.in(FullName.namespace(job), name))
-          .filter(name -> values.variable(name).isEmpty())
-          .forEach(variables::add);
-      afterwards(job).stream()
-          .flatMap(spec -> spec.tasks().stream())
-          .flatMap(task -> SecretReferences.names(task).stream())
-          .map(name -> FullName.in(FullName.namespace(job), name))
-          .filter(name -> values.get(SharedValue.Kind.SECRET, name).isEmpty())
-          .forEach(lacking::add);
+      afterwards(job).ifPresent(spec -> missing.addTasks(job, spec));
+      missing.addVariables(job, eventVariables(job));
     }
-    lacking.stream()
-        .limit(PROBLEMS_TOLD)
-        .forEach(
-            name ->
-                answer.addWarnings(
-                    "there is no secret "
-                        + name
-                        + " yet, but tasks use it; set it with: signalbox secret set "
-                        + name));
-    variables.stream()
-        .limit(PROBLEMS_TOLD)
-        .forEach(name -> answer.addWarnings(Variables.missing(name)));
+    answer.addAllWarnings(missing.warnings(PROBLEMS_TOLD));
     wanted.values().forEach(this::warnOfMove);
     wanted.keySet().stream()
         .filter(name -> RunId.parse(FullName.name(name)).isPresent())
