@@ -17,7 +17,7 @@ from signalbox.errors import ConversionWarning, InvalidRequest, SignalboxError
 
 Mode = Literal["append", "replace", "merge"]
 
-# The server's hidden companion of a value, which holds its type. See ValueType.java.
+# The server's hidden companion of a value, which holds its type. See Values.java.
 _TYPE_PREFIX = "_sb_type_"
 
 

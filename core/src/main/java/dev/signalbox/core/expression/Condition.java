@@ -148,15 +148,19 @@ public sealed interface Condition {
       case Literal(TypedValue value) -> value;
       case Reference(Expression expression) -> operand(expression, names);
       case Not(Condition inner) -> truth(!inner.holds(names));
-      case Binary(Operator operator, Condition left, Condition right) ->
-          truth(
-              switch (operator) {
-                case AND -> left.holds(names) && right.holds(names);
-                case OR -> left.holds(names) || right.holds(names);
-                default ->
-                    new Comparison(left.value(names), right.value(names), names.scope().level())
-                        .holds(operator);
-              });
+      case Binary binary -> truth(evaluate(binary, names));
+    };
+  }
+
+  private static boolean evaluate(Binary binary, Resolver names) throws ExpressionException {
+    Condition left = binary.left();
+    Condition right = binary.right();
+    return switch (binary.operator()) {
+      case AND -> left.holds(names) && right.holds(names);
+      case OR -> left.holds(names) || right.holds(names);
+      default ->
+          new Comparison(left.value(names), right.value(names), names.scope().level())
+              .holds(binary.operator());
     };
   }
 

@@ -38,10 +38,11 @@ class ReferenceMatrixTest {
   /**
    * A value of each type.
    *
-   * @param same another spelling that is equal only if the type is known
-   * @param other a value that is unequal and, if the type has an order, greater
+   * <p>{@code same} is another spelling that is equal only if the type is known
+   *
+   * <p>{@code other} is a value that is unequal and, if the type has an order, greater
    */
-  private enum Sample {
+  enum Sample {
     TEXT("007", "\"007\"", "'007'", "'7'"),
     INTEGER("007", "7", "'7'", "'10'"),
     NUMBER("1.50", "1.50", "'1.5'", "'10'"),
@@ -80,7 +81,7 @@ class ReferenceMatrixTest {
     }
   }
 
-  private enum Name {
+  enum Name {
     PARAMETER("params.p"),
     NESTED_PARAMETER("params.p"),
     APPROVAL_INPUT("tasks.ask.p"),
@@ -108,7 +109,7 @@ class ReferenceMatrixTest {
   }
 
   /** The keys of the task, with {@code @} for the reference or the condition. */
-  private enum Place {
+  enum Place {
     IF("script: x, if: @"),
     UNTIL("script: x, repeat: {until: @, at-most: 1}"),
     EVENT(""),
@@ -211,7 +212,7 @@ class ReferenceMatrixTest {
     }
   }
 
-  private record Cell(Name name, Sample sample, Place place) {
+  record Cell(Name name, Sample sample, Place place) {
     private String prefix() {
       return name == Name.NESTED_PARAMETER ? "outer." : "";
     }
