@@ -132,6 +132,7 @@ nav:
       - Jobs:
           - reference/job-file.md
           - reference/test-file.md
+          - reference/values.md
           - reference/schedules.md
           - reference/files.md
           - reference/python.md
@@ -159,6 +160,7 @@ nav:
       - repository/CONTRIBUTING.md
       - repository/ARCHITECTURE.md
       - adr/README.md
+      - development/subsystems.md
       - development/simulation.md
       - development/fuzzing.md
       - development/argo.md

@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Compares the two operands of a {@link Condition}. docs/guides/graphs.md states the rules. */
+/** Compares the two operands of a {@link Condition}. docs/reference/values.md states the rules. */
 record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
   /** A number, but more likely a short commit hash. */
   private static final Pattern HEXADECIMAL = Pattern.compile("[0-9]+[eE][0-9]+");

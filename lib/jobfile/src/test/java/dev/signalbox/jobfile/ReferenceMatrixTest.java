@@ -36,11 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ReferenceMatrixTest {
   /**
-   * A value of each type.
-   *
-   * <p>{@code same} is another spelling that is equal only if the type is known
-   *
-   * <p>{@code other} is a value that is unequal and, if the type has an order, greater
+   * A value of each type. {@code same} is another spelling that is equal only if the type is known,
+   * and {@code other} is unequal and, if the type has an order, greater.
    */
   enum Sample {
     TEXT("007", "\"007\"", "'007'", "'7'"),

@@ -1,5 +1,10 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -113,6 +118,51 @@ public enum TaskKind {
       case Action.DatasetWait _ -> DATASET_WAIT;
       case Action.Probe probe -> probe.url().isEmpty() ? FILE : URL;
     };
+  }
+
+  /** Reads the action. The target of a wait is read later, because it depends on the settings. */
+  public Action read(Fields fields, Fields job, String namespace) {
+    return switch (this) {
+      case COMMAND -> command(fields);
+      case SCRIPT -> new Action.Script(TaskKeys.SCRIPT.get(fields));
+      case PYTHON, DBT -> PythonKeys.read(fields, job);
+      case SQL, QUERY -> sql(fields);
+      case LOAD -> CopySpec.LOAD;
+      case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
+      case NESTED_JOB, DETACHED_JOB -> call(fields, namespace);
+      case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
+    };
+  }
+
+  private static Action command(Fields fields) {
+    Optional<List<String>> argv = TaskKeys.COMMAND.find(fields);
+    if (argv.isPresent() && (argv.get().isEmpty() || argv.get().getFirst().isEmpty())) {
+      TaskKeys.COMMAND.reject(fields, "must start with a program name");
+    }
+    return argv.map(ActionCodec::ofCommand).orElse(new Action.Script(""));
+  }
+
+  private static Action sql(Fields fields) {
+    return new Action.Sql(
+        fields.holds(TaskKeys.SQL.name(), YamlNode.Mapping.class)
+            ? "-- The program is in a file."
+            : fields.text(TaskKeys.SQL.name(), Bounds.PROGRAM_BYTES_MAX).orElse(""),
+        TaskKeys.DATASOURCE.get(fields),
+        TaskKeys.SETUP.get(fields),
+        TaskKeys.PARALLEL.get(fields),
+        TaskKeys.RETRY.get(fields).equals("statement"));
+  }
+
+  private static Action call(Fields fields, String namespace) {
+    if (TaskKeys.WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
+      TaskKeys.WHEN.reject(
+          fields,
+          "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
+    }
+    String name = FullName.in(namespace, TaskKeys.JOB.get(fields));
+    return TaskKeys.WAIT.get(fields)
+        ? new Action.NestedJob(name, TaskKeys.params(fields))
+        : new Action.DetachedJob(name, TaskKeys.params(fields));
   }
 
   /** The key that holds its action. */

@@ -85,7 +85,7 @@ final class TaskReader {
   void readDefaults(Fields job) {
     int before = job.problems().count();
     Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
-    program(settings(TaskSpec.of("defaults", sql(fields)), fields, TaskKind.SQL), fields);
+    program(settings(TaskSpec.of("defaults", TaskKind.SQL.read(fields, job, namespace)), fields, TaskKind.SQL), fields);
     if (job.problems().count() == before) {
       defaults = fields;
       defaultEnv = variables(fields);
@@ -117,7 +117,7 @@ final class TaskReader {
     TaskKind read = kind == null ? TaskKind.SCRIPT : kind;
     TaskSpec task =
         settings(
-            TaskSpec.of(name, kind == null ? INVALID : action(kind, fields, job)), fields, read);
+            TaskSpec.of(name, kind == null ? INVALID : kind.read(fields, job, namespace)), fields, read);
     if (read.accepts(TaskKeys.ENV)) {
       task = program(task, fields);
     }
@@ -246,51 +246,6 @@ final class TaskReader {
         Condition.problem(condition, false).flatMap(_ -> Condition.problem(condition, true));
     problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
-  }
-
-  /** The target of a wait is read after the task's settings. */
-  private Action action(TaskKind kind, Fields fields, Fields job) {
-    return switch (kind) {
-      case COMMAND -> command(fields);
-      case SCRIPT -> new Action.Script(SCRIPT.get(fields));
-      case PYTHON, DBT -> PythonKeys.read(fields, job);
-      case SQL, QUERY -> sql(fields);
-      case LOAD -> CopySpec.LOAD;
-      case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
-      case NESTED_JOB, DETACHED_JOB -> call(fields);
-      case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
-    };
-  }
-
-  private static Action command(Fields fields) {
-    Optional<List<String>> argv = COMMAND.find(fields);
-    if (argv.isPresent() && (argv.get().isEmpty() || argv.get().getFirst().isEmpty())) {
-      COMMAND.reject(fields, "must start with a program name");
-    }
-    return argv.map(ActionCodec::ofCommand).orElse(INVALID);
-  }
-
-  private static Action sql(Fields fields) {
-    return new Action.Sql(
-        fields.holds(SQL.name(), YamlNode.Mapping.class)
-            ? "-- The program is in a file."
-            : fields.text(SQL.name(), Bounds.PROGRAM_BYTES_MAX).orElse(""),
-        TaskKeys.DATASOURCE.get(fields),
-        TaskKeys.SETUP.get(fields),
-        TaskKeys.PARALLEL.get(fields),
-        TaskKeys.RETRY.get(fields).equals("statement"));
-  }
-
-  private Action call(Fields fields) {
-    if (WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
-      WHEN.reject(
-          fields,
-          "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
-    }
-    String name = FullName.in(namespace, JOB.get(fields));
-    return TaskKeys.WAIT.get(fields)
-        ? new Action.NestedJob(name, TaskKeys.params(fields))
-        : new Action.DetachedJob(name, TaskKeys.params(fields));
   }
 
   private static void rejectAny(Fields fields, List<Key<TaskSpec, ?>> keys, String predicate) {
