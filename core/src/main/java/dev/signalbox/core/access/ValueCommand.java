@@ -38,7 +38,7 @@ public sealed interface ValueCommand extends Command {
   /**
    * Replaces the ciphertext of a secret, or of its retired values, after a key rotation.
    *
-   * @param version of the value that was read. If it has changed since, nothing happens
+   * @param version the version that was read; if the value has changed since, nothing happens
    */
   record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)
       implements ValueCommand {

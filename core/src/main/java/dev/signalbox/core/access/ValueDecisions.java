@@ -6,7 +6,7 @@ import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
 import java.util.Optional;
 
-/** Secrets and variables, which are set and deleted one at a time. */
+/** Decides changes to secrets, variables and data sources, one value at a time. */
 public final class ValueDecisions {
   private ValueDecisions() {}
 

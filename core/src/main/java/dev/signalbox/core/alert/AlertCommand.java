@@ -8,7 +8,7 @@ import dev.signalbox.core.machine.Command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Alert channels, and what the leader reports about them. */
+/** Commands that configure alert channels and record deliveries and server outages. */
 public sealed interface AlertCommand extends Command {
   /** Sets the channels of the configuration file. */
   record ConfigureAlerts(List<AlertChannel> channels) implements AlertCommand {
@@ -38,7 +38,7 @@ public sealed interface AlertCommand extends Command {
     }
   }
 
-  /** The leader finds that a server is down, or no longer down. */
+  /** The leader reports that a server is down or has recovered. */
   record ReportServer(String server, boolean down, String detail) implements AlertCommand {
     private static final int TAG = 36;
 

@@ -4,7 +4,7 @@ import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import java.util.List;
 
-/** What is to be told to people, and what became of it. */
+/** Decides which alerts to send, and records the results of their delivery. */
 public final class AlertDecisions {
   private AlertDecisions() {}
 
@@ -23,7 +23,7 @@ public final class AlertDecisions {
     return step.accepted();
   }
 
-  /** Closes the messages that are due. */
+  /** Closes the alert messages that are due, so that the leader can send them. */
   public static void close(Step<? extends AlertView> step) {
     Alerts alerts = step.state().alerts();
     if (alerts.nextDueMs() <= step.state().timeMs()) {

@@ -15,7 +15,7 @@ import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.Task;
 import java.util.Optional;
 
-/** Opens and answers approvals. The server that takes an answer checks who may give it. */
+/** Opens and answers approvals. The server that receives an answer checks authorization. */
 public final class ApprovalDecisions {
   private ApprovalDecisions() {}
 

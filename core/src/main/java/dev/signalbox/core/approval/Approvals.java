@@ -28,7 +28,7 @@ public final class Approvals {
         && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent();
   }
 
-  /** The question with its references replaced; as written if one has no value. */
+  /** The question with its references resolved, or as written if a reference has no value. */
   public static String question(Action.Approval approval, Resolver resolver) {
     try {
       return resolver.text(approval.question());
@@ -52,7 +52,7 @@ public final class Approvals {
                 .anyMatch(inner -> isOrContains(inner, jobs, seen)));
   }
 
-  /** The missing approval that a mark of the task would skip, or let later tasks overtake. */
+  /** The missing approval that marking the task would skip, or let downstream tasks bypass. */
   public static Optional<String> bypassedByMark(Run run, int task, TaskState mark, JobLookup jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
     affected.set(task);
@@ -70,7 +70,7 @@ public final class Approvals {
         .findFirst();
   }
 
-  /** Whether an approval has ended without success, and not by its own condition. */
+  /** Whether an approval ended without success, unless its own condition skipped it. */
   private static boolean isWithheld(Run run, int task) {
     Task ended = run.task(task);
     return ended.state().failure()

@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** Assigns ready tasks to workers, and starts the kinds that need none. */
+/** Assigns ready tasks to workers, and starts the kinds of task that need no worker. */
 final class Assignments {
-  /** Bounds one entry's work for tasks that take no slot. The rest is assigned with the next. */
+  /** The most slotless tasks that one log entry assigns. The next entry assigns the rest. */
   private static final int WAITS_MAX = 1_000;
 
   private Assignments() {}

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Assignments by the leader, and reports of workers. */
 public sealed interface AttemptCommand extends Command {
-  /**
-   * Assigns one task. It names the number that the attempt will get, so a repeat changes nothing.
-   */
+  /** Assigns one task. The command includes the attempt number, so a duplicate changes nothing. */
   record AssignAttempt(RunId run, int task, int attempt, WorkerId worker)
       implements AttemptCommand {
     private static final int TAG = 3;
@@ -32,8 +30,8 @@ public sealed interface AttemptCommand extends Command {
   }
 
   /**
-   * Assigns ready tasks to the free slots of these workers. The leader ends each entry with it, so
-   * that a task starts in the entry that makes it ready.
+   * Assigns ready tasks to the free slots of these workers. The leader ends each log entry with
+   * this command, so that a task starts in the entry that makes it ready.
    */
   record FillSlots(List<WorkerId> workers) implements AttemptCommand {
     private static final int TAG = 10;
@@ -62,7 +60,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** Why an attempt does not run yet. */
+  /** Reports why an attempt has not started yet. */
   record ReportWaiting(AttemptKey key, String why) implements AttemptCommand {
     private static final int TAG = 30;
 
@@ -76,7 +74,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** The child tasks of a live attempt that have changed. */
+  /** Reports the changed child tasks of a live attempt. */
   record ReportChildren(AttemptKey key, List<ChildTask> children) implements AttemptCommand {
     private static final int TAG = 44;
 
@@ -103,7 +101,7 @@ public sealed interface AttemptCommand extends Command {
   /**
    * An attempt has ended, and none of its processes is alive.
    *
-   * @param startedMs when it started, if that may not have been reported; else 0
+   * @param startedMs the start time if it may not have been reported yet, otherwise 0
    * @param random 0 to 1, for the jitter of a retry
    */
   record ReportEnded(
@@ -116,7 +114,7 @@ public sealed interface AttemptCommand extends Command {
       this(key, outcome, startedMs, random, DatasetReport.NONE);
     }
 
-    /** For a cluster or server below level 4. */
+    /** A copy without the output size, for a cluster or server below feature level 4. */
     public ReportEnded withoutOutputBytes() {
       return new ReportEnded(key, outcome.withOutputBytes(0), startedMs, random, datasets);
     }
@@ -138,7 +136,7 @@ public sealed interface AttemptCommand extends Command {
     private static final int TAG = 8;
     private static final int HANDING_OVER = 31;
 
-    /** As older logs have it, whose replay must decide as it did then: pods are lost, too. */
+    /** The form in older logs, whose replay must not change: attempts in pods are also lost. */
     public LoseWorker(WorkerId worker, double random) {
       this(worker, random, false);
     }

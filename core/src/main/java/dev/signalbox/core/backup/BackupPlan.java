@@ -8,7 +8,7 @@ import dev.signalbox.core.setting.Settings;
 import java.util.List;
 
 /**
- * Where and when the cluster writes backups, and to whom they are encrypted.
+ * Where and when the cluster writes backups, and which keys encrypt them.
  *
  * @param location a bucket's URL or a directory; may be empty
  * @param cron empty without a schedule

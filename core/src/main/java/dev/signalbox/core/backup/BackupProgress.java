@@ -6,13 +6,13 @@ import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.setting.Settings;
 
 /**
- * The last backups. Each time is the wall time at which one began, or 0.
+ * The latest backups. Each time is the wall time at which a backup started, or 0 if none did.
  *
- * @param lastMs of the last complete backup, including downloads
+ * @param lastMs the start of the last complete backup, including downloads
  * @param lastLocation empty for a download
- * @param triedMs of the last scheduled backup
- * @param storedMs of the last complete backup by the {@link BackupPlan}
- * @param error why a backup by the plan has failed since then; may be empty
+ * @param triedMs the start of the last scheduled backup
+ * @param storedMs the start of the last complete backup under the {@link BackupPlan}
+ * @param error why a backup under the plan has failed since then; may be empty
  */
 public record BackupProgress(
     long lastMs, String lastLocation, long triedMs, long storedMs, String error)
@@ -37,12 +37,12 @@ public record BackupProgress(
     return new BackupProgress(lastMs, lastLocation, triedMs, storedMs, why);
   }
 
-  /** A backup by the plan is complete. */
+  /** Records a completed backup under the {@link BackupPlan}. */
   public BackupProgress stored(long timeMs, String location) {
     return new BackupProgress(timeMs, location, triedMs, timeMs, "");
   }
 
-  /** Any other backup is complete. */
+  /** Records a completed backup outside the plan, such as a download. */
   public BackupProgress taken(long timeMs, String location) {
     return new BackupProgress(timeMs, location, triedMs, storedMs, error);
   }

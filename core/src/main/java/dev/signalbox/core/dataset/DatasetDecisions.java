@@ -37,9 +37,7 @@ public final class DatasetDecisions {
     return step.accepted();
   }
 
-  /**
-   * A repeated request gets {@link Decision.Existing} with the update's number in place of a run's.
-   */
+  /** A duplicate request gets {@link Decision.Existing} with the update's number as the run id. */
   private static Decision announce(
       Step<? extends DatasetView> step, DatasetRequest.Announce request) {
     DatasetView state = step.state();
@@ -69,7 +67,7 @@ public final class DatasetDecisions {
     return step.accepted();
   }
 
-  /** Records what a successful attempt has reported, before its task ends. */
+  /** Records the datasets that a successful attempt reported, before its task ends. */
   public static void reported(
       Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
     report.updates().forEach(content -> produce(step, run, task, content));
@@ -159,7 +157,7 @@ public final class DatasetDecisions {
     return dataset.last();
   }
 
-  /** A job has been changed, paused or deleted. */
+  /** Updates the dataset state of a job that was changed, paused or deleted. */
   public static void jobChanged(Step<? extends DatasetView> step, String name, JobRegistry before) {
     Datasets datasets = step.state().datasets();
     RegisteredJob job = step.state().jobs().get(name).orElse(null);

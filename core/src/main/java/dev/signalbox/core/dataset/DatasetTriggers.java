@@ -25,21 +25,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the runs of jobs with datasets in {@code on}. A run and the removal of its updates from
- * the inbox are one command.
+ * Starts the runs of jobs with datasets in {@code on}. One command both starts a run and removes
+ * its updates from the inbox.
  */
 public final class DatasetTriggers {
   private static final int REASONS_MAX = 10;
 
   private DatasetTriggers() {}
 
-  /** Adds an update to the inboxes. The run is null for an outside caller. */
+  /** Adds an update to the inboxes of the jobs it triggers. The run is null if it is external. */
   static void deliver(Step<? extends DatasetView> step, DatasetUpdate update, @Nullable Run run) {
     DatasetView state = step.state();
     List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
     for (String name : state.lineage().jobsOf(update.dataset(), DatasetEdge.Kind.ON)) {
       RegisteredJob job = state.jobs().get(name).orElseThrow();
-      // Also an update that starts nothing can complete a window that others wait for.
+      // Even an update that starts no run can complete a window that other updates wait for.
       Inbox inbox = state.datasets().inbox(name).withDue(true);
       boolean own =
           run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
@@ -75,8 +75,8 @@ public final class DatasetTriggers {
   }
 
   /**
-   * Starts the job's next run, and returns whether it did. Without room in the cluster, the inbox
-   * stays due.
+   * Starts the job's next run, and returns whether it did. If the cluster has no capacity, the
+   * inbox stays due.
    */
   public static boolean startNext(Step<? extends DatasetView> step, String name) {
     DatasetView state = step.state();
@@ -123,7 +123,7 @@ public final class DatasetTriggers {
     return true;
   }
 
-  /** The zone of the job's own schedule, or else of the scheduled job whose window it has. */
+  /** The time zone of the job's schedule, or else of the scheduled job that set its window. */
   private static Optional<TimeZoneRules> zoneOf(
       DatasetView state, String job, Match match, Inbox inbox) {
     List<String> producers =
@@ -152,7 +152,7 @@ public final class DatasetTriggers {
     return inbox.live().size() >= Math.max(1, job.limits().atMost());
   }
 
-  /** Whether a run that has updated one input of a window is still to update another. */
+  /** Whether a run that has updated one input of a window has yet to update another. */
   private static boolean isBeingRewritten(DatasetView state, Match match, Inbox inbox) {
     if (match.window() == null || match.required().size() == 1) {
       return false;
@@ -172,7 +172,7 @@ public final class DatasetTriggers {
                                 && TaskDatasets.produces(run, task).anyMatch(unchanged::contains)));
   }
 
-  /** A producer has ended without an update, which a run may have waited for. */
+  /** Marks inboxes as due when a producer ends: a run may have waited for it, update or not. */
   static void recheck(Step<? extends DatasetView> step, String dataset) {
     step.state().lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
         .map(step.state().datasets()::inbox)
@@ -180,7 +180,7 @@ public final class DatasetTriggers {
         .forEach(inbox -> DatasetsChanged.store(step, inbox.withDue(true)));
   }
 
-  /** Two runs for one window would write the same data. */
+  /** Whether a live run is in the match's window. Two such runs would write the same data. */
   private static boolean repeatsLiveRun(Match match, Inbox inbox) {
     DataWindow window = match.window();
     return window != null
@@ -189,15 +189,15 @@ public final class DatasetTriggers {
                 run -> !run.failed() && run.window() != null && window.includes(run.window()));
   }
 
-  /** The reasons of a registered job, for the thread that applies commands. */
+  /** Why the job's trigger has not started a run. Only for the thread that applies commands. */
   public static List<String> reasons(DatasetView state, String name) {
     RegisteredJob job = state.jobs().get(name).orElseThrow();
     return reasons(job, state.datasets(), state.lineage(), lackingRoom(state, job));
   }
 
   /**
-   * Says why the job's trigger has not started a further run. Empty if it has no trigger. For any
-   * thread.
+   * Explains why the job's trigger has not started another run. Empty if the job has no trigger.
+   * Any thread may call this.
    *
    * @param room the result of {@link #lackingRoom}
    */
@@ -235,7 +235,7 @@ public final class DatasetTriggers {
     return reasons;
   }
 
-  /** What a due run of the job waits for. Needs the state's lock. */
+  /** Describes the capacity that a due run of the job waits for. Requires the state's lock. */
   public static String lackingRoom(DatasetView state, RegisteredJob job) {
     return state.liveRuns() >= StateView.LIVE_RUNS_MAX
         ? "room below the cluster's limit of live runs"
@@ -246,7 +246,7 @@ public final class DatasetTriggers {
             .orElse("room in its queue " + job.spec().queue());
   }
 
-  /** The first dataset that the job's pending updates wait for. For any thread. */
+  /** The first dataset that the job's pending updates wait for. Any thread may call this. */
   public static Optional<String> waitsFor(RegisteredJob job, Datasets datasets, Lineage lineage) {
     Inbox inbox = datasets.inbox(job.name());
     return inbox.pending().isEmpty()

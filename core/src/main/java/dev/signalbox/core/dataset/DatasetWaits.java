@@ -30,8 +30,8 @@ public final class DatasetWaits {
   }
 
   /**
-   * Ends the wait if its dataset is ready. The fields of the latest update for its window are its
-   * outputs.
+   * Ends the wait if its dataset is ready. The fields of the latest update for the run's window
+   * become the task outputs.
    */
   public static void check(Step<? extends DatasetView> step, TaskRef ref) {
     Run run = step.state().run(new RunId(ref.run())).orElse(null);
@@ -77,8 +77,8 @@ public final class DatasetWaits {
   }
 
   /**
-   * The failure of a scheduled time that would otherwise wait forever, because its window starts
-   * before the dataset's first.
+   * The failure message for a tick that would otherwise wait forever, because its window starts
+   * before the dataset's first window.
    */
   static Optional<String> tooEarly(DatasetView state, String dataset, Tick tick) {
     return DataWindow.of(tick)
@@ -102,8 +102,8 @@ public final class DatasetWaits {
   }
 
   /**
-   * Describes the upstream work that is still to change a job's datasets for a time of its
-   * backfill. It does not wait for past data that nobody is producing.
+   * Describes the upstream work that has yet to update a job's datasets for a tick of its backfill.
+   * A backfill does not wait for past data that no job is producing.
    */
   static Optional<String> inProgress(DatasetView state, RegisteredJob job, Tick tick) {
     Dependency overlap = new Dependency(tick, true);

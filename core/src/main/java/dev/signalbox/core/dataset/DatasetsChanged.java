@@ -3,7 +3,7 @@ package dev.signalbox.core.dataset;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
 
-/** A record was stored or removed. */
+/** A dataset record was stored or removed. */
 public record DatasetsChanged(DatasetRecord record, boolean removed) implements Event {
   static void store(Step<?> step, DatasetRecord record) {
     step.emit(new DatasetsChanged(record, false));

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Alerts once when a dataset exceeds a job's maximum age, and once when it is fresh again. */
 public final class FreshnessAlerts {
-  /** Bounds the work of one entry. The rest is due with the next. */
+  /** The most freshness limits that one log entry handles. The next entry handles the rest. */
   private static final int LIMITS_MAX = 1_000;
 
   private FreshnessAlerts() {}

@@ -16,10 +16,10 @@ import java.util.function.Predicate;
 /**
  * What a worker must know about the rest of the run to move the files of one task.
  *
- * @param inputs the artifacts that the task receives, each after those that it may replace
+ * @param inputs the artifacts that the task receives; a later one may overwrite an earlier one
  * @param inPlace whether all of them were written in the task's own directory on its own worker
- * @param upstream all upstream tasks that have passed on files, received or not
- * @param outputNames the task outputs that later tasks read. One that names a file passes it on.
+ * @param upstream all upstream tasks with artifacts, whether or not this task receives them
+ * @param outputNames the task outputs that later tasks read; a file that one names is an artifact
  */
 public record FilePlan(
     List<Artifact> inputs,
@@ -74,13 +74,13 @@ public record FilePlan(
             .equals(run.task(producer).last().map(Attempt::worker));
   }
 
-  /** Empty for {@link #NONE}. */
+  /** Encodes the plan. The result is empty for {@link #NONE}. */
   public byte[] toBytes() {
     ByteWriter out = new ByteWriter(64);
     if (!equals(NONE)) {
       Artifact.write(inputs, out);
       out.bool(inPlace).strings(upstream, upstream.size()).strings(outputNames, outputNames.size());
-      // Workers of release 0.3.0 read no further, and its servers write no more.
+      // The format of release 0.3.0 ends here: its workers and servers ignore or omit the rest.
       shared.write(out);
     }
     return out.toByteArray();

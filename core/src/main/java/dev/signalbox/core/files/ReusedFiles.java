@@ -15,15 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Files of a reused task in a directory that outlives its run. If one was written between that run
- * and the retry, it probably belongs to another run.
+ * Files of a reused task in a directory that outlives its run. A file written between that run and
+ * the retry probably belongs to another run.
  *
  * @param path a declared artifact, or else the value of an output
  * @param fromMs when the task's run ended
  * @param toMs when the retry was submitted
  */
 public record ReusedFiles(String task, String path, boolean declared, long fromMs, long toMs) {
-  /** Those that a task would read in its working directory. */
+  /** The reused files that a task would read in its working directory. */
   static List<ReusedFiles> of(Run run, int task, List<Artifact> inputs) {
     TaskSpec reader = run.taskSpec(task);
     if (run.submission().origin().reuse() == null

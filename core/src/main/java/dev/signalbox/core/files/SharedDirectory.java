@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * @param assetsIn the job's directory, if it has the originals of the task's assets; else empty
  * @param assetsListed whether the job file names its assets by path, so that a missing original was
  *     deleted. Inline assets never had one.
- * @param sequential whether the run is one chain of tasks, so that none runs beside another
+ * @param sequential whether the run is one chain of tasks, so that no tasks run in parallel
  * @param rivals parallel tasks that declare an artifact which this task receives from another one
  */
 public record SharedDirectory(
@@ -46,8 +46,8 @@ public record SharedDirectory(
   /**
    * A parallel task that writes where an upstream task has written.
    *
-   * @param sameJob both are in different runs of nested jobs, so that they also write the same
-   *     names below a directory
+   * @param sameJob whether both are the same task in different calls of nested jobs, so that they
+   *     also write the same file names within a directory
    */
   public record Rival(String pattern, String producer, String task, boolean sameJob) {}
 
@@ -167,7 +167,7 @@ public record SharedDirectory(
                 .bool(each.sameJob()));
     out.varint(reused.size());
     reused.forEach(each -> each.write(out));
-    // Workers of release 0.4.0 read no further, and its servers write no more.
+    // The format of release 0.4.0 ends here: its workers and servers ignore or omit the rest.
     out.bool(assetsListed);
   }
 

@@ -25,7 +25,7 @@ public final class ActionCodec {
   private static final int SQL_WITH_SETUP = 5;
   private static final int JOB = 6;
 
-  /** Not an action: precedes one, with the name of the nested job's task. */
+  /** Not an action: this tag precedes one, and carries the name of the nested job's task. */
   static final int PARENT = 7;
 
   private static final int PROBE = 8;
@@ -115,7 +115,7 @@ public final class ActionCodec {
     return rest;
   }
 
-  /** The action of a loop whose items have this one. Below level 5 it repeats their options. */
+  /** The action of a loop over this item action. Below level 5 it copies the item's options. */
   public static Action.Loop loopOf(Action item, FeatureLevel level) {
     return new Action.Loop(level.has(Feature.TYPED_VALUES) ? Map.of() : options(item));
   }
@@ -172,7 +172,7 @@ public final class ActionCodec {
         : new Action.Command(argv);
   }
 
-  /** The arguments of a kind that the log and the API have as a command. */
+  /** The arguments of an action that the log and the API represent as a command. */
   public static Optional<List<String>> command(Action action) {
     return Optional.ofNullable(
         switch (action) {

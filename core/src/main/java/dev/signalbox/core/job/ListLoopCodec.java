@@ -31,7 +31,7 @@ final class ListLoopCodec {
           name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
       return name.substring(0, Math.max(0, dot));
     }
-    // These kinds have no environment, so only the first dot of their own name is left.
+    // These kinds have no environment, so the loop's name ends at the first dot of their own name.
     return task.action() instanceof Action.JobCall || task.action() instanceof Action.Wait
         ? name.substring(0, Math.max(0, name.indexOf('.', task.parent().length() + 1)))
         : "";

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The part of a SQL program that one task runs. A server turns a program with {@code TO RUN} into a
  * chain of tasks; each SQL task has the whole text, and its stage in an environment variable.
  *
- * @param runs how many TO RUN statements precede it
+ * @param runs the number of TO RUN statements before this stage
  */
 public record RunStage(Kind kind, int runs) {
   public static final String VARIABLE = "SIGNALBOX_TO_RUN_STAGE";
@@ -17,7 +17,7 @@ public record RunStage(Kind kind, int runs) {
   /** The program's working directory, for a stage that exchanges files in a private one. */
   public static final String WORKDIR_VARIABLE = "SIGNALBOX_TO_RUN_WORKDIR";
 
-  /** On the last task: the earlier ones, with commas, whose task outputs it repeats. */
+  /** On the last task: the earlier tasks whose outputs it repeats, separated by commas. */
   public static final String EARLIER_VARIABLE = "SIGNALBOX_TO_RUN_EARLIER";
 
   /** On a container task: the SQL task whose data source the worker passes to it. */
@@ -26,12 +26,12 @@ public record RunStage(Kind kind, int runs) {
   /** The file with the selected rows. */
   public static final String INPUT_VARIABLE = "SIGNALBOX_TO_RUN_INPUT";
 
-  /** The files for the INTO tables, with commas. */
+  /** The files for the INTO tables, separated by commas. */
   public static final String OUTPUT_VARIABLE = "SIGNALBOX_TO_RUN_OUTPUT";
 
   public static final String IMAGE_VARIABLE = "SQLFLOW_TO_RUN_IMAGE";
 
-  /** Stands for the image's own command, because a task's command cannot be empty. */
+  /** A placeholder for the image's own command, because a task's command cannot be empty. */
   public static final Action IMAGE_COMMAND = new Action.Command(List.of("(the image's command)"));
 
   /** What a stage does. */
@@ -62,7 +62,7 @@ public record RunStage(Kind kind, int runs) {
     return Optional.of(new RunStage(Kind.valueOf(words[0]), Integer.parseInt(words[1])));
   }
 
-  /** Whether the task is one of a chain. */
+  /** Whether the task is part of a TO RUN chain. */
   public static boolean isInChain(TaskSpec task) {
     return task.env().containsKey(VARIABLE) || task.env().containsKey(IMAGE_VARIABLE);
   }

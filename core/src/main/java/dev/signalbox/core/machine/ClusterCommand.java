@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Commands about time and the feature level, which concern all features. */
 public sealed interface ClusterCommand extends Command {
-  /** Does what is due by the entry's time. */
+  /** Processes everything that is due at the log entry's time, such as timers and ticks. */
   record PassTime() implements ClusterCommand {
     private static final int TAG = 6;
 
@@ -18,8 +18,8 @@ public sealed interface ClusterCommand extends Command {
   }
 
   /**
-   * The wall clock was set, or the machine has slept. The clock is now so far ahead of the time of
-   * entries, or behind if negative. A timer that is running keeps its remaining time.
+   * Records that the wall clock was set or the machine slept. The clock is {@code aheadMs} ahead of
+   * log entry time, or behind if negative. Running timers keep their remaining time.
    */
   record SetClock(long aheadMs) implements ClusterCommand {
     private static final int TAG = 11;
@@ -30,7 +30,7 @@ public sealed interface ClusterCommand extends Command {
     }
   }
 
-  /** Every server and worker supports this level. It applies from the next command on. */
+  /** Raises the feature level, from the next command on. All servers and workers support it. */
   record RaiseLevel(FeatureLevel level) implements ClusterCommand {
     private static final int TAG = 33;
 

@@ -8,7 +8,7 @@ import dev.signalbox.core.level.Feature;
  * Each feature declares its own commands, whose encoding starts with a tag that is never reused.
  */
 public interface Command {
-  /** Writes the tag and the fields, and marks what is new with {@link ByteWriter#uses}. */
+  /** Writes the tag and the fields, and declares required features with {@link ByteWriter#uses}. */
   void write(ByteWriter out);
 
   /** The command inside a {@link Forwarded}; any other command is returned as it is. */
@@ -27,7 +27,7 @@ public interface Command {
       implements Command {
     public static final int TAG = 40;
 
-    /** The most that the wrapper adds to the encoded command. */
+    /** The maximum size that the wrapper adds to the encoded command. */
     public static final int OVERHEAD_BYTES = 32;
 
     public Forwarded {

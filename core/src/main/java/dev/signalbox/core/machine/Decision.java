@@ -5,31 +5,30 @@ import dev.signalbox.core.run.RunId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What came of a command. */
+/** The result of a command. */
 public sealed interface Decision {
   /**
-   * It changed something, or there was nothing left to change.
+   * The command changed the state, or there was nothing left to change.
    *
    * @param events in the order they happened
-   * @param effects to be told to the world by the leader
-   * @param run the run it was about, as it is now; null if it was about none
-   * @param ended the runs that it ended: they are no longer part of the state
+   * @param effects the instructions that the leader must send to workers
+   * @param run the command's run after the change; null if the command concerns no run
+   * @param ended the runs that the command ended, which are no longer part of the state
    */
   record Accepted(List<Event> events, List<Effect> effects, @Nullable Run run, List<Run> ended)
       implements Decision {}
 
-  /** A submission whose request id was used before, with the same body: that run stands for it. */
+  /** A duplicate submission: the same request id and body already created this run. */
   record Existing(RunId run) implements Decision {}
 
   /**
-   * It changed nothing.
+   * The command changed nothing.
    *
-   * @param reason why
-   * @param detail the value it was about, for people
+   * @param detail the offending value or a message, for display to users
    */
   record Rejected(Reason reason, String detail) implements Decision {}
 
-  /** Why a command changes nothing. Members tell each other the ordinals: add at the end only. */
+  /** Why a command was rejected. Servers exchange the ordinals, so only append constants. */
   enum Reason {
     UNKNOWN_RUN,
     REQUEST_CONFLICT,
@@ -42,35 +41,35 @@ public sealed interface Decision {
     TASK_NOT_READY,
     STALE_FENCE,
     UNKNOWN_JOB,
-    /** It is not at the version that the change expects. */
+    /** The job is not at the version that the command expects. */
     JOB_CHANGED,
     TOO_MANY_JOBS,
     UNKNOWN_BACKFILL,
     BACKFILL_ENDED,
-    /** Another one has some of its ticks. */
+    /** Another backfill covers some of the same ticks. */
     BACKFILL_OVERLAPS,
-    /** A run of one of its ticks is live. */
+    /** One of the backfill's ticks already has a live run. */
     TICK_LIVE,
     TOO_MANY_BACKFILLS,
-    /** A job would come after one that is not there, or after itself. */
+    /** A job would call a missing job, wait for a missing or unscheduled one, or form a cycle. */
     JOB_ORDER,
     UNKNOWN_TASK,
-    /** It runs, or has ended: nobody can decide for it any more. */
+    /** The task is running or has ended, so it can no longer be marked. */
     TASK_BEGUN,
-    /** It waits in its queue, and its tasks ask for different workers: nobody can decide yet. */
+    /** The run is queued and its tasks need different workers, so no task can be marked yet. */
     RUN_QUEUED,
-    /** A secret or a variable. */
+    /** The secret, variable or data source does not exist. */
     UNKNOWN_VALUE,
     TOO_MANY_VALUES,
-    /** Runs are in it. */
+    /** The queue still has live runs. */
     QUEUE_USED,
     TOO_MANY_QUEUES,
-    /** A run would lack a variable that its job names; the detail says it all. */
+    /** A variable that the job references is missing; the detail is the whole message. */
     NO_VARIABLE,
-    /** As many runs of the job go on or wait as may, and it wants no other to wait. */
+    /** The job is at its concurrency limit, and is configured to refuse further runs. */
     JOB_FULL,
     TOO_MANY_NAMESPACES,
-    /** It cannot run on the default engine of its queue; the detail says why. */
+    /** A task cannot run on the default engine of its queue; the detail says why. */
     WRONG_ENGINE,
     /** The command needs a higher feature level; the detail says which. */
     FEATURE_LEVEL,

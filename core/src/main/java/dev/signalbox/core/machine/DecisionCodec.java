@@ -11,8 +11,8 @@ import dev.signalbox.core.run.RunId;
 import java.util.List;
 
 /**
- * The bytes of a decision, for a member that asked another one for it: what came of the command,
- * without the events and effects, which every member has from the log itself.
+ * Encodes a decision for the server that forwarded the command. Events and effects are omitted,
+ * because every server derives them from the log.
  */
 public final class DecisionCodec {
   private static final int ACCEPTED = 1;
@@ -44,7 +44,7 @@ public final class DecisionCodec {
   /**
    * Reads what {@link #encode} wrote.
    *
-   * @throws MalformedException if the bytes are no decision
+   * @throws MalformedException if the bytes are not a valid decision
    */
   public static Decision decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

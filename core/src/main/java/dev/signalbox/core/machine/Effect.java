@@ -13,22 +13,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the world must be told. At least once; idempotent by the attempt's key, which holds the
- * fence.
+ * An instruction for a worker. Delivery is at least once; the attempt's key, which includes the
+ * fence, makes it idempotent.
  */
 public sealed interface Effect {
   AttemptKey key();
 
   WorkerId worker();
 
-  /** What follows from an event. */
+  /** The effect that an event causes, if any. */
   static Optional<Effect> of(RunEvent event, Run after) {
     return switch (event) {
       case RunEvent.AttemptAssigned e -> Optional.of(start(after, e.task()));
       case RunEvent.AttemptStopRequested e -> Optional.of(stop(after, e.task()));
       case RunEvent.AttemptEnded e -> {
         Attempt attempt = after.task(e.task()).last().orElseThrow();
-        // Who forgets an attempt removes its pod.
+        // Forgetting an attempt deletes its pod, which the next attempt must be able to adopt.
         yield Adoption.isHandedOver(attempt)
             ? Optional.empty()
             : Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));
@@ -37,7 +37,7 @@ public sealed interface Effect {
     };
   }
 
-  /** What is due for a live attempt, whatever was told before. */
+  /** The effects that a live attempt needs, whether or not they were already sent. */
   static List<Effect> due(Run run, int task) {
     List<Effect> effects = new ArrayList<>(2);
     Attempt attempt = run.liveAttempt(task);
@@ -61,13 +61,13 @@ public sealed interface Effect {
     return new StopAttempt(run.key(task, attempt), attempt.worker(), attempt.stop(), graceMs);
   }
 
-  /** The worker must start it; {@code task} is its index. */
+  /** Tells the worker to start the attempt; {@code task} is the task's index. */
   record StartAttempt(AttemptKey key, int task, WorkerId worker) implements Effect {}
 
-  /** The worker must stop it. */
+  /** Tells the worker to stop the attempt. */
   record StopAttempt(AttemptKey key, WorkerId worker, StopCause cause, long graceMs)
       implements Effect {}
 
-  /** Its end is recorded: the worker need not remember it. */
+  /** Tells the worker that the attempt's end is recorded, so that it can discard the attempt. */
   record ForgetAttempt(AttemptKey key, WorkerId worker) implements Effect {}
 }

@@ -2,7 +2,7 @@ package dev.signalbox.core.machine;
 
 import dev.signalbox.core.run.RunEvent;
 
-/** A change of the state, which changes in no other way. Each feature declares its own events. */
+/** A state change. Only events change the state, and each feature declares its own. */
 public interface Event {
   record OfRun(RunEvent event) implements Event {}
 }

@@ -14,13 +14,13 @@ import java.util.function.Supplier;
  * sessions of the Raft dissertation, section 6.3, with one session for each server process.
  */
 public final class ForwardedOutcomes {
-  /** Beyond this, the session that has been idle the longest is dropped. */
+  /** Above this limit, the least recently used session is dropped. */
   public static final int SESSIONS_MAX = 256;
 
   private static final Decision ACCEPTED =
       new Decision.Accepted(List.of(), List.of(), null, List.of());
 
-  /** In the order of their last use. */
+  /** The sessions by sender, least recently used first. */
   private final SequencedMap<Long, Session> sessions = new LinkedHashMap<>();
 
   private static final class Session {
@@ -41,7 +41,7 @@ public final class ForwardedOutcomes {
       return earlier;
     }
     Decision decision = decide.get();
-    // Rejections too: a late copy must not succeed after the client has seen it fail.
+    // Rejections are stored too: a late copy must not succeed after the client saw it fail.
     session.outcomes.put(command.sequence(), withoutEvents(submits, decision));
     return decision;
   }

@@ -72,7 +72,7 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
                             .formatted(number, FeatureLevel.CURRENT.number()))));
   }
 
-  /** The cluster's level now. */
+  /** The cluster's current level. */
   public FeatureLevel latest() {
     return raises.isEmpty() ? first : raises.getLast().level();
   }

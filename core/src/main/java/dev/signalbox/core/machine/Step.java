@@ -12,7 +12,7 @@ import dev.signalbox.core.validation.Variables;
 import java.util.function.Consumer;
 
 /**
- * One command while it is decided. Its events change the state at once, so the next rule sees them.
+ * The context for deciding one command. Events apply immediately, so the next rule sees them.
  *
  * @param <S> the part of the state that the deciding feature reads
  */
@@ -35,9 +35,9 @@ public interface Step<S extends StateView> {
   RunId submit(Submission submission, Variables variables);
 
   /**
-   * Starts a run that no client has asked for. If it lacks a variable, it fails.
+   * Starts a run that no client submitted. The run fails if a variable is missing.
    *
-   * @param begun gets the run before it can end, which may be at once
+   * @param begun receives the run's id before the run can end, which may happen immediately
    */
   RunId submit(Submission submission, Consumer<RunId> begun);
 
@@ -46,7 +46,7 @@ public interface Step<S extends StateView> {
 
   Decision accepted();
 
-  /** With the run that the command was about, as it is now or as it has ended. */
+  /** Accepts the command, and includes its run in the current or final state. */
   Decision accepted(RunId id);
 
   static Decision rejected(Decision.Reason reason, String detail) {

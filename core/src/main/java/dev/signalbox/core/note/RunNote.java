@@ -8,10 +8,10 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
 
 /**
- * A user's note on a run. Finished runs are not in the state, so it repeats two facts of its run.
+ * A user's note on a run. Finished runs leave the state, so the note copies two fields of its run.
  *
  * @param job the run's full name, whose namespace the note counts against
- * @param runCreatedMs retention cannot delete the run until this time has expired
+ * @param runCreatedMs retention cannot delete the run until this creation time is old enough
  * @param id unique within the run
  * @param text empty in the command that deletes the note
  */
@@ -31,7 +31,7 @@ public record RunNote(
     return new RunNote(run, job, runCreatedMs, id, author, timeMs, "");
   }
 
-  /** Its size in memory, roughly. */
+  /** The note's approximate size in memory. */
   long bytes() {
     return (long) OVERHEAD_BYTES + job.length() + Bounds.bytes(author) + Bounds.bytes(text);
   }

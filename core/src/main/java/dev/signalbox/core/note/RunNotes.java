@@ -29,7 +29,7 @@ public final class RunNotes {
   private final Map<String, Long> namespaceBytes = new TreeMap<>();
   private long bytes;
 
-  /** Oldest first. */
+  /** The run's notes, oldest first. */
   public List<RunNote> of(RunId run) {
     return byRun.getOrDefault(run, List.of());
   }
@@ -38,7 +38,7 @@ public final class RunNotes {
     return of(run).stream().filter(note -> note.id().equals(id)).findFirst();
   }
 
-  /** In the order of their runs. */
+  /** All notes, ordered by run id. */
   public Stream<RunNote> all() {
     return byRun.values().stream().flatMap(List::stream);
   }

@@ -18,7 +18,7 @@ public sealed interface LineageCommand extends Command {
     }
   }
 
-  /** The events before this number are done. If {@code dropped}, the last of them was given up. */
+  /** Acknowledges the events before {@code next}. If {@code dropped}, the last was not sent. */
   record LineageSent(long next, boolean dropped) implements LineageCommand {
     private static final int TAG = 48;
 

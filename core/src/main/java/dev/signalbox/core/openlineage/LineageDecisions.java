@@ -39,7 +39,7 @@ public final class LineageDecisions {
     return step.accepted();
   }
 
-  /** Follows an event of the run. */
+  /** Adds lineage events to the outbox if the run event started or ended the run. */
   public static void after(Step<? extends LineageView> step, RunEvent event, Run run) {
     LineageOutbox outbox = step.state().lineageOutbox();
     if (!outbox.isEnabled() || !(event instanceof RunEvent.RunStarted || run.state().terminal())) {
@@ -47,7 +47,7 @@ public final class LineageDecisions {
     }
     Optional<DatasetUse> reported = outbox.reportedBy(run.id());
     boolean fits = outbox.hasRoomFor(run.id());
-    // OpenLineage requires a START, also of a run that ends in its queue.
+    // OpenLineage requires a START event, even for a run that ends while it is queued.
     if (fits && reported.isEmpty()) {
       add(
           step,

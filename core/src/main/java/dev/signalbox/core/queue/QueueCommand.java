@@ -40,7 +40,7 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** A worker has checked what the policies need of its machine. */
+  /** Reports which capabilities that policies require the worker's machine has. */
   record ReportCapabilities(WorkerId worker, Capabilities capabilities) implements QueueCommand {
     private static final int TAG = 50;
 
@@ -81,8 +81,8 @@ public sealed interface QueueCommand extends Command {
   }
 
   /**
-   * A queue of the configuration file, unless a user has set it. Concurrency 0 removes it once it
-   * is empty.
+   * Sets a queue from the configuration file, unless a user has set it. Concurrency 0 removes the
+   * queue once it is empty.
    */
   record ConfigureQueue(String name, int concurrency) implements QueueCommand {
     private static final int TAG = 9;
@@ -107,7 +107,7 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** Sets the engines for tasks that name none. */
+  /** Sets the default engines, for tasks that do not specify one. */
   record ConfigureEngines(DefaultEngines engines) implements QueueCommand {
     private static final int TAG = 32;
 

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Which queues there are, and how many of their runs may go on at a time. */
+/** Decides changes to queues, workers, pools and namespace weights. */
 public final class QueueDecisions {
-  /** A choice of what runs next looks at each queue in which something waits. */
+  /** Limits the number of queues, because placement scans every queue with waiting work. */
   public static final int QUEUES_MAX = 10_000;
 
-  /** Of namespaces that want something or weigh more than others. */
+  /** No custom weight can be set once this many namespaces have live runs or a custom weight. */
   static final int WEIGHTS_MAX = 10_000;
 
   private QueueDecisions() {}

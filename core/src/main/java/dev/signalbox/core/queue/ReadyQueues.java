@@ -76,7 +76,7 @@ public final class ReadyQueues {
         .toList();
   }
 
-  /** The counts of the namespaces that have live runs or their own weight. */
+  /** The counts of the namespaces that have live runs or a custom weight. */
   public List<NamespaceCounts> namespaceCounts() {
     return namespaces().all().stream().map(NamespaceLine::counts).toList();
   }

@@ -1,11 +1,11 @@
 package dev.signalbox.core.reason;
 
 /**
- * Why a run, or one of its tasks, is where it is.
+ * Explains the current state of a run or one of its tasks.
  *
- * @param task its name; empty for the run itself
- * @param text for people
- * @param untilMs when it goes on by itself, wall time of the leader; 0 if that is not known
- * @param routine the task runs, or waits for other tasks of its run
+ * @param task the task's name; empty for the run itself
+ * @param text the explanation for users
+ * @param untilMs when the wait ends on its own, in the leader's wall time; 0 if unknown
+ * @param routine whether the task is just running, or waiting for other tasks of its run
  */
 public record Reason(String task, String text, long untilMs, boolean routine) {}

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Says of a live run what it waits for. */
+/** Explains what a live run is waiting for. */
 public final class Reasons {
-  /** Of a list of names in a sentence. */
+  /** The maximum number of names that one message lists. */
   private static final int NAMES_MAX = 5;
 
   private final State state;
@@ -142,7 +142,7 @@ public final class Reasons {
         .distinct();
   }
 
-  /** What tasks lack that may start; the same for all of them. */
+  /** Explains why ready tasks have no slot. The text is the same for all, so it is cached. */
   private String slot() {
     if (slot.isEmpty()) {
       slot = findSlot();

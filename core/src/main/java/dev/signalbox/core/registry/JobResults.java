@@ -7,7 +7,7 @@ import dev.signalbox.core.run.Run;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The last success of each registered job. It is replicated state, because the history forgets runs
+ * The last success of each registered job. It is replicated state, because the history deletes runs
  * and differs between servers. No decision depends on it. Any thread may read it.
  */
 public final class JobResults {

@@ -24,7 +24,7 @@ public sealed interface RegistryCommand extends Command {
       return changes.stream().anyMatch(change -> change.definition() != null);
     }
 
-    /** How many of them are new. */
+    /** The number of jobs that the command creates. */
     public long added() {
       return changes.stream().filter(c -> c.version() == 0 && c.definition() != null).count();
     }
@@ -35,7 +35,7 @@ public sealed interface RegistryCommand extends Command {
     }
   }
 
-  /** Pauses or resumes a job. With {@code skipMissed}, a resumed job runs no time of the past. */
+  /** Pauses or resumes a job. With {@code skipMissed}, a resumed job skips its missed ticks. */
   record PauseJob(String job, boolean paused, boolean skipMissed) implements RegistryCommand {
     private static final int TAG = 15;
     private static final int RESUME_SKIPPING = 49;

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Changes of the jobs that the cluster keeps: all of a command or nothing of it. */
+/** Decides changes to registered jobs. Each command applies atomically. */
 public final class RegistryDecisions {
   private RegistryDecisions() {}
 
@@ -70,7 +70,7 @@ public final class RegistryDecisions {
     return step.accepted();
   }
 
-  /** A lost attempt may still send its commit, after a later attempt has applied a newer one. */
+  /** Rejects stale syncs: a lost attempt may send its commit after a newer one was applied. */
   private static boolean isCurrent(RegistryView state, GitSource source) {
     int version = state.jobs().get(source.sync()).map(job -> job.latest().number()).orElse(-1);
     return state
@@ -81,7 +81,7 @@ public final class RegistryDecisions {
         .isPresent();
   }
 
-  /** Nobody has let them go on: without their job, which is paused, they would. */
+  /** Cancels the runs that a paused job holds back. Deleting the job would otherwise start them. */
   private static void cancelHeld(Step<? extends RegistryView> step, String job) {
     RegistryView state = step.state();
     if (state.jobs().isPaused(job)) {

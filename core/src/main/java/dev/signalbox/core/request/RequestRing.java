@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Request ids in the order of their time, in a ring, with a table to find them by. There may be
- * millions, so each is five longs and two places in the table, and no object.
+ * A ring buffer of request ids in time order, with a hash table for lookup. There may be millions,
+ * so each id takes five longs and two table slots instead of an object.
  */
 public final class RequestRing {
   private static final int LONGS = 5;
@@ -14,7 +14,7 @@ public final class RequestRing {
   private final long rememberedMs;
   private long[] ring = new long[16 * LONGS];
 
-  // Places in the ring, counted from 1, each as near as possible to where its hash belongs.
+  // A hash table with linear probing. Each slot holds a ring position plus 1, or 0 if empty.
   private int[] table = new int[32];
   private int first;
   private int size;
@@ -34,7 +34,7 @@ public final class RequestRing {
         : Optional.of(entry(place - 1)).filter(entry -> entry.timeMs() + rememberedMs > nowMs);
   }
 
-  /** The newest one. Of two with the same id, this one is found from now on. */
+  /** Appends the newest entry. Lookups then find it instead of an older entry with the same id. */
   public void add(Requests.Entry entry) {
     if (size * LONGS == ring.length) {
       grow();
@@ -57,7 +57,7 @@ public final class RequestRing {
   void forgetOld(long nowMs) {
     while (anyOld(nowMs)) {
       int slot = slot(ring[first * LONGS], ring[first * LONGS + 1]);
-      // Not if the same id has come again since.
+      // Keep the slot if it points to a newer entry with the same id.
       if (table[slot] == first + 1) {
         clear(slot);
       }
@@ -66,7 +66,7 @@ public final class RequestRing {
     }
   }
 
-  /** All of them, oldest first, for somebody who reads them later. */
+  /** A copy for a snapshot to read later with {@link #get}. It has no table for lookups. */
   public RequestRing copy() {
     RequestRing copy = new RequestRing(rememberedMs);
     copy.ring = ring.clone();
@@ -75,7 +75,7 @@ public final class RequestRing {
     return copy;
   }
 
-  /** The entry that came as the n-th of those that are here. */
+  /** The n-th oldest entry, counted from 0. */
   public Requests.Entry get(int n) {
     return entry((first + n) & (ring.length / LONGS - 1));
   }
@@ -86,7 +86,7 @@ public final class RequestRing {
     return new Requests.Entry(ring[at], ring[at + 1], run, ring[at + 3], ring[at + 4]);
   }
 
-  /** Where in the table the id is, or else where it would go. */
+  /** The table slot that holds the id, or the empty slot where it would be inserted. */
   private int slot(long high, long low) {
     int slot = (int) high & (table.length - 1);
     while (table[slot] != 0) {
@@ -99,7 +99,7 @@ public final class RequestRing {
     return slot;
   }
 
-  /** Empties a slot; those after it that would be missed for that move up. */
+  /** Empties a slot, and shifts later entries back so that probing still finds them. */
   private void clear(int slot) {
     int mask = table.length - 1;
     int gap = slot;

@@ -14,30 +14,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The request ids of the last day and what they stand for. The command line makes up an id for each
- * call and needs it only for minutes, so those ids expire early when there are very many.
+ * The request ids of the last day and their results. The CLI generates an id for each call and
+ * needs it only for minutes, so those ids expire early when there are very many.
  */
 public final class Requests {
   /** How long a request id is remembered. */
   public static final long REMEMBERED_MS = 24L * 3600 * 1000;
 
-  /** How long one that begins with {@link #OF_ONE_CALL} is. */
+  /** How long an id that starts with {@link #OF_ONE_CALL} is remembered if it expires early. */
   public static final long OF_ONE_CALL_REMEMBERED_MS = 10L * 60 * 1000;
 
   static final String OF_ONE_CALL = "cli-";
 
-  /** More of either kind are refused rather than forgotten early. */
+  /** The most ids in each ring. Further requests are rejected, so that no id is evicted. */
   public static final int COUNT_MAX = 2_000_000;
 
   private final RequestRing ofTheDay = new RequestRing(REMEMBERED_MS);
   private final RequestRing ofOneCall = new RequestRing(OF_ONE_CALL_REMEMBERED_MS);
 
   /**
-   * What is known of a request id.
+   * The stored record of a request id.
    *
-   * @param high half of the id's hash, as is low: no two ids have the same
-   * @param run that it stands for
-   * @param bodyHash of the submission without the id
+   * @param high with {@code low}, the id's 128-bit hash, which is assumed to be unique
+   * @param run the run that the request created
+   * @param bodyHash the hash of the submission without the id
    */
   public record Entry(long high, long low, RunId run, long bodyHash, long timeMs) {
     public static Entry of(String requestId, RunId run, long bodyHash, long timeMs) {
@@ -47,8 +47,8 @@ public final class Requests {
   }
 
   /**
-   * The earlier submission with this one's request id. One without a caller counts only if it is
-   * the same, so that a client that has got a token in between can still repeat it.
+   * Finds the earlier submission with the same request id. An unauthenticated one matches only if
+   * its body is the same, so that a client that has since obtained a token can still retry.
    */
   public Optional<Entry> find(Submission submission, long nowMs) {
     Optional<Entry> found = find(submission.requestKey(), nowMs);
@@ -100,7 +100,7 @@ public final class Requests {
     ofOneCall.forgetOld(nowMs);
   }
 
-  /** Always in the same order: a snapshot has them so. */
+  /** The rings in a fixed order, on which the snapshot format depends. */
   public List<RequestRing> rings() {
     return List.of(ofTheDay, ofOneCall);
   }
@@ -117,7 +117,7 @@ public final class Requests {
     return ByteBuffer.wrap(Hashes.sha256().digest(requestId.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Forgets the ids that are too old. */
+  /** Removes the expired request ids. */
   public static void expire(Step<? extends RequestView> step) {
     if (step.state().requests().anyOld(step.state().timeMs())) {
       step.emit(new RequestEvent.RequestsForgotten(step.state().timeMs()));

@@ -33,8 +33,8 @@ public final class CopyIds {
   }
 
   /**
-   * Gives a retry the ids of the appends that may have committed without succeeding. With other
-   * parameters, they may have other rows.
+   * Gives a retry the ids of the appends that may have committed although their tasks did not
+   * succeed. A retry with different parameters gets none, because its rows may differ.
    */
   public static Submission inherit(Run earlier, Submission retry) {
     Map<String, String> appends = inDoubt(earlier);
@@ -69,7 +69,7 @@ public final class CopyIds {
     return open;
   }
 
-  /** The time tells apart the runs of different clusters. */
+  /** Includes the creation time to distinguish the runs of different clusters. */
   private static String stamp(Run run) {
     return run.id() + "@" + run.createdMs();
   }

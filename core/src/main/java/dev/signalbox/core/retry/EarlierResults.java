@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** What the run that is retried has recorded for each task, by the task's name. */
+/** The results that the retried run recorded, by task name. */
 public final class EarlierResults {
   private static final Pattern NUMBERED = Pattern.compile(".*\\.[0-9]+");
 
@@ -44,7 +44,7 @@ public final class EarlierResults {
 
   private final Map<String, Reuse.Result> results = new TreeMap<>();
 
-  /** The tasks as they ran, and those that were expanded as they were submitted. */
+  /** The task specs as they ran; for an expanded task, as it was submitted. */
   private final Map<String, TaskSpec> specs = new TreeMap<>();
 
   /** The names of all tasks and loops, except for those in {@link #added}. */
@@ -65,8 +65,8 @@ public final class EarlierResults {
   private final Map<String, List<String>> itemNames = new TreeMap<>();
 
   /**
-   * @param runs the run that is retried. If it does not have its whole job, the runs that it
-   *     retried follow, newest first. Empty for a run that is no retry
+   * @param runs the retried run. If it covers only part of its job, the runs that it retried
+   *     follow, newest first. Empty if the new run is not a retry
    */
   public EarlierResults(List<Run> runs, RunContext context) {
     params =
@@ -98,7 +98,7 @@ public final class EarlierResults {
                 .add(name));
   }
 
-  /** Also the results that the run did not reach, because it failed or was cancelled before. */
+  /** Inherits reused results, including those of tasks that a failed or cancelled run missed. */
   private void inherit(Reuse reuse) {
     added.addAll(reuse.added());
     reuse
@@ -124,7 +124,7 @@ public final class EarlierResults {
     if (spec.standsForOthers()) {
       expanded.add(spec.name());
     } else if (Reuse.resultOf(run, task).isEmpty()) {
-      // Only a user skips a task that was due.
+      // If a task was due to start but is skipped, a user skipped it.
       boolean skipped =
           state == TaskState.SKIPPED
               && Triggers.of(run, task, context) instanceof Triggers.Verdict.Start;
@@ -151,7 +151,7 @@ public final class EarlierResults {
     }
   }
 
-  /** Whether work has succeeded after the task, which another try of the task would repeat. */
+  /** Whether a downstream task has succeeded, which retrying this task would run again. */
   private static boolean hasContinued(Run run, int task) {
     return run.spec().tasks().downstream(task).stream()
         .anyMatch(
@@ -161,13 +161,13 @@ public final class EarlierResults {
                     && run.taskSpec(next).when().rule() != TriggerRule.ALWAYS);
   }
 
-  /** Whether the retry has other parameters than the run, so that its approvals no longer count. */
+  /** Whether the retry changes parameters, which invalidates the earlier run's approvals. */
   boolean hasOtherParams(Submission next) {
     return next.params().entrySet().stream()
         .anyMatch(each -> !each.getValue().equals(params.get(each.getKey())));
   }
 
-  /** A hash of the items of the loops that a task is in; empty if its name says all. */
+  /** A hash of the task's loop items; empty if its name alone identifies the task. */
   static String item(Run run, int task) {
     StringBuilder items = new StringBuilder();
     for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
@@ -193,7 +193,7 @@ public final class EarlierResults {
             .substring(0, ITEM_CHARS);
   }
 
-  /** Without the types that level 5 adds, so that an item has the same hash at each level. */
+  /** The item's parameters without the types of level 5, so its hash is the same at all levels. */
   private static Map<String, String> itemParams(Action.JobCall job) {
     Values given = ValueNames.withoutVariables(Values.of(ActionCodec.arguments(job)));
     Values.Builder params = Values.NONE.edit();
@@ -220,7 +220,7 @@ public final class EarlierResults {
         .toList();
   }
 
-  /** Whether a loop that the task needs, or stands for, has lost an item or has another order. */
+  /** Whether a loop that the task depends on or represents has lost or reordered items. */
   boolean hasLostItems(Run run, int task, TaskGroups groups) {
     TaskSpec spec = run.taskSpec(task);
     List<String> before = neededItems.getOrDefault(spec.name(), List.of());
@@ -239,7 +239,7 @@ public final class EarlierResults {
   /**
    * The recorded result for a task of the new run.
    *
-   * @param taken the names whose results other tasks have; this adds to it
+   * @param taken the names whose results other tasks already use; this method adds to it
    */
   Optional<Reuse.Result> resultFor(Run run, int task, Set<String> taken) {
     TaskSpec spec = run.taskSpec(task);
@@ -279,7 +279,7 @@ public final class EarlierResults {
     return finished.contains(task) || results.containsKey(task);
   }
 
-  /** Where a dbt task, or a SQL program on Argo, continues, unless its action has changed. */
+  /** Where a dbt task, or a SQL program on Argo, resumes. Empty if its action has changed. */
   Optional<String> checkpointFor(TaskSpec task) {
     return spec(task.name())
         .filter(before -> before.action().equals(task.action()))

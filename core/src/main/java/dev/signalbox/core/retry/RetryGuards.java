@@ -34,7 +34,7 @@ record RetryGuards(Run trial, BitSet running, RunContext context) {
         BitSet group = tasks.downstream(setUp);
         group.and(tasks.upstream(teardown));
         group.set(setUp);
-        // A teardown that has failed is no reason to create anything again.
+        // Rerunning only a failed teardown does not require running the set-up again.
         if (group.stream()
             .anyMatch(
                 task ->
@@ -63,7 +63,7 @@ record RetryGuards(Run trial, BitSet running, RunContext context) {
    * Describes each approval that the retry would bypass.
    *
    * @param forced the tasks that start even if a dependency is skipped
-   * @param blocked the tasks at or after one that is left out without having succeeded
+   * @param blocked the tasks left out without having succeeded, and their downstream tasks
    */
   List<String> bypassedApprovals(
       Map<String, Reuse.Result> results, Set<String> forced, BitSet blocked) {

@@ -41,9 +41,9 @@ public final class RetryPlanner {
   /**
    * Which tasks a user wants to run.
    *
-   * @param tasks only these, whatever their results were; empty for all that have no result
-   * @param downstream with {@code tasks}, also the tasks that follow them
-   * @param done tasks whose work was done by hand
+   * @param tasks run only these, whatever their results were; empty for all without a result
+   * @param downstream with {@code tasks}, whether to also run their downstream tasks
+   * @param done tasks whose work was done manually
    */
   public record Selection(List<String> tasks, boolean downstream, List<String> done) {
     public static final Selection UNFINISHED = new Selection(List.of(), false, List.of());
@@ -53,11 +53,11 @@ public final class RetryPlanner {
    * What the run will do. Conditions and loops that read new outputs can change this, so the tasks
    * of such a loop are named after the old outputs.
    *
-   * @param tasks those that run, or may
-   * @param reused those that have succeeded, and do not run again
-   * @param leftOut those that have not succeeded, and do not run
+   * @param tasks the tasks that run or may run
+   * @param reused the tasks that have succeeded and do not run again
+   * @param leftOut the tasks that have not succeeded and do not run
    * @param names all names that select a task
-   * @param problems what a task would need and not get
+   * @param problems the inputs or approvals that a task would be missing
    */
   public record Plan(
       Reuse reuse,
@@ -71,7 +71,7 @@ public final class RetryPlanner {
   private final Selection selection;
   private final Set<String> chosen;
 
-  /** Tasks that run again for the sake of others, without outdating the results after them. */
+  /** Tasks that run again only because others need them. Downstream results stay valid. */
   private final Set<String> repeated;
 
   /** The plan's results, and an assumed success for each task that runs. */
@@ -84,13 +84,13 @@ public final class RetryPlanner {
   private final Set<String> taken = new TreeSet<>();
   private final BitSet decided = new BitSet();
 
-  /** Tasks that run or may, and the loops and nested jobs that have such tasks. */
+  /** Tasks that run or may run, and the loops and nested jobs that contain them. */
   private final BitSet running = new BitSet();
 
-  /** Tasks at or after one that runs again, so that results downstream are out of date. */
+  /** Tasks that run again and their downstream tasks, whose recorded results are out of date. */
   private final BitSet stale = new BitSet();
 
-  /** Tasks at or after one that is left out without ever having succeeded. */
+  /** Tasks that are left out without ever having succeeded, and their downstream tasks. */
   private final BitSet blocked = new BitSet();
 
   /** By task: an upstream task that declares artifacts which this run will not have. */
@@ -110,7 +110,7 @@ public final class RetryPlanner {
     trial = Run.submitted(new RunId(1), next.withOrigin(next.origin().withReuse(reuse)), 0, 0);
   }
 
-  /** Plans a submission that has its whole job. */
+  /** Plans a submission that contains its whole job. */
   public static Plan plan(
       Submission next, EarlierResults earlier, Selection selection, RunContext context) {
     Submission whole = next.withVariables(context.variablesOf(next));
@@ -189,7 +189,7 @@ public final class RetryPlanner {
       }
     } else if (!decided.get(task)
         && (anyNeed(task, stale) || (RunMetadata.isReadBy(spec) && !chosen.isEmpty()))) {
-      // The assumed results have skipped it, but the real ones may not.
+      // The task was skipped with the assumed results, but may run with the real ones.
       decide(task);
     }
     inherit(task);
@@ -258,7 +258,7 @@ public final class RetryPlanner {
           .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task).texts()))
           .ifPresent(statement -> checkpoints.put(spec.name(), statement));
     }
-    // A new task does not undo the successes that follow it.
+    // A newly added task does not invalidate successful downstream tasks.
     boolean onlyRepeated =
         groups.isPartOf(spec, repeated)
             && recorded.filter(each -> each.state() == TaskState.SUCCEEDED).isPresent();
@@ -289,7 +289,7 @@ public final class RetryPlanner {
     return give(task, Reuse.Kind.LEFT_OUT);
   }
 
-  /** A task that handles a failure has nothing to do once the failure is repaired. */
+  /** Whether the task still has to run. A failure handler does not once the failure is fixed. */
   private boolean isOwed(TaskSpec task) {
     return !earlier.isFinished(task.name()) && !task.when().needsFailure();
   }
@@ -361,7 +361,7 @@ public final class RetryPlanner {
     return result != null && result.kind() == Reuse.Kind.SUCCEEDED;
   }
 
-  /** The names of the matching tasks, without those that only stand for generated ones. */
+  /** The names of the matching tasks, without the placeholders for generated tasks. */
   private List<String> work(IntPredicate matches) {
     return IntStream.range(0, trial.tasks().size())
         .filter(matches)

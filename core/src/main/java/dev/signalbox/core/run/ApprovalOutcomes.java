@@ -11,7 +11,7 @@ import dev.signalbox.core.value.Values;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The ends of an approval. Its inputs become the outputs of its task. */
+/** The outcomes of an approval. Its inputs become the outputs of its task. */
 public final class ApprovalOutcomes {
   private ApprovalOutcomes() {}
 
@@ -22,7 +22,7 @@ public final class ApprovalOutcomes {
     for (Parameter input : form.inputs()) {
       String text =
           inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
-      // A text that a person enters is one item, whatever it contains.
+      // Text that a user enters is a single item, whatever it contains.
       boolean exact = level.has(Feature.TYPED_VALUES) && input.type() != Parameter.Type.TEXT;
       values.put(
           input.name(),

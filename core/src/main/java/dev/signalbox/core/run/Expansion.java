@@ -55,8 +55,8 @@ final class Expansion {
           + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
 
   /**
-   * Below {@link Feature#BOUNDED_EXPANSION}, tasks were made first and measured afterwards. Replay
-   * still does that, with the same message, as long as it is safe.
+   * Below {@link Feature#BOUNDED_EXPANSION}, tasks are generated first and measured afterwards.
+   * Replay keeps that order and its error message, up to this safe size.
    */
   private static final long REPLAYED_BYTES_MAX = 8L * Bounds.SPEC_BYTES_MAX;
 
@@ -127,7 +127,7 @@ final class Expansion {
     return items ? ErrorCode.TASK_FOR_EACH_FAILED : ErrorCode.TASK_JOB_FAILED;
   }
 
-  /** Adds its tasks, and returns what replaces the one that is expanded. */
+  /** Adds a task for each item of the loop, and returns the replacement for the loop's task. */
   private TaskSpec forItems(TaskSpec one, Resolver inputs) throws ExpansionFailure {
     List<String> items = items(one, inputs);
     if (tasks.size() + items.size() > Bounds.TASKS_MAX) {
@@ -170,7 +170,7 @@ final class Expansion {
                           "!(" + one.get(TaskOption.REPEAT).until() + ")")));
     }
     tasks.addAll(made);
-    // Its action, and the references in its settings, now belong to the items.
+    // The loop's action, and the references in its settings, belong to the items.
     return plain
         .withAction(ActionCodec.loopOf(one.action(), context.level()))
         .withEnv(Map.of())
@@ -180,7 +180,7 @@ final class Expansion {
         .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
-  /** An item is stored as text, in which the string "12" would pass for a number. */
+  /** Marks string items. Items are stored as text, so the string "12" would read as a number. */
   private static void markStrings(List<TaskSpec> items, String list) {
     Map<String, String> json = JsonArray.fields(list).orElse(Map.of());
     for (int i = 0; i < items.size(); i++) {
@@ -227,7 +227,7 @@ final class Expansion {
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.explanation());
     }
-    // Earlier levels knew only the types of outputs, and then also those of JSON parameters.
+    // Lower feature levels type only task outputs and, with EXPRESSIONS, JSON parameters.
     boolean known =
         value.type() == ValueType.JSON
             ? context.level().has(Feature.EXPRESSIONS)
@@ -237,7 +237,7 @@ final class Expansion {
         : TypedValue.untyped(value.text());
   }
 
-  /** Adds its tasks, and returns what replaces the one that is expanded. */
+  /** Adds the nested job's tasks, and returns the replacement for the calling task. */
   private TaskSpec ofJob(TaskSpec one, Resolver inputs) throws ExpansionFailure {
     if (!(one.action() instanceof Action.NestedJob call)) {
       throw new IllegalStateException(one.name() + " runs no job");
@@ -256,7 +256,7 @@ final class Expansion {
       throw new ExpansionFailure(
           "more than " + Action.NestedJob.DEPTH_MAX + " jobs would run within each other");
     }
-    // Counted first, because checking its parameters takes as long as the job is large.
+    // Reserve the size first, because checking parameters takes time proportional to the job.
     long reserved =
         context.level().has(Feature.BOUNDED_EXPANSION)
             ? registered.spec().tasks().stream().mapToLong(TaskSize::of).sum()

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * What a run records about its start, where that does not follow from its {@link Cause} and its
  * parameters. A null field is derived from those: see {@link RunMetadata}.
  *
- * @param trigger of the run that it repeats, or whose task started it
+ * @param trigger the trigger of the retried run, or of the run whose task started this one
  * @param latest whether no later scheduled time had passed
- * @param time {@code run.time} of the run that it repeats, or whose task started it
- * @param commit of its job's version; empty if that is not from git
+ * @param time {@code run.time} of the retried run, or of the run whose task started this one
+ * @param commit the git commit of the job's version; empty if the version is not from git
  * @param startsDownstream for a backfill, whether its dataset updates start other jobs
  * @param appends by task, the run that first tried an append which may have committed
  */
@@ -38,9 +38,9 @@ public record RunDetails(
   /**
    * The dataset updates that started a run.
    *
-   * @param json an array of the latest ones, oldest first
-   * @param omitted how many earlier ones did not fit into it
-   * @param causes the jobs whose dataset triggers have led to the run, with its own
+   * @param json an array of the latest updates, oldest first
+   * @param omitted how many earlier updates did not fit into the array
+   * @param causes the jobs whose dataset triggers led to the run, including its own job
    */
   public record Updates(String json, long omitted, List<String> causes) {}
 

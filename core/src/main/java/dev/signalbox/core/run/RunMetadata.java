@@ -47,7 +47,7 @@ public final class RunMetadata {
     return with(run, details -> details.updates = updates);
   }
 
-  /** A run that a task starts is described like the task's run, as a nested job is. */
+  /** A run that a task starts inherits the metadata of the task's run, as a nested job does. */
   public static Submission startedBy(Run parent, Submission run) {
     return with(
         repeating(parent, run),
@@ -70,12 +70,12 @@ public final class RunMetadata {
         });
   }
 
-  /** For a run whose schedule has passed a later time. */
+  /** Marks a run as not the latest, because a later tick of its schedule has passed. */
   public static Submission outdated(Submission run) {
     return with(run, details -> details.latest = false);
   }
 
-  /** For a run of a backfill that includes the downstream jobs. */
+  /** Lets a backfill run's dataset updates trigger downstream jobs. */
   public static Submission triggering(Submission run) {
     return with(run, details -> details.startsDownstream = true);
   }

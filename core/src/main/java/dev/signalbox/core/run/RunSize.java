@@ -10,15 +10,15 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * What a live run takes in memory, roughly: the characters of its submission, which may be two
- * million, something for the objects around them, and its attempts so far.
+ * Estimates the memory of a live run: the characters of its submission (up to two million), an
+ * overhead for their objects, and its attempts so far.
  */
 public final class RunSize {
   private static final int RUN_BYTES = 500;
   private static final int TASK_BYTES = 300;
   private static final long TEXT_BYTES = 40;
 
-  /** With its message and its steps in the run's story. */
+  /** The size of an attempt, including its message and the state changes that it adds. */
   public static final int ATTEMPT_BYTES = 500;
 
   private RunSize() {}
@@ -41,7 +41,7 @@ public final class RunSize {
         RUN_BYTES
             + texts(submission.params())
             + texts(spec.params())
-            // Those of kept jobs are there all the same.
+            // The assets of a registered job are in memory anyway, so they do not count.
             + (submission.origin().version() == 0 ? spec.assets().bytes() : 0)
             + text(submission.requestId());
     Reuse reuse = submission.origin().reuse();

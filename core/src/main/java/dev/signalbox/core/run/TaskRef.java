@@ -4,7 +4,7 @@ package dev.signalbox.core.run;
  * A task of a live run.
  *
  * @param run the run's number
- * @param task its index
+ * @param task the task's index in the run
  */
 public record TaskRef(long run, int task) implements Comparable<TaskRef> {
   @Override

@@ -20,11 +20,11 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Runs for ticks that are past. A tick and its run are in one entry, as those of schedules are: so
- * each has one run, whoever leads.
+ * Starts runs for past ticks. As with schedules, one log entry both consumes a tick and starts its
+ * run, so each tick gets one run even if the leader changes.
  */
 public final class BackfillDecisions {
-  /** So that one entry's work stays bounded; the rest is due with the next. */
+  /** The most runs that one log entry starts. The next entry starts the rest. */
   private static final int RUNS_MAX = 1_000;
 
   private BackfillDecisions() {}
@@ -58,7 +58,7 @@ public final class BackfillDecisions {
     return step.accepted();
   }
 
-  /** A run of one of the ticks, whoever began it. */
+  /** A live run for one of the backfill's ticks, however it was started. */
   private static Optional<Run> liveRun(ScheduleView state, BackfillOrder order) {
     TreeSet<String> times = new TreeSet<>();
     order.ticks().forEach(tick -> times.add(tick.text()));
@@ -93,7 +93,7 @@ public final class BackfillDecisions {
     return step.accepted();
   }
 
-  /** They would run without the data that they have waited for. */
+  /** Pauses downstream backfills, which would otherwise run without the data they waited for. */
   private static void pauseFollowers(Step<? extends ScheduleView> step, Backfill cancelled) {
     for (Backfill other : step.state().backfills().live()) {
       List<String> datasets =
@@ -109,7 +109,7 @@ public final class BackfillDecisions {
     }
   }
 
-  /** Begins what may begin. What finds no place now is begun later. */
+  /** Starts the backfill runs that are ready. Runs for which there is no capacity start later. */
   public static void passTicks(Step<? extends ScheduleView> step) {
     int runs = 0;
     for (Backfill backfill : step.state().backfills().live()) {
@@ -137,7 +137,7 @@ public final class BackfillDecisions {
         new Submission(
             spec,
             backfill.order().paramsFor(tick),
-            // Behind all that belongs to the present.
+            // The lowest priority, so that current work goes first.
             -Bounds.PRIORITY_MAX,
             0,
             Cause.BACKFILL,

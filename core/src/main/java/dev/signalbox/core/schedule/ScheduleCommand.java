@@ -13,8 +13,8 @@ public sealed interface ScheduleCommand extends Command {
   /**
    * The leader has computed a schedule's next times.
    *
-   * @param afterMs up to where they were known before. If that has changed, they are out of date
-   * @param untilMs the schedule has no other time up to here
+   * @param afterMs the end of the range known so far; if that has changed, the command is ignored
+   * @param untilMs the end of the computed range, in which the schedule has no other ticks
    */
   record PlanTicks(String job, long afterMs, List<Tick> ticks, long untilMs)
       implements ScheduleCommand {

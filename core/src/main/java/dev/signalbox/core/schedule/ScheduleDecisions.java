@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs that begin by themselves. A tick and its run are in one entry: so each tick has one run at
- * most, whoever leads, and however often time is told.
+ * Starts scheduled runs. One log entry both consumes a tick and starts its run, so each tick gets
+ * at most one run, even if the leader changes or the same time is processed again.
  */
 public final class ScheduleDecisions {
-  /** So that one entry's work stays bounded; the rest is due with the next. */
+  /** The most schedules that one log entry handles. The next entry handles the rest. */
   private static final int PLANS_MAX = 1_000;
 
   private ScheduleDecisions() {}
@@ -61,7 +61,7 @@ public final class ScheduleDecisions {
     }
   }
 
-  /** While a tick waits for its namespace's quota, only its deadline is due. Otherwise 0. */
+  /** The deadline of a tick that waits for its namespace's quota, or 0 if it does not wait. */
   public static long heldUntilMs(ScheduleView state, Plan plan) {
     boolean held = plan.waits() && state.lines().quotas().lacksForRun(plan.job()).isPresent();
     return held ? plan.waiting().deadlineMs() : 0;
@@ -77,7 +77,7 @@ public final class ScheduleDecisions {
         : delay;
   }
 
-  /** Decides the next tick, if it can be now. */
+  /** Runs or skips the next tick. Returns false if that cannot be decided yet. */
   private static boolean decideNext(Step<? extends ScheduleView> step, Plan plan) {
     ScheduleView state = step.state();
     return switch (plan.next(state.clockMs(), state.plans().lastLives(plan))) {
@@ -90,7 +90,7 @@ public final class ScheduleDecisions {
     };
   }
 
-  /** If there is no place for the run now, the tick stays due. */
+  /** Starts the next tick's run. If there is no capacity for the run, the tick stays due. */
   private static boolean run(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job) {
     ScheduleView state = step.state();
     if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().lastLives(plan)) {
@@ -163,7 +163,7 @@ public final class ScheduleDecisions {
         Origin.ofVersion(job.latest().number()));
   }
 
-  /** There is no run yet that could be late, so the tick has its deadline. */
+  /** Records that the tick waits or is late. With no run yet, the tick has the deadline. */
   private static void markWaiting(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
     Tick tick = plan.ticks().getFirst();

@@ -9,13 +9,13 @@ public sealed interface ScheduleEvent extends Event {
   /** These are all of the job's next scheduled times up to {@code untilMs}. */
   record TicksFound(String job, List<Tick> ticks, long untilMs) implements ScheduleEvent {}
 
-  /** The job's next time has started this run, or was skipped if that is 0. */
+  /** The job's next tick has started this run, or was skipped if {@code run} is 0. */
   record TickDecided(String job, long run) implements ScheduleEvent {}
 
-  /** The job's next time is due, and waits for data or a quota. */
+  /** The job's next tick is due, and waits for data or a quota. */
   record TickWaits(String job, long deadlineMs) implements ScheduleEvent {}
 
-  /** That time has waited beyond the deadline that its run would have. */
+  /** The waiting tick has passed the deadline that its run would have. */
   record TickLate(String job, String why) implements ScheduleEvent {}
 
   record TimeZoneSet(TimeZoneRules zone) implements ScheduleEvent {}
@@ -24,6 +24,6 @@ public sealed interface ScheduleEvent extends Event {
 
   record BackfillChanged(long backfill, Backfill.Action action) implements ScheduleEvent {}
 
-  /** The backfill's next time has started this run. */
+  /** The backfill's next tick has started this run. */
   record BackfillRan(long backfill, long run) implements ScheduleEvent {}
 }

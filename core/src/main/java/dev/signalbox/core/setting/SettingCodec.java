@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class SettingCodec {
   private final Map<Integer, Setting.Kind<?>> kinds;
 
-  /** Throws if two kinds have one tag. */
+  /** Throws if two kinds have the same tag. */
   public SettingCodec(Setting.Kind<?>... all) {
     kinds = Stream.of(all).collect(Collectors.toUnmodifiableMap(Setting.Kind::tag, kind -> kind));
   }

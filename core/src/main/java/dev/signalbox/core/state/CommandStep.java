@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the events of one command, and lets each feature react to those of the others. */
 final class CommandStep implements Step<State> {
-  /** Bounds the work of one command. The rest is due when time passes. */
+  /** The most dataset-triggered runs that one command starts. The rest start when time passes. */
   private static final int TRIGGERED_RUNS_MAX = 1_000;
 
   private final State state;
@@ -103,8 +103,8 @@ final class CommandStep implements Step<State> {
   }
 
   /**
-   * The datasets of the attempt that is about to end. They count only if its recorded outcome is a
-   * success.
+   * Sets the dataset report of the attempt that is about to end. It counts only if the recorded
+   * outcome is a success.
    */
   void report(AttemptKey attempt, DatasetReport datasets) {
     reporter = attempt;
@@ -124,18 +124,18 @@ final class CommandStep implements Step<State> {
     waits.add(task);
   }
 
-  /** Has {@link #settle} check the triggers that are due. */
+  /** Makes {@link #settle} check the dataset triggers that are due. */
   void checkTriggers() {
     triggersDue = true;
   }
 
   /**
-   * Adds what follows from datasets to the command's decision, which shares this step's lists. It
-   * comes last, so that the rules of a run are not entered twice, and one task's updates start one
+   * Adds the consequences of dataset updates to the command's decision, which shares this step's
+   * lists. It runs last, so that a run's rules are not re-entered, and one task's updates start one
    * run.
    */
   Decision settle(Decision decision) {
-    // A scheduled run that waits for a quota gets the free place before any submission can.
+    // A scheduled run that waits for a quota gets the freed capacity before any submission can.
     if (!ended.isEmpty() && ended.stream().anyMatch(state.lines().quotas()::limitsRunsOf)) {
       ScheduleDecisions.passTicks(this);
     }
@@ -207,7 +207,7 @@ final class CommandStep implements Step<State> {
         event -> emit(event instanceof RunEvent.TasksMade made ? withEngines(made) : event));
   }
 
-  /** The new tasks only: the others stay where they are, also if the default has changed. */
+  /** Applies default engines to new tasks only. Others keep theirs, even if the default changed. */
   private RunEvent withEngines(RunEvent.TasksMade made) {
     Run run = state.run(made.run()).orElseThrow();
     int before = run.tasks().size();

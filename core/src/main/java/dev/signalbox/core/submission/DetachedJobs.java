@@ -20,12 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs a task that starts another job without waiting. Both happen in one entry, so it starts once.
+ * Runs a task that starts another job without waiting. One log entry does both, so it runs once.
  */
 public final class DetachedJobs {
   private DetachedJobs() {}
 
-  /** Ends the attempt that was just assigned. No worker takes part. */
+  /** Starts the job and ends the attempt that was just assigned, without involving a worker. */
   public static void start(
       Step<? extends SubmissionView> step, Run run, int task, Action.DetachedJob call) {
     step.rulesOf(run.id()).attemptStarted(task, step.state().clockMs());

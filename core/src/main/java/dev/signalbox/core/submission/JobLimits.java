@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What becomes of a new run when as many of its job go on or wait as may. Those of a backfill
- * always wait, and count for no refusal or replacement: they are about different times.
+ * Decides what happens to a new run when its job is at its concurrency limit. Backfill runs always
+ * wait, and do not count toward refusal or replacement, because they cover different times.
  */
 public final class JobLimits {
-  /** So that one entry's work stays bounded: more were there only before the job had its limit. */
+  /** Bounds one log entry's work. More runs can exist only from before the job had its limit. */
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
@@ -33,7 +33,7 @@ public final class JobLimits {
         : run.spec().limits();
   }
 
-  /** Whether there is to be no such run now. */
+  /** Whether the job's concurrency limit rejects the submission. */
   public static boolean refuses(SubmissionView state, Submission next) {
     RunLimits limits = next.spec().limits();
     return limits.whenFull() == WhenFull.REFUSE
@@ -41,7 +41,7 @@ public final class JobLimits {
         && rivals(state, next).limit(limits.atMost()).count() == limits.atMost();
   }
 
-  /** The oldest first. */
+  /** The live runs that share the submission's limit, oldest first, without backfill runs. */
   private static Stream<Run> rivals(SubmissionView state, Submission next) {
     return state.lines().group(next).stream()
         .flatMap(group -> group.all().stream())
@@ -49,7 +49,7 @@ public final class JobLimits {
         .filter(run -> run.submission().cause() != Cause.BACKFILL);
   }
 
-  /** Stops those whose place the next run takes, if it takes any. */
+  /** Cancels the runs that the new run replaces, if any. */
   public static void makeRoom(Step<? extends SubmissionView> step, Submission next) {
     RunLimits limits = next.spec().limits();
 
@@ -66,7 +66,7 @@ public final class JobLimits {
   }
 
   /**
-   * Cancels a run in favour of a newer one. Nobody will repair it, so its time counts as skipped.
+   * Cancels a run in favour of a newer one. It will not be retried, so its tick counts as skipped.
    */
   public static void replace(Step<? extends SubmissionView> step, RunId id, String why) {
     Submission old = step.state().run(id).orElseThrow().submission();

@@ -11,7 +11,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import org.jspecify.annotations.Nullable;
 
-/** What clients ask of runs. */
+/** Client commands that submit or cancel a run, or mark one of its tasks. */
 public sealed interface RunCommand extends Command {
   /** Starts a run. */
   record SubmitRun(Submission submission) implements RunCommand {
@@ -27,7 +27,7 @@ public sealed interface RunCommand extends Command {
     }
   }
 
-  /** Stops a run, for a client or because nobody fetches it. */
+  /** Stops a run, at a client's request or because no client fetches it any more. */
   record CancelRun(RunId run, StopCause cause, String message) implements RunCommand {
     private static final int TAG = 2;
 

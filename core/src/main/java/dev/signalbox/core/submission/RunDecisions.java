@@ -26,7 +26,7 @@ import dev.signalbox.core.validation.Variables;
 import java.util.List;
 import java.util.Optional;
 
-/** What clients ask for. */
+/** Decides the commands that submit or cancel a run, or mark one of its tasks. */
 public final class RunDecisions {
   private RunDecisions() {}
 
@@ -101,7 +101,7 @@ public final class RunDecisions {
     return step.accepted(cancel.run());
   }
 
-  /** Workers look for a queued run by what its first tasks ask for, whatever is marked. */
+  /** Whether all tasks need the same labels. Placement of a queued run ignores marks. */
   private static boolean beginsAnywhere(Run run) {
     return run.spec().tasks().stream()
             .filter(task -> !task.standsForOthers())
@@ -131,7 +131,7 @@ public final class RunDecisions {
     if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, wider))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
     }
-    // The items of a plain list have the same tasks before and after them.
+    // The items of a plain list share their upstream and downstream tasks, so check only one.
     Optional<String> approval =
         Approvals.bypassedByMark(run.get(), tasks.getFirst(), mark.state(), step.state().jobs());
     if (approval.isPresent()) {

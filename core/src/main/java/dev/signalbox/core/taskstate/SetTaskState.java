@@ -10,7 +10,7 @@ import dev.signalbox.core.run.StateKey;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A user changes these values of a task's state, or deletes all of it if there are none. */
+/** Sets values of a task's state for a user. An empty map deletes the whole state. */
 public record SetTaskState(StateKey key, Map<String, String> values, String author)
     implements Command {
   private static final int TAG = 43;

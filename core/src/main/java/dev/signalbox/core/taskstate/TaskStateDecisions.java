@@ -22,7 +22,7 @@ import java.util.Set;
 public final class TaskStateDecisions {
   private TaskStateDecisions() {}
 
-  /** Returns false if the task's condition on its state has ended it. */
+  /** Reads the task's state. Returns false if a condition on that state has ended the task. */
   public static boolean read(Step<? extends TaskStateView> step, Run run, int task) {
     return run.taskSpec(task).get(TaskOption.STATE).isEmpty()
         || step.rulesOf(run.id())
@@ -37,7 +37,7 @@ public final class TaskStateDecisions {
         .orElse(outcome);
   }
 
-  /** The state that the outcome leaves, if it changes any. */
+  /** The task's state after the outcome; empty if it is unchanged. */
   public static Optional<TaskStates.Stored> after(
       TaskStateView state, Run run, int task, Outcome outcome) {
     Set<String> declared = run.taskSpec(task).get(TaskOption.STATE).keySet();

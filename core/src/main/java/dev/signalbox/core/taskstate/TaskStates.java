@@ -20,8 +20,8 @@ public final class TaskStates {
   /**
    * The state of one task.
    *
-   * @param values none deletes the state
-   * @param author the run or the user that has changed it last
+   * @param values empty to delete the state
+   * @param author the run or user that last changed the state
    */
   public record Stored(StateKey key, Values values, String author, long timeMs) {
     private long chars() {
@@ -34,7 +34,7 @@ public final class TaskStates {
   private final NavigableMap<StateKey, Stored> all = new ConcurrentSkipListMap<>();
   private long chars;
 
-  /** In the order of the tasks' names. */
+  /** The states of the job's tasks, ordered by task name. */
   public List<Stored> ofJob(String job) {
     return all.tailMap(new StateKey(job, "")).values().stream()
         .takeWhile(each -> each.key().job().equals(job))

@@ -8,11 +8,11 @@ import java.util.HexFormat;
 public final class JsonString {
   private JsonString() {}
 
-  /** The text as a JSON string, in quotes. */
+  /** Appends the text as a quoted JSON string. */
   public static void quote(String text, StringBuilder json) {
     json.append('"');
     if (isPlain(text)) {
-      // Most are, and whole strings are copied fast.
+      // Fast path: most strings need no escaping and can be copied whole.
       json.append(text);
     } else {
       text.chars().forEach(c -> append((char) c, json));
@@ -20,7 +20,7 @@ public final class JsonString {
     json.append('"');
   }
 
-  /** What stands between the quotes of a JSON string, of a text or any part of it in UTF-8. */
+  /** Appends UTF-8 bytes with JSON escapes and no quotes. The range may split a character. */
   public static void escape(byte[] utf8, int offset, int count, ByteWriter json) {
     int from = offset;
     int end = offset + count;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /** A retry, timeout or deadline of a run or one of its tasks. */
 public record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<Timer> {
-  /** What is due. */
+  /** What happens when the timer fires. */
   public enum Kind {
     RETRY,
     ATTEMPT_TIMEOUT,
@@ -68,8 +68,8 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
   }
 
   /**
-   * A task that only waits does so since its first attempt: the others were lost. A pod that is
-   * adopted has run since it began.
+   * When the timeout starts. A wait-for task counts from its first attempt, because the earlier
+   * attempts were only lost. An adopted pod counts from its own start.
    */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
     long firstMs = task.attempts().getFirst().startedMs();
@@ -95,7 +95,7 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
     return byTask != 0 ? byTask : kind.compareTo(other.kind);
   }
 
-  /** Does what is due. */
+  /** Performs the timer's action. */
   public void fire(Step<?> step) {
     RunId id = new RunId(run);
     Run live = step.state().run(id).orElseThrow();

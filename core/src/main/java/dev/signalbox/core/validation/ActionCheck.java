@@ -57,7 +57,7 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
     Map<String, String> params = new TreeMap<>(call.params());
     params.keySet().removeIf(ValueNames::isVariable);
     check.variables(".params", params, Bounds.PARAMS_MAX);
-    // Once the job has begun, its variables and the types of its parameters are stored too.
+    // Once the nested job has started, its variables and parameter types are stored too.
     Map<String, String> rest = new TreeMap<>(ActionCodec.arguments(call));
     rest.keySet().removeAll(params.keySet());
     rest.forEach(
