@@ -1,13 +1,13 @@
 package dev.signalbox.jobfile.keys;
 
-import dev.signalbox.jobfile.yaml.YamlNode;
-import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.job.CopySpec;
-import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,12 +1,8 @@
 package dev.signalbox.jobfile.tasks;
 
-import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
 import static dev.signalbox.jobfile.keys.TaskKeys.CONTAINER;
 import static dev.signalbox.jobfile.keys.TaskKeys.IF;
-import static dev.signalbox.jobfile.keys.TaskKeys.JOB;
 import static dev.signalbox.jobfile.keys.TaskKeys.NEEDS;
-import static dev.signalbox.jobfile.keys.TaskKeys.SCRIPT;
-import static dev.signalbox.jobfile.keys.TaskKeys.SQL;
 import static dev.signalbox.jobfile.keys.TaskKeys.WAIT_FOR;
 import static dev.signalbox.jobfile.keys.TaskKeys.WHEN;
 import static dev.signalbox.jobfile.keys.TaskKeys.WORKDIR;
@@ -15,10 +11,8 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
-import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
@@ -85,7 +79,12 @@ final class TaskReader {
   void readDefaults(Fields job) {
     int before = job.problems().count();
     Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
-    program(settings(TaskSpec.of("defaults", TaskKind.SQL.read(fields, job, namespace)), fields, TaskKind.SQL), fields);
+    program(
+        settings(
+            TaskSpec.of("defaults", TaskKind.SQL.read(fields, job, namespace)),
+            fields,
+            TaskKind.SQL),
+        fields);
     if (job.problems().count() == before) {
       defaults = fields;
       defaultEnv = variables(fields);
@@ -117,7 +116,9 @@ final class TaskReader {
     TaskKind read = kind == null ? TaskKind.SCRIPT : kind;
     TaskSpec task =
         settings(
-            TaskSpec.of(name, kind == null ? INVALID : kind.read(fields, job, namespace)), fields, read);
+            TaskSpec.of(name, kind == null ? INVALID : kind.read(fields, job, namespace)),
+            fields,
+            read);
     if (read.accepts(TaskKeys.ENV)) {
       task = program(task, fields);
     }
