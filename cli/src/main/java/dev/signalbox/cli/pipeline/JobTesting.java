@@ -4,9 +4,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobDefinition;
-import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -204,7 +202,7 @@ public final class JobTesting {
     var plan =
         new ServerPlan(submission.spec().name(), new Stubs(test.given()), TestCluster.labels(jobs));
     try (TestNode node = nodes.apply(plan)) {
-      node.prepare(jobs, values);
+      node.prepare(idleJobs(submission.params().containsKey("tick")), values);
       runOn(node, submission);
     }
   }
@@ -263,15 +261,7 @@ public final class JobTesting {
   }
 
   private void scripted(Submission submission) {
-    // Their schedules are not what this is about.
-    List<JobDefinition> unscheduled =
-        jobs.stream()
-            .map(
-                each ->
-                    new JobDefinition(
-                        each.spec(), 0, triggerOnly(each), each.alerts(), each.text(), ""))
-            .toList();
-    TestCluster cluster = new TestCluster(unscheduled, test, variables(), coverage, datasets);
+    TestCluster cluster = new TestCluster(idleJobs(true), test, variables(), coverage, datasets);
     test.taskState()
         .forEach(
             (task, values) ->
@@ -297,12 +287,8 @@ public final class JobTesting {
   }
 
   /** A job that the test starts itself is not also started by the given updates. */
-  private Schedule triggerOnly(JobDefinition job) {
-    JobDatasets keys = job.schedule().datasets();
-    return (job.spec().name().equals(fullName(test.job())) && !startsByUpdates())
-        ? Schedule.NONE
-        : Schedule.NONE.withDatasets(
-            new JobDatasets(keys.trigger(), keys.byWindow(), List.of(), List.of()));
+  private List<JobDefinition> idleJobs(boolean scheduled) {
+    return IdleJobs.of(jobs, startsByUpdates() ? "" : fullName(test.job()), scheduled);
   }
 
   private void checkDatasets() {

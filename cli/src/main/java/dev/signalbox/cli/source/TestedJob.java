@@ -18,7 +18,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A job as the server of a test gets it: in the default queue, and without a schedule or alerts.
+ * A job as the server of a test gets it: in the default queue, without alerts, and with a schedule
+ * only for its time zone.
  */
 public final class TestedJob {
   private TestedJob() {}
@@ -28,6 +29,11 @@ public final class TestedJob {
     JobSpec spec = job.spec();
     Map<String, Object> keys =
         JobWriter.document(spec.as(spec.name(), JobSpec.QUEUE_DEFAULT, spec.timeoutMs()), 0);
+    if (!job.schedule().isNone()) {
+      keys.put(
+          "schedule",
+          Map.of("cron", "@daily", "timezone", job.schedule().timezone(), "end", "2000-01-01"));
+    }
     JobDocument.Builder document = JobDocument.newBuilder();
     byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
     // The specification has only the small assets, so they are sent as the file names them.

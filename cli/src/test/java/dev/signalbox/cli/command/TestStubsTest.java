@@ -43,6 +43,23 @@ class TestStubsTest {
   }
 
   @Test
+  void aTestedRunHasTheTimeZoneOfItsScheduleAndPassesOnItsWindow() throws IOException {
+    passes(
+        """
+        name: j
+        schedule: {cron: "30 0 * * *", timezone: Europe/Berlin}
+        tasks:
+          c: {if: '${run.time | add -1d} == params.window_start', script: x}
+          n: {job: inner}
+        ---
+        name: inner
+        schedule: "@daily"
+        command: [x, '${params.window_date}']
+        """,
+        "tick: 2026-03-30T00:30:00+02:00, expect: {tasks: {c: succeeded, n: succeeded}}");
+  }
+
+  @Test
   void approvalsAreAnsweredAsGiven() throws IOException {
     passes(
         APPROVAL,

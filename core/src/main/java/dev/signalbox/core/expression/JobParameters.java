@@ -62,11 +62,20 @@ public final class JobParameters {
     return problem(spec, given.keySet(), given);
   }
 
-  /** The same for a task's call of the job. Values with references are not checked. */
-  public static Optional<String> problem(JobSpec spec, Action.JobCall call) {
+  /**
+   * The same for a task's call of the job. Values with references are not checked.
+   *
+   * @param inheritsWindow whether the job gets the caller's scheduled time and window
+   */
+  public static Optional<String> problem(
+      JobSpec spec, Action.JobCall call, boolean inheritsWindow) {
     Map<String, String> known = new TreeMap<>(call.params());
     known.values().removeIf(value -> value.contains("${"));
-    return problem(spec, call.params().keySet(), known);
+    Set<String> given = new LinkedHashSet<>(call.params().keySet());
+    if (inheritsWindow && ValueNames.OF_SCHEDULE.stream().noneMatch(given::contains)) {
+      given.addAll(ValueNames.OF_SCHEDULE);
+    }
+    return problem(spec, given, known);
   }
 
   private static Optional<String> problem(

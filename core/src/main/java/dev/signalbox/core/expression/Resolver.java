@@ -136,8 +136,9 @@ public final class Resolver {
     if (found.isEmpty() && fallback == null) {
       throw missing(key);
     }
-    for (String field :
-        Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList()) {
+    List<String> fields =
+        Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList();
+    for (String field : fields) {
       found = found.flatMap(value -> value.field(field)).filter(value -> !value.isNull());
     }
     if (found.isEmpty() && fallback == null) {
@@ -149,6 +150,7 @@ public final class Resolver {
         fallback == null
             ? found.get()
             : found.filter(each -> !each.isNullOrEmpty()).orElse(TypedValue.untyped(fallback));
+    value = scope.withDeclaredType(key, fields.size(), value);
     for (Filter filter : expression.filters()) {
       value = filter.apply(value, scope);
     }

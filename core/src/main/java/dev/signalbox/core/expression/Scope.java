@@ -48,6 +48,21 @@ public record Scope(
     return declaration(name).map(Parameter.Type::valueType).orElse(stored);
   }
 
+  /**
+   * Gives a default, or an item of a list, its declared type where its text does not show it.
+   *
+   * @param depth how many fields of the named value the reference selects
+   */
+  TypedValue withDeclaredType(String name, int depth, TypedValue value) {
+    return declared.stream()
+        .filter(each -> isTyped() && each.name().equals(name) && depth <= 1)
+        .map(each -> (depth == 0 ? each.type() : each.constraints().items()).valueType())
+        .filter(type -> type == ValueType.DURATION || type == ValueType.TIME_OF_DAY)
+        .findFirst()
+        .map(type -> new TypedValue(value.text(), type))
+        .orElse(value);
+  }
+
   Optional<Parameter.Type> declaration(String name) {
     return declared.stream()
         .filter(each -> each.name().equals(name))

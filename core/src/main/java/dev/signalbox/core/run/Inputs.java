@@ -50,7 +50,7 @@ public record Inputs(Run run, FeatureLevel level) {
     }
     // A separate worker gets the rest among the run's parameters.
     if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
-      all.putAll("run.", RunMetadata.values(run));
+      all.putAll("run.", RunMetadata.values(run, level));
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
       addOwnValues(task, all);
       reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));

@@ -48,9 +48,9 @@ public final class RunMetadata {
   }
 
   /** A run that a task starts inherits the metadata of the task's run, as a nested job does. */
-  public static Submission startedBy(Run parent, Submission run) {
+  public static Submission startedBy(Run parent, Submission run, FeatureLevel level) {
     return with(
-        repeating(parent, run),
+        repeating(parent, run, level),
         details -> {
           details.kind = trigger(parent);
           details.latest = isLatest(parent);
@@ -58,14 +58,14 @@ public final class RunMetadata {
   }
 
   /** A retry keeps the time, the trigger and the updates of the run that it repeats. */
-  public static Submission repeating(Run earlier, Submission retry) {
+  public static Submission repeating(Run earlier, Submission retry, FeatureLevel level) {
     return with(
         retry,
         details -> {
           details.updates = of(earlier).updates();
           details.startsDownstream = of(earlier).startsDownstream();
           details.zone = of(earlier).zone();
-          details.time = time(earlier);
+          details.time = time(earlier, level);
           details.trigger = trigger(earlier);
         });
   }
@@ -88,6 +88,15 @@ public final class RunMetadata {
             && run.origin().details().zone() == null
             && mayBeRead(run.spec(), level)
         ? with(run, details -> details.zone = zone.get())
+        : run;
+  }
+
+  /** Records the run's tick as its schedule writes it, if the user has given it another offset. */
+  public static Submission atLocalTick(Submission run, String tick, FeatureLevel level) {
+    return level.has(Feature.TYPED_VALUES)
+            && mayBeRead(run.spec(), level)
+            && !tick.equals(run.params().get("tick"))
+        ? with(run, details -> details.time = tick)
         : run;
   }
 
@@ -127,7 +136,7 @@ public final class RunMetadata {
   }
 
   /** The values of {@code run.NAME}, without that prefix. */
-  static Values values(Run run) {
+  static Values values(Run run, FeatureLevel level) {
     RunDetails.Updates updates =
         Objects.requireNonNullElse(of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
     Values.Builder values =
@@ -137,8 +146,8 @@ public final class RunMetadata {
             .putText("kind", kind(run).word())
             .putText("trigger", trigger(run).word())
             .putText("latest", Boolean.toString(isLatest(run)))
-            .putText("time", time(run))
-            .putText("date", time(run).split("[T ]", 2)[0])
+            .putText("time", time(run, level))
+            .putText("date", time(run, level).split("[T ]", 2)[0])
             .put("updates", new TypedValue(updates.json(), ValueType.JSON))
             .putText("updates_omitted", Long.toString(updates.omitted()));
     return (of(run).commit().isEmpty() ? values : values.putText("commit", of(run).commit()))
@@ -157,11 +166,14 @@ public final class RunMetadata {
     return Objects.requireNonNullElse(of(run).latest(), trigger(run) != RunKind.BACKFILL);
   }
 
-  private static String time(Run run) {
+  private static String time(Run run, FeatureLevel level) {
     String created = Instant.ofEpochSecond(run.createdMs() / 1_000).toString();
-    return run.submission()
-        .values()
-        .text("tick")
-        .orElse(Objects.requireNonNullElse(of(run).time(), created));
+    String recorded = of(run).time();
+    Optional<String> tick = run.submission().values().text("tick");
+    boolean isLocalTick =
+        recorded != null
+            && level.has(Feature.TYPED_VALUES)
+            && Times.parse(recorded, ZoneOffset.UTC).equals(run.submission().tickMs());
+    return tick.filter(_ -> !isLocalTick).orElse(Objects.requireNonNullElse(recorded, created));
   }
 }

@@ -108,7 +108,7 @@ public final class RunRules {
    * @return false if the task has ended instead, because of a condition on that state
    */
   public boolean readState(int task, Values stored) {
-    if (!Triggers.awaitsState(run, task, context)) {
+    if (!Triggers.dependsOnState(run, task, context)) {
       emit(new RunEvent.StateRead(run.id(), task, stored));
       return true;
     }

@@ -123,9 +123,19 @@ public final class Triggers {
    * claimed that state. Otherwise two runs could both find that work is still to do.
    */
   static boolean awaitsState(Run run, int task, RunContext context) {
-    return context.level().has(Feature.TYPED_VALUES)
-        && run.task(task).stored().isEmpty()
+    return run.task(task).stored().isEmpty()
         && run.task(task).attempts().isEmpty()
+        && dependsOnState(run, task, context);
+  }
+
+  /**
+   * Whether the condition must hold for the state that the next attempt reads. Another run can
+   * change it between two attempts. An adopted pod and a repetition continue work that has begun.
+   */
+  static boolean dependsOnState(Run run, int task, RunContext context) {
+    return context.level().has(Feature.TYPED_VALUES)
+        && run.task(task).attempts().stream().noneMatch(a -> a.state() == AttemptState.SUCCEEDED)
+        && Adoption.of(run.task(task)).isEmpty()
         && !run.taskSpec(task).fanOut().isDue()
         && References.conditionReadsState(run.taskSpec(task));
   }

@@ -61,7 +61,8 @@ public final class DetachedJobs {
             .withImpliedWindow(next.params().size() > params.size())
             .withStartedBy(run.submission().origin().startedBy());
     RunId id = new RunId(step.state().nextRun());
-    if (RunDecisions.submit(step, RunMetadata.startedBy(run, next.withOrigin(origin)))
+    if (RunDecisions.submit(
+            step, RunMetadata.startedBy(run, next.withOrigin(origin), step.state().level()))
         instanceof Decision.Rejected(Decision.Reason reason, String detail)) {
       String kind =
           reason == Decision.Reason.CODED

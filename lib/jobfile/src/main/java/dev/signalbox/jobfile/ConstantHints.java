@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds comparisons with a constant that the other side can never have. */
@@ -26,9 +27,18 @@ record ConstantHints(JobSpec job) {
       Stream.of(TaskState.values()).map(state -> state.name().toLowerCase(Locale.ROOT)).toList();
 
   List<String> in(String condition) {
+    return in(condition, Condition.Operator::compares);
+  }
+
+  /** An event can have any value, and its filter may exclude those that the job rejects. */
+  List<String> inEventFilter(String condition) {
+    return in(condition, operator -> operator.compares() && operator != Condition.Operator.UNEQUAL);
+  }
+
+  private List<String> in(String condition, Predicate<Condition.Operator> checked) {
     List<String> hints = new ArrayList<>();
     for (Condition part : Condition.parts(condition, true)) {
-      if (part instanceof Condition.Binary binary && binary.operator().compares()) {
+      if (part instanceof Condition.Binary binary && checked.test(binary.operator())) {
         boolean equality = binary.operator().isEquality();
         hint(binary.left(), binary.right(), equality)
             .or(() -> hint(binary.right(), binary.left(), equality))
@@ -42,7 +52,8 @@ record ConstantHints(JobSpec job) {
     if (!(name instanceof Condition.Reference(Expression reference))
         || !(constant instanceof Condition.Literal(TypedValue value))
         || !reference.filters().isEmpty()
-        || value.text().equals(reference.fallback())) {
+        || value.text().equals(reference.fallback())
+        || value.text().equals(job.params().get(ValueNames.key(reference.path())))) {
       return Optional.empty();
     }
     return declaration(reference)

@@ -37,7 +37,8 @@ public final class JobHints {
 
   /** The keys that a hint about a comparison, or about a key without effect, needs. */
   private static final Pattern KEYS =
-      Pattern.compile("\\b(if|until|defaults|retry|exit-codes|parallel|load|default)\\b");
+      Pattern.compile(
+          "\\b(if|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
@@ -69,10 +70,11 @@ public final class JobHints {
     found.checkWindows(job);
     ConstantHints constants = new ConstantHints(job.spec());
     constants
-        .in(job.schedule().on().condition())
+        .inEventFilter(job.schedule().on().condition())
         .forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
     for (TaskSpec task : job.spec().tasks()) {
       found.check(task);
+      SqlVariableHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
           .flatMap(condition -> constants.in(condition).stream())
           .forEach(hint -> found.add(task, hint));

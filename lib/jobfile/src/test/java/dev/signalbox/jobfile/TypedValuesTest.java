@@ -62,6 +62,64 @@ class TypedValuesTest {
   }
 
   @Test
+  void aConditionOnStateIsEvaluatedAgainBeforeARetriedAttempt() {
+    String job = SEND.replace("{state:", "{retries: {count: 1, delay: 1m}, state:");
+    JobDriver jobs = new JobDriver();
+    RunId first = jobs.submit(job);
+    jobs.exit("send", 1);
+    jobs.submit(job);
+    jobs.output("send", "sent", "a.csv");
+    jobs.current = first;
+    jobs.pass(120_000);
+    assertThat(jobs.task("send").attempts()).hasSize(1);
+    assertThat(jobs.task("send").state()).isEqualTo(TaskState.SKIPPED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"${params.wait:-90m} < \"2h\"", "params.steps.0 < params.steps.1"})
+  void aDefaultAndAListItemHaveTheDeclaredType(String condition) {
+    JobDriver jobs = new JobDriver();
+    jobs.submit(
+        """
+        params:
+          wait: {type: duration, required: false}
+          steps: {type: list, items: duration, default: [90m, 2h]}
+        tasks: {t: {script: x, if: '%s'}}
+        """
+            .formatted(condition));
+    assertThat(jobs.running()).containsExactly("t");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          getvariable('n') > getvariable('m'); getvariable('n')::INT > getvariable('m')::INT
+          greatest(getvariable('params.n'), getvariable('m')); getvariable('s') < getvariable('s')
+          getvariable('each'); getvariable('each_day')
+          getvariable('each.name'); getvariable('n') = getvariable('m')
+          """)
+  void sqlThatMisreadsAVariableGetsAHint(String wrong, String right) {
+    String file = "params: {n: {type: integer}, m: {type: number}, s: a}\nsql: select %s";
+    assertThat(hints(file.formatted(wrong))).hasSize(1);
+    assertThat(hints(file.formatted(right))).isEmpty();
+  }
+
+  @Test
+  void aValueThatCanOccurGetsNoHint() {
+    assertThat(
+            hints(
+                """
+                params: {m: {choices: [a, b], required: false}}
+                on: {event: e, if: params.m != "test"}
+                tasks: {t: {script: x, if: params.m != ""}}
+                """))
+        .isEmpty();
+  }
+
+  @Test
   void levelFourStillReadsTheInitialState() {
     JobDriver jobs = new JobDriver(FeatureLevel.L4);
     jobs.submit(SEND);
@@ -122,7 +180,7 @@ class TypedValuesTest {
         Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
     jobs.submit(run.withOrigin(Origin.ofVersion(1)));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
-    jobs.submit(RunMetadata.repeating(jobs.run(), run));
+    jobs.submit(RunMetadata.repeating(jobs.run(), run, FeatureLevel.CURRENT));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
   }
 

@@ -286,7 +286,10 @@ final class JobPlan {
           return;
         }
         other
-            .flatMap(spec -> JobParameters.problem(spec, call))
+            .flatMap(
+                spec ->
+                    JobParameters.problem(
+                        spec, call, isScheduled(job.name()) && isScheduled(call.name())))
             .map(why -> task.name() + " of " + job.name() + " runs " + call.name() + ": " + why)
             .ifPresent(JobPlan::refuse);
       }
@@ -296,6 +299,14 @@ final class JobPlan {
   private Optional<JobSpec> afterwards(String job) {
     JobDefinition changed = wanted.get(job);
     return changed == null ? now.get(job).map(RegisteredJob::spec) : Optional.of(changed.spec());
+  }
+
+  private boolean isScheduled(String job) {
+    return Optional.ofNullable(wanted.get(job))
+        .map(JobDefinition::schedule)
+        .or(() -> now.get(job).map(RegisteredJob::schedule))
+        .filter(schedule -> !schedule.isNone())
+        .isPresent();
   }
 
   private List<String> eventVariables(String job) {

@@ -108,7 +108,7 @@ final class Retries {
             ? jobs.withCommit(plain)
             : RunMetadata.withCommit(plain, RunMetadata.of(before).commit());
     return runs.replica().levels().latest().has(Feature.DATASETS)
-        ? RunMetadata.repeating(before, retry)
+        ? RunMetadata.repeating(before, retry, runs.replica().levels().latest())
         : retry;
   }
 

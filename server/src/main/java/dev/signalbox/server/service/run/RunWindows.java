@@ -31,7 +31,11 @@ record RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
 
   private Submission withWindow(Submission asked, Schedule schedule) {
     if (asked.params().containsKey("tick")) {
-      return asked.withParams(ofNamedTick(asked.values().encoded(), schedule));
+      Submission run = asked.withParams(ofNamedTick(asked.values().encoded(), schedule));
+      return new ScheduleTimes(schedule)
+          .named(run.params().getOrDefault("tick", ""))
+          .map(tick -> RunMetadata.atLocalTick(run, tick.text(), level.get()))
+          .orElse(run);
     }
     if (!level.get().has(Feature.MANUAL_RUN_WINDOWS)) {
       return asked;

@@ -182,6 +182,15 @@ final class JobServiceTest {
   }
 
   @Test
+  void aScheduledJobPassesItsWindowToAScheduledJobThatItCalls() {
+    apply(files("part", "{schedule: '@daily', command: [x, '${params.window_date}']}"));
+    assertThat(refused(files("main", "tasks: {a: {job: part}}")).text()).contains("window_date");
+    assertThat(
+            apply(files("main", "{schedule: '@daily', tasks: {a: {job: part}}}")).getChangesCount())
+        .isOne();
+  }
+
+  @Test
   void aTaskGivesAnotherJobOnlyWhatThatTakes() {
     apply(files("part", "{params: {day: {type: integer}}, script: x}"));
     String main = "{params: {d: 1}, tasks: {a: {job: part, params: {%s}}}}";

@@ -7,17 +7,23 @@ import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.Services;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -67,6 +73,26 @@ final class RunWindowsTest {
         .containsEntry("tick", tick.endsWith("Z") ? tick : "2026-01-10T03:00:00+01:00")
         .containsEntry("window_date", "2026-01-09");
     assertThat(run.origin().impliedWindow()).isFalse();
+  }
+
+  @Test
+  void theRunTimeIsInTheZoneOfTheScheduleHoweverTheTickIsWritten() throws ExpressionException {
+    JobSpec job =
+        ((JobFile.Result.Good)
+                JobFile.parse(
+                    "command: [x, '${run.time}']".getBytes(StandardCharsets.UTF_8),
+                    new JobFile.Defaults("job", "/")))
+            .spec();
+    Submission asked = Submission.of(job).withParams(Map.of("tick", "2026-01-09T21:00:00-05:00"));
+    Submission first =
+        new RunWindows(InstantSource.system(), () -> FeatureLevel.CURRENT).addTo(asked, NIGHTLY);
+    Run run = Run.submitted(new RunId(1), first, 1, 0);
+    Run retry =
+        Run.submitted(new RunId(2), RunMetadata.repeating(run, asked, FeatureLevel.CURRENT), 2, 0);
+    for (Run each : List.of(run, retry)) {
+      assertThat(each.resolver(0).text("${run.date} ${run.time}"))
+          .isEqualTo("2026-01-10 2026-01-10T03:00:00+01:00");
+    }
   }
 
   @ParameterizedTest

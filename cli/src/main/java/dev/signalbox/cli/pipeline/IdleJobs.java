@@ -1,0 +1,45 @@
+package dev.signalbox.cli.pipeline;
+
+import dev.signalbox.core.registry.JobDatasets;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.Schedule;
+import java.util.List;
+
+/** Jobs for the test of one run, in which only dataset updates start further runs. */
+final class IdleJobs {
+  private IdleJobs() {}
+
+  /**
+   * Removes what would start the jobs.
+   *
+   * @param started the job that the test starts itself, which gets no dataset trigger; or empty
+   * @param scheduled whether a scheduled job keeps a schedule without ticks, so that its runs have
+   *     its time zone, and it gets the window of its caller
+   */
+  static List<JobDefinition> of(List<JobDefinition> jobs, String started, boolean scheduled) {
+    return jobs.stream().map(job -> of(job, started, scheduled)).toList();
+  }
+
+  private static JobDefinition of(JobDefinition job, String started, boolean scheduled) {
+    Schedule own = job.schedule();
+    Schedule idle = scheduled && !own.isNone() ? ended(own) : Schedule.NONE;
+    if (!job.spec().name().equals(started)) {
+      JobDatasets keys = own.datasets();
+      idle =
+          idle.withDatasets(new JobDatasets(keys.trigger(), keys.byWindow(), List.of(), List.of()));
+    }
+    return new JobDefinition(job.spec(), 0, idle, job.alerts(), job.text(), job.directory());
+  }
+
+  private static Schedule ended(Schedule own) {
+    return new Schedule(
+        List.of("0 12 * * *"),
+        0,
+        own.timezone(),
+        0,
+        1,
+        Schedule.CatchUp.NONE,
+        0,
+        Schedule.Overlap.ALLOW);
+  }
+}
