@@ -155,19 +155,8 @@ final class Expansion {
         && context.level().has(Feature.TYPED_VALUES)) {
       markStrings(made, list(one, inputs).text());
     }
-    for (int i = 0; one.isRound() && i < made.size(); i++) {
-      // A failed round ends the repetition, even if that is optional as a whole.
-      TaskSpec round = made.get(i).with(TaskOption.OPTIONAL, false);
-      made.set(
-          i,
-          i == 0
-              ? round
-              : round
-                  .withNeeds(made.get(i - 1).name())
-                  .withWhen(
-                      new Trigger(
-                          TriggerRule.ALL_SUCCEEDED,
-                          "!(" + one.get(TaskOption.REPEAT).until() + ")")));
+    if (one.isRound()) {
+      chainRounds(made, one.get(TaskOption.REPEAT).until());
     }
     tasks.addAll(made);
     // The loop's action, and the references in its settings, belong to the items.
@@ -178,6 +167,16 @@ final class Expansion {
         .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
         .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
+  }
+
+  /** Each round runs after the one before it, unless the repetition's condition holds. */
+  private static void chainRounds(List<TaskSpec> rounds, String until) {
+    Trigger again = new Trigger(TriggerRule.ALL_SUCCEEDED, "!(" + until + ")");
+    for (int i = 0; i < rounds.size(); i++) {
+      // A failed round ends the repetition, even if that is optional as a whole.
+      TaskSpec round = rounds.get(i).with(TaskOption.OPTIONAL, false);
+      rounds.set(i, i == 0 ? round : round.withNeeds(rounds.get(i - 1).name()).withWhen(again));
+    }
   }
 
   /** Marks string items. Items are stored as text, so the string "12" would read as a number. */

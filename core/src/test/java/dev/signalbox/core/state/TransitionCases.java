@@ -326,19 +326,7 @@ final class TransitionCases {
     all.put(
         "FillSlots, no such worker",
         s -> new AttemptCommand.FillSlots(List.of(new WorkerId("w9"))));
-    all.put("ReportChildren", s -> Story.failedChild(key(s, 0)));
-    all.put("ReportWaiting", s -> new AttemptCommand.ReportWaiting(key(s, 0), "no node"));
-    all.put("ReportStarted", s -> new AttemptCommand.ReportStarted(key(s, 0), s.nowMs));
-    all.put("ReportStarted, stale", s -> new AttemptCommand.ReportStarted(key(s, 1), s.nowMs));
-    for (AttemptState end : EnumSet.range(AttemptState.SUCCEEDED, AttemptState.TIMED_OUT)) {
-      all.put(
-          "ReportEnded " + end,
-          s -> new AttemptCommand.ReportEnded(key(s, 0), Story.outcome(end), s.nowMs, 0.5));
-    }
-    all.put(
-        "ReportEnded, stale",
-        s ->
-            new AttemptCommand.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
+    reports(all);
     all.put("PassTime", s -> new ClusterCommand.PassTime());
     all.put(
         "PassTime, an hour later",
@@ -353,6 +341,22 @@ final class TransitionCases {
     jobs(all);
     settings(all);
     return all;
+  }
+
+  private static void reports(Map<String, Function<Story, Command>> all) {
+    all.put("ReportChildren", s -> Story.failedChild(key(s, 0)));
+    all.put("ReportWaiting", s -> new AttemptCommand.ReportWaiting(key(s, 0), "no node"));
+    all.put("ReportStarted", s -> new AttemptCommand.ReportStarted(key(s, 0), s.nowMs));
+    all.put("ReportStarted, stale", s -> new AttemptCommand.ReportStarted(key(s, 1), s.nowMs));
+    for (AttemptState end : EnumSet.range(AttemptState.SUCCEEDED, AttemptState.TIMED_OUT)) {
+      all.put(
+          "ReportEnded " + end,
+          s -> new AttemptCommand.ReportEnded(key(s, 0), Story.outcome(end), s.nowMs, 0.5));
+    }
+    all.put(
+        "ReportEnded, stale",
+        s ->
+            new AttemptCommand.ReportEnded(key(s, 1), Story.outcome(AttemptState.SUCCEEDED), 0, 0));
   }
 
   private static void settings(Map<String, Function<Story, Command>> all) {

@@ -22,7 +22,7 @@ enum PlantedBug {
   FORGET_REQUEST_IDS(
       Kind.KILL,
       "server",
-      "core/src/main/java/dev/signalbox/core/state/Requests.java",
+      "core/src/main/java/dev/signalbox/core/request/Requests.java",
       "ring(requestId, level).add(entry);",
       ""),
   /** A new leader gives followers its applied index before it has replayed its log. */
@@ -42,7 +42,7 @@ enum PlantedBug {
   FORWARD_TWICE(
       Kind.DELAYED_RESPONSES,
       "server",
-      "core/src/main/java/dev/signalbox/core/state/ForwardedOutcomes.java",
+      "core/src/main/java/dev/signalbox/core/machine/ForwardedOutcomes.java",
       "if (earlier != null) {",
       "if (false) {"),
   /** The supervisor counts a lease from when it reads the renewal. */
