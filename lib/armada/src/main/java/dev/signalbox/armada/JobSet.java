@@ -140,8 +140,11 @@ final class JobSet {
 
   /** Nobody asks. Whoever does again waits until what was missed is read. */
   void parked(long nowMs) {
+    CompletableFuture<Void> earlier = read;
     read = new CompletableFuture<>();
     subscription.parked(nowMs);
+    // No later stream would complete it.
+    earlier.complete(null);
   }
 
   void watch(Watcher watcher) {

@@ -230,11 +230,29 @@ final class OldFaultsTest {
     fixture.end();
     fixture.begin(new Subscription.Patience(500, 60_000, 20, 200, 60_000, 200));
     fixture.armada.say(Q, SET, Events.running("a"));
-    await(State.RUNNING, "a");
-    Fixture.until(() -> fixture.armada.streams() == 1);
+    // It asks until it sees the stream, which a pause of this thread would let park.
+    Fixture.until(
+        () -> fixture.state(Q, SET, "a") == State.RUNNING && fixture.armada.streams() == 1);
     Fixture.until(() -> fixture.armada.streams() == 0);
+    int opened = fixture.armada.cursors().size();
     fixture.armada.say(Q, SET, Events.succeeded("a"));
     await(State.SUCCEEDED, "a");
-    assertThat(fixture.armada.cursors()).hasSize(2).last().asString().endsWith(":1:0:1");
+    assertThat(fixture.armada.cursors().get(opened)).endsWith(":1:0:1");
+  }
+
+  @Test
+  void parkingAStreamAnswersThoseWhoWaitForItsHistory() throws Exception {
+    fixture.end();
+    fixture.begin(new Subscription.Patience(100, 600_000, 20, 200, 600_000, 200));
+    fixture.armada.hold();
+    try (ExecutorService caller = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<State> answer = caller.submit(() -> fixture.state(Q, SET, "a"));
+      try {
+        Fixture.until(answer::isDone);
+      } finally {
+        answer.cancel(true);
+      }
+      assertThat(answer.get()).isEqualTo(State.CONNECTION_ERR);
+    }
   }
 }
