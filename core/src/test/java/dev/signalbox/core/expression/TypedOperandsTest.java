@@ -14,6 +14,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,20 +88,26 @@ class TypedOperandsTest {
 
   @Test
   void formatAgreesWithTheJdk() throws ExpressionException {
-    // Monday starts the week in this locale, as in ISO 8601.
-    DateTimeFormatter reference =
-        DateTimeFormatter.ofPattern(
-            "uuuu uu MM dd HH mm ss DDD e ww YYYY uuuu-MM-dd HH:mm:ss XXX", Locale.GERMANY);
+    Map<String, String> patterns =
+        Map.of(
+            "%Y %m %d %H %M %S %z", "uuuu MM dd HH mm ss xxx",
+            "%F %T %%", "uuuu-MM-dd HH:mm:ss %",
+            "%y %j", "uu DDD",
+            "%G %V %u", "YYYY ww e");
     SplittableRandom random = new SplittableRandom(1);
     for (int i = 0; i < 500; i++) {
       OffsetDateTime time =
           Instant.ofEpochSecond(random.nextLong(4_000_000_000L))
               .atOffset(ZoneOffset.ofTotalSeconds(1_800 * random.nextInt(-20, 21)));
       String text = time.format(DateTimeFormatter.ISO_OFFSET_DATE_TIME);
-      assertThat(
-              resolver(Values.NONE.with("t", TypedValue.untyped(text)))
-                  .text("${params.t | format %Y %y %m %d %H %M %S %j %u %V %G %F %T %z %s %%}"))
-          .isEqualTo(time.format(reference) + " " + time.toEpochSecond() + " %");
+      Resolver resolver = resolver(Values.NONE.with("t", TypedValue.untyped(text)));
+      for (var each : patterns.entrySet()) {
+        // This locale counts weeks as ISO 8601 does.
+        String expected = time.format(DateTimeFormatter.ofPattern(each.getValue(), Locale.GERMANY));
+        assertThat(resolver.text("${params.t | format " + each.getKey() + "}"))
+            .isEqualTo(expected.replace("+00:00", "Z"));
+      }
+      assertThat(resolver.text("${params.t | format %s}")).isEqualTo("" + time.toEpochSecond());
     }
   }
 }
