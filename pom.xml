@@ -100,6 +100,14 @@
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-c-data</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><version>${arrow.version}</version></dependency>
+      <!-- Reads holiday files. Only its object model, which we do not use, needs the excluded libraries. -->
+      <dependency>
+        <groupId>org.mnode.ical4j</groupId><artifactId>ical4j</artifactId><version>4.4.0</version>
+        <exclusions>
+          <exclusion><groupId>commons-codec</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>org.threeten</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <!-- Renders templates. Of what it needs there is what our templates can reach; its Guava must be the one for servers. -->
       <dependency>
         <groupId>com.hubspot.jinjava</groupId><artifactId>jinjava</artifactId><version>2.8.4</version>

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
+    <dependency><groupId>org.mnode.ical4j</groupId><artifactId>ical4j</artifactId></dependency>
     <dependency><groupId>com.hubspot.jinjava</groupId><artifactId>jinjava</artifactId></dependency>
     <!-- Its classes have these annotations, and the compiler warns of those that it does not find. -->
     <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId></dependency>

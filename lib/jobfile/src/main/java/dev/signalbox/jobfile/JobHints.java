@@ -60,6 +60,7 @@ public final class JobHints {
         || KEYS.matcher(file).find()
         || file.contains("artifacts")
         || file.contains("windows")
+        || file.contains("calendar")
         || STEP.matcher(file).find();
   }
 

@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.BusinessCalendar;
 import dev.signalbox.core.registry.Holidays;
 import dev.signalbox.jobfile.schedule.HolidayFile;
+import dev.signalbox.jobfile.schedule.HolidayFile.Observances;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
@@ -13,6 +14,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -35,6 +37,11 @@ final class CalendarKeys {
           "weekend",
           Type.oneOrMore(item -> weekday(item.text()).isPresent(), "days such as [sat, sun]"),
           "The days of the week that are not business days. Default: `[sat, sun]`.");
+  private static final Key<Void, Observances> OBSERVANCES =
+      TABLE.key(
+          "observances",
+          Type.oneOf(List.of(Observances.HOLIDAYS, Observances.BUSINESS_DAYS)),
+          "What the [observances](schedules.md#observances) in a holiday file are, such as Valentine's Day. Without this key, they are holidays and cause a hint.");
 
   static final Type<Object> TYPE = Type.anyOf(Type.STRING, Type.STRINGS, TABLE.type());
 
@@ -43,28 +50,41 @@ final class CalendarKeys {
 
   private CalendarKeys() {}
 
+  /**
+   * Reads holiday files.
+   *
+   * @param contents returns a file's content, or reports why it cannot
+   * @param hints receives what is valid but probably not intended
+   */
+  record Files(Function<YamlNode.Scalar, Optional<byte[]>> contents, List<String> hints) {
+    private Holidays read(YamlNode.Scalar path, Observances observances) {
+      Consumer<String> named =
+          hint -> hints.add("calendar " + Problems.quote(path.text()) + ": " + hint);
+      return contents
+          .apply(path)
+          .map(content -> HolidayFile.read(content, observances, named))
+          .orElse(Holidays.NONE);
+    }
+  }
+
   /** Reads a map, or the holidays alone. The key may be absent. */
   static BusinessCalendar read(
-      Fields schedule,
-      String key,
-      List<Integer> positions,
-      int daysAfter,
-      Function<YamlNode.Scalar, Optional<byte[]>> files) {
+      Fields schedule, String key, List<Integer> positions, int daysAfter, Files files) {
     if (!schedule.holds(key, YamlNode.Mapping.class)) {
-      return new BusinessCalendar(
-          WEEKEND_DEFAULT, holidays(schedule, key, files), positions, daysAfter);
+      Holidays holidays = holidays(schedule, key, files, Observances.UNDECIDED);
+      return new BusinessCalendar(WEEKEND_DEFAULT, holidays, positions, daysAfter);
     }
     Fields map = schedule.nested(key, TABLE.names());
     List<DayOfWeek> weekend =
         WEEKEND.isIn(map)
             ? WEEKEND.get(map).stream().flatMap(day -> weekday(day).stream()).distinct().toList()
             : WEEKEND_DEFAULT;
+    Observances observances = OBSERVANCES.find(map).orElse(Observances.UNDECIDED);
     return new BusinessCalendar(
-        weekend, holidays(map, HOLIDAYS.name(), files), positions, daysAfter);
+        weekend, holidays(map, HOLIDAYS.name(), files, observances), positions, daysAfter);
   }
 
-  private static Holidays holidays(
-      Fields map, String key, Function<YamlNode.Scalar, Optional<byte[]>> files) {
+  private static Holidays holidays(Fields map, String key, Files files, Observances observances) {
     Holidays all = Holidays.NONE;
     int count = 0;
     for (YamlNode item : map.node(key).map(YamlNode::items).orElse(List.of())) {
@@ -74,7 +94,7 @@ final class CalendarKeys {
         } else if (item instanceof YamlNode.Scalar path
             && path.text().matches("(?i)[^:]*\\.ics")
             && ++count <= FILES_MAX) {
-          all = all.plus(files.apply(path).map(HolidayFile::read).orElse(Holidays.NONE));
+          all = all.plus(files.read(path, observances));
         } else {
           map.report(
               key,

@@ -159,11 +159,12 @@ public final class ScheduleKeys {
             withinMs.orElse(0),
             OVERLAP.get(map));
     return withCalendar(
-        schedule.but(except(map), JITTER.get(map)).withDst(DST.get(map)), map, files);
+        schedule.but(except(map), JITTER.get(map)).withDst(DST.get(map)),
+        map,
+        new CalendarKeys.Files(files, hints));
   }
 
-  private static Schedule withCalendar(
-      Schedule plain, Fields map, Function<YamlNode.Scalar, Optional<byte[]>> files) {
+  private static Schedule withCalendar(Schedule plain, Fields map, CalendarKeys.Files files) {
     if (!CALENDAR.isIn(map) && !BUSINESS_DAY.isIn(map)) {
       if (DAYS_AFTER.isIn(map)) {
         DAYS_AFTER.reject(map, "requires " + CALENDAR + " or " + BUSINESS_DAY);

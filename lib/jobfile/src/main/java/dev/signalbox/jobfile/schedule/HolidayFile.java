@@ -1,11 +1,13 @@
 package dev.signalbox.jobfile.schedule;
 
 import dev.signalbox.core.registry.Holidays;
+import dev.signalbox.jobfile.schedule.CalendarComponent.Property;
 import dev.signalbox.jobfile.yaml.Problems;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.Period;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,13 +22,22 @@ import java.util.stream.Stream;
 
 /** Reads the all-day events of an iCalendar file (RFC 5545) as holidays. */
 public final class HolidayFile {
-  /** With the earliest year, this bounds the time that a file takes to expand. */
-  private static final int RULES_MAX = 200;
+  /** What the events are that Google's calendars mark as observances, such as Valentine's Day. */
+  public enum Observances {
+    HOLIDAYS,
+    BUSINESS_DAYS,
+    /** They are holidays, and cause a hint. */
+    UNDECIDED
+  }
 
-  private static final int YEAR_MIN = 1600;
+  private static final int RULES_MAX = 200;
+  private static final int RULE_YEAR_MIN = 1600;
   private static final long DAYS_MAX = LocalDate.of(Holidays.YEAR_MAX + 1, 1, 1).toEpochDay();
   private static final Pattern DATE = Pattern.compile("[0-9]{8}(T[0-9]{6}Z?)?");
   private static final Pattern END_OF_DAY = Pattern.compile(".*T2359(00|59)Z?");
+
+  /** "Observance of Christmas Day" describes a day off. */
+  private static final Pattern OBSERVANCE = Pattern.compile("OBSERVANCE\\b(?! OF\\b)");
 
   private final BitSet days = new BitSet();
 
@@ -36,24 +47,36 @@ public final class HolidayFile {
   /** By summary, the years of the holidays that have no rule. */
   private final Map<List<String>, IntSummaryStatistics> listed = new HashMap<>();
 
+  private final RuleParts ruleParts = new RuleParts();
+  private final CalendarZones zones;
+  private final Observances observances;
+  private final List<LocalDate> observed = new ArrayList<>();
+  private String zoneHint = "";
   private int firstYear = Holidays.YEAR_MAX;
   private int lastYear;
   private int rules;
   private boolean endless;
 
-  private HolidayFile() {}
+  private HolidayFile(List<CalendarComponent> calendars, Observances observances) {
+    this.zones = new CalendarZones(calendars);
+    this.observances = observances;
+  }
 
   /**
    * Expands the events into dates.
    *
+   * @param hints receives what is probably not intended, without the file's name
    * @throws IllegalArgumentException if the file is invalid or unsupported; the message is for
    *     users
    */
-  public static Holidays read(byte[] content) {
-    List<CalendarEvent> events = CalendarEvent.parse(content);
-    HolidayFile file = new HolidayFile();
+  public static Holidays read(byte[] content, Observances observances, Consumer<String> hints) {
+    List<CalendarComponent> calendars = CalendarReader.read(content);
+    List<CalendarComponent> events =
+        calendars.stream().flatMap(calendar -> calendar.parts("VEVENT").stream()).toList();
+    HolidayFile file = new HolidayFile(calendars, observances);
     forEach(events, file::noteReplacement);
     forEach(events, file::add);
+    file.report(hints);
     if (file.days.isEmpty()) {
       throw new IllegalArgumentException(
           "it has no events from " + Holidays.YEAR_MIN + " to " + Holidays.YEAR_MAX);
@@ -61,6 +84,21 @@ public final class HolidayFile {
     int first = Math.max(file.firstYear, Holidays.YEAR_MIN);
     return Holidays.of(
         file.days, first, Math.clamp(file.lastCoveredYear(), first, Holidays.YEAR_MAX));
+  }
+
+  private void report(Consumer<String> hints) {
+    if (observances == Observances.UNDECIDED && !observed.isEmpty()) {
+      hints.accept(
+          "observances count as holidays ("
+              + observed.size()
+              + " in this file, such as "
+              + observed.getFirst()
+              + "); in \"calendar\", set \"observances: business-days\" to run on them,"
+              + " or \"observances: holidays\" to skip them");
+    }
+    if (!zoneHint.isEmpty()) {
+      hints.accept(zoneHint);
+    }
   }
 
   /**
@@ -76,8 +114,8 @@ public final class HolidayFile {
             .orElse(Holidays.YEAR_MAX);
   }
 
-  private static void forEach(List<CalendarEvent> events, Consumer<CalendarEvent> action) {
-    for (CalendarEvent event : events) {
+  private static void forEach(List<CalendarComponent> events, Consumer<CalendarComponent> action) {
+    for (CalendarComponent event : events) {
       try {
         action.accept(event);
       } catch (IllegalArgumentException | DateTimeException e) {
@@ -87,18 +125,26 @@ public final class HolidayFile {
     }
   }
 
-  private void noteReplacement(CalendarEvent event) {
+  private void noteReplacement(CalendarComponent event) {
     dates(event, "RECURRENCE-ID")
-        .forEach(day -> replaced.computeIfAbsent(event.all("UID"), _ -> new HashSet<>()).add(day));
+        .forEach(
+            day -> replaced.computeIfAbsent(event.values("UID"), _ -> new HashSet<>()).add(day));
   }
 
-  private void add(CalendarEvent event) {
-    if (event.all("STATUS").contains("CANCELLED")) {
+  private void add(CalendarComponent event) {
+    boolean observance =
+        event.values("DESCRIPTION").stream().anyMatch(text -> OBSERVANCE.matcher(text).lookingAt());
+    if (event.values("STATUS").contains("CANCELLED")
+        || (observance && observances == Observances.BUSINESS_DAYS)) {
       return;
     }
-    String startText =
-        event.get("DTSTART").orElseThrow(() -> new IllegalArgumentException("it has no DTSTART"));
+    // A rule counts days in the zone of its start, so a start in UTC must stay there.
+    String startZone = event.all("RRULE").isEmpty() ? zoneOf(event) : "";
+    String startText = local(event.require("DTSTART").value(), startZone);
     LocalDate start = midnight(startText);
+    if (observance) {
+      observed.add(start);
+    }
     long length = lengthDays(event, start);
     if (length < (startText.contains("T") ? 1 : 0)) {
       throw new IllegalArgumentException("it must end after it starts");
@@ -106,8 +152,10 @@ public final class HolidayFile {
     Set<LocalDate> starts = occurrences(event, start);
     boolean original = event.all("RECURRENCE-ID").isEmpty();
     if (original) {
-      starts.removeAll(replaced.getOrDefault(event.all("UID"), Set.of()));
+      starts.removeAll(replaced.getOrDefault(event.values("UID"), Set.of()));
     }
+    boolean listsDates = original && event.all("RRULE").isEmpty();
+    List<String> summary = event.values("SUMMARY");
     for (LocalDate day : starts) {
       // Many publishers give a one-day event the same start and end.
       long end = day.toEpochDay() + Math.max(1, length);
@@ -115,32 +163,69 @@ public final class HolidayFile {
       firstYear = Math.min(firstYear, day.getYear());
       // A year's file often ends with the next New Year, and does not cover that year.
       lastYear = Math.max(lastYear, day.minusWeeks(1).getYear());
-      if (original && event.all("RRULE").isEmpty()) {
-        listed
-            .computeIfAbsent(event.all("SUMMARY"), _ -> new IntSummaryStatistics())
-            .accept(day.getYear());
+      if (listsDates) {
+        listed.computeIfAbsent(summary, _ -> new IntSummaryStatistics()).accept(day.getYear());
       }
     }
   }
 
-  private Set<LocalDate> occurrences(CalendarEvent event, LocalDate start) {
+  private Set<LocalDate> occurrences(CalendarComponent event, LocalDate start) {
     Set<LocalDate> starts = new HashSet<>(Set.of(start));
-    for (String text : event.all("RRULE")) {
-      if (++rules > RULES_MAX || start.getYear() < YEAR_MIN) {
+    for (String text : event.values("RRULE")) {
+      if (++rules > RULES_MAX || start.getYear() < RULE_YEAR_MIN) {
         throw new IllegalArgumentException(
-            "a file can have " + RULES_MAX + " RRULEs, which start in " + YEAR_MIN + " or later");
+            "a file can have %d RRULEs, which start in %d or later"
+                .formatted(RULES_MAX, RULE_YEAR_MIN));
       }
-      Recurrence rule = new Recurrence(text, start);
+      DayRule rule = new DayRule(text, start, until -> lastDay(event, until));
       endless |= rule.isEndless();
-      rule.dates().forEach(starts::add);
+      rule.dates(ruleParts).forEach(starts::add);
     }
     dates(event, "RDATE").forEach(starts::add);
     dates(event, "EXDATE").forEach(starts::remove);
     return starts;
   }
 
-  private static long lengthDays(CalendarEvent event, LocalDate start) {
-    Optional<String> end = event.get("DTEND");
+  /** The zone of the event's start, or else of the file. Empty if neither has one. */
+  private String zoneOf(CalendarComponent event) {
+    return ownZone(event).orElse(zones.ofFile());
+  }
+
+  private static Optional<String> ownZone(CalendarComponent event) {
+    return event.all("DTSTART").stream()
+        .map(Property::zone)
+        .filter(zone -> !zone.isEmpty())
+        .findFirst();
+  }
+
+  /** The date of UNTIL. RFC 5545 requires it to be in UTC if the event has a time zone. */
+  private LocalDate lastDay(CalendarComponent event, String until) {
+    Optional<String> zone = ownZone(event);
+    if (zone.isEmpty() || !until.endsWith("Z")) {
+      return date(local(until, zones.ofFile()));
+    }
+    Optional<String> local = zones.local(until, zone.get());
+    if (local.isEmpty() && zoneHint.isEmpty()) {
+      zoneHint =
+          "the event in line %d may end a day early or late, because its time zone %s is unknown; use a name such as Europe/Berlin"
+              .formatted(event.line(), Problems.quote(zone.get()));
+    }
+    return date(local.orElse(until));
+  }
+
+  /**
+   * Converts a UTC time that starts or ends a day in the zone. Other values stay as written,
+   * because many publishers append {@code T000000Z} or {@code T235959Z} to a local date.
+   */
+  private String local(String text, String zone) {
+    return zones
+        .local(text, zone)
+        .filter(time -> time.endsWith("T000000") || END_OF_DAY.matcher(time).matches())
+        .orElse(text);
+  }
+
+  private long lengthDays(CalendarComponent event, LocalDate start) {
+    Optional<String> end = event.find("DTEND").map(time -> local(time.value(), zoneOf(event)));
     if (end.isPresent()) {
       LocalDate after =
           END_OF_DAY.matcher(end.get()).matches()
@@ -148,17 +233,19 @@ public final class HolidayFile {
               : midnight(end.get());
       return ChronoUnit.DAYS.between(start, after);
     }
-    String duration = event.get("DURATION").orElse("P0D").replace("PT24H", "P1D");
+    String duration =
+        event.find("DURATION").map(Property::value).orElse("P0D").replace("PT24H", "P1D");
     if (!duration.matches("\\+?P[0-9]{1,5}[DW]")) {
       throw new IllegalArgumentException("DURATION must be whole days or weeks, such as P1D");
     }
     return ChronoUnit.DAYS.between(start, start.plus(Period.parse(duration)));
   }
 
-  private static Stream<LocalDate> dates(CalendarEvent event, String name) {
-    return event.all(name).stream()
+  private Stream<LocalDate> dates(CalendarComponent event, String name) {
+    String zone = zoneOf(event);
+    return event.values(name).stream()
         .flatMap(list -> Stream.of(list.split(",", -1)))
-        .map(text -> midnight(text.strip()));
+        .map(text -> midnight(local(text.strip(), zone)));
   }
 
   /** Outlook writes all-day events as times from midnight to midnight. */

@@ -1,3 +1,6 @@
-/** Cron syntax, and the times that a schedule means in a time zone. Must not know YAML. */
+/**
+ * Cron syntax, holiday files, and the times that a schedule means in a time zone. Must not know
+ * YAML.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.jobfile.schedule;
