@@ -105,7 +105,7 @@ public record Services(
         new FetchService(runs, backend.output(), backend.input(), rules),
         new RunControl(runs, proposals, rules.suspensions(), backend.blocking()),
         jobs,
-        new BackfillService(replica, jobs, reads.later()),
+        new BackfillService(replica, jobs, backend.history()),
         new EventService(jobs, submits, rules.limits().batchMax()),
         new WebhookService(replica, submits, rules, InstantSource.system(), System::nanoTime),
         ValueService.ofSecrets(replica, proposals, rules.secrets()),

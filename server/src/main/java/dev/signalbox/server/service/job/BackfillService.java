@@ -37,11 +37,11 @@ import dev.signalbox.core.text.Times;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
-import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
@@ -60,7 +60,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs for times that are past. All of it may wait for other members. */
-public record BackfillService(ReplicatedState replica, JobService jobs, LaterRuns runs) {
+public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
   private static final List<String> ACTIONS =
       Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
 
@@ -79,10 +79,10 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
         ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
     var times =
         new BackfillTimes(
-            job.name(),
+            job,
             request.getNewestFirst() ? ticks.reversed() : ticks,
             request.getOnlyList(),
-            runs);
+            history);
     BackfillOrder order = order(caller, request, times.chosen());
     checkParams(job, order, ticks.getFirst());
     List<BackfillOrder> more =
@@ -99,7 +99,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
           .preview(job.name())
           .addAllTriggeredJobs(triggered)
           .setCalendarWarning(warning)
-          .addAllDownstream(more.stream().map(this::preview).toList())
+          .addAllDownstream(more.stream().map(each -> preview(caller, each)).toList())
           .build();
     }
     if (order.ticks().isEmpty()) {
@@ -132,10 +132,9 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
   }
 
-  private dev.signalbox.api.v1.Backfill preview(BackfillOrder order) {
-    return new BackfillTimes(order.job(), order.ticks(), List.of(), runs)
-        .preview(order.job())
-        .build();
+  private dev.signalbox.api.v1.Backfill preview(Caller caller, BackfillOrder order) {
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, order.job());
+    return new BackfillTimes(job, order.ticks(), List.of(), history).preview(job.name()).build();
   }
 
   private static void checkParams(RegisteredJob job, BackfillOrder order, Tick any) {

@@ -2,28 +2,28 @@ package dev.signalbox.server.service.job;
 
 import com.google.common.base.Suppliers;
 import dev.signalbox.api.v1.Backfill;
-import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.server.service.common.LaterRuns;
-import dev.signalbox.server.service.common.LaterRuns.Work;
+import dev.signalbox.server.service.job.LastRuns.LastRun;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Chooses the scheduled times of a backfill, and describes them with their last outcomes. */
 final class BackfillTimes {
   private static final List<String> FILTERS = List.of("missing", "failed");
 
-  /** A run can be created before its time, when it is named by hand or a clock is ahead. */
-  private static final long EARLY_MS_MAX = 86_400_000;
-
   private final List<Tick> ticks;
   private final List<String> only;
-  private final Supplier<Map<Long, Work>> last;
+  private final Supplier<LastRuns> last;
 
-  BackfillTimes(String job, List<Tick> ticks, List<String> only, LaterRuns runs) {
+  BackfillTimes(RegisteredJob job, List<Tick> ticks, List<String> only, RunHistory history) {
     for (String filter : only) {
       if (!FILTERS.contains(filter)) {
         throw ApiErrors.badRequest(
@@ -32,34 +32,47 @@ final class BackfillTimes {
     }
     this.ticks = ticks;
     this.only = only;
-    long firstMs = ticks.stream().mapToLong(Tick::timeMs).min().orElseThrow();
-    last = Suppliers.memoize(() -> runs.lastByTick(job, firstMs - EARLY_MS_MAX));
+    last =
+        Suppliers.memoize(() -> new LastRuns(history, job.name(), job.schedule().window(), ticks));
   }
 
   List<Tick> chosen() {
-    return ticks.stream().filter(this::isChosen).toList();
+    if (only.isEmpty()) {
+      return ticks;
+    }
+    Set<Tick> failed = only.contains("failed") ? failed() : Set.of();
+    boolean missing = only.contains("missing");
+    return ticks.stream()
+        .filter(tick -> failed.contains(tick) || (missing && last.get().of(tick).isEmpty()))
+        .toList();
   }
 
-  private boolean isChosen(Tick tick) {
-    if (only.isEmpty()) {
-      return true;
+  /** One time for each failed run. Of times that share its window, its own or else the latest. */
+  private Set<Tick> failed() {
+    Map<LastRun, Tick> repeats = new HashMap<>();
+    for (Tick tick : ticks.stream().sorted(Comparator.comparingLong(Tick::timeMs)).toList()) {
+      last.get()
+          .of(tick)
+          .filter(LastRun::failed)
+          .ifPresent(
+              run ->
+                  repeats.merge(
+                      run, tick, (old, next) -> old.timeMs() == run.tickMs() ? old : next));
     }
-    Work run = last.get().get(tick.timeMs());
-    return run == null
-        ? only.contains("missing")
-        : only.contains("failed") && run.state().terminal() && run.state() != RunState.SUCCEEDED;
+    return Set.copyOf(repeats.values());
   }
 
   /** The response of a dry run. */
   Backfill.Builder preview(String job) {
     Backfill.Builder preview = Backfill.newBuilder().setJob(job);
+    Set<Tick> chosen = Set.copyOf(chosen());
     for (Tick tick : ticks) {
       var message = BackfillService.message(tick).toBuilder();
-      Work run = last.get().get(tick.timeMs());
-      if (run != null) {
-        message.setLastRun(run.id().toString()).setLastState(run.state().name());
-      }
-      if (isChosen(tick)) {
+      last.get()
+          .of(tick)
+          .ifPresent(
+              run -> message.setLastRun(run.id().toString()).setLastState(run.state().name()));
+      if (chosen.contains(tick)) {
         preview.addWaiting(message);
       } else {
         preview.addExcluded(message);

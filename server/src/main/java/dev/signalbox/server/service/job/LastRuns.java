@@ -1,0 +1,101 @@
+package dev.signalbox.server.service.job;
+
+import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.registry.Window;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.raft.search.NameFilter;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.TimeRange;
+import dev.signalbox.server.service.common.ListQueries;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The last run of a job for each scheduled time. If the job sets a window, a run counts for the
+ * times that have its window, so it still counts after the schedule has changed. Otherwise, and if
+ * the run has no window, it counts for its own time.
+ */
+final class LastRuns {
+  /** A run can be created before its time, when it is named by hand or a clock is ahead. */
+  private static final long EARLY_MS_MAX = 86_400_000;
+
+  /**
+   * @param tickMs its scheduled time, or -1
+   */
+  record LastRun(RunId id, RunState state, long tickMs) {
+    boolean failed() {
+      return state.terminal() && state != RunState.SUCCEEDED;
+    }
+  }
+
+  private record Interval(long fromMs, long toMs) {
+    static Interval of(Tick tick) {
+      return new Interval(tick.fromMs(), tick.toMs());
+    }
+  }
+
+  private final boolean hasWindow;
+  private final Map<Interval, LastRun> byWindow = new HashMap<>();
+  private final Map<Long, LastRun> byTime = new HashMap<>();
+
+  /** Reads the runs that may count for these times. */
+  LastRuns(RunHistory history, String job, Window window, List<Tick> ticks) {
+    hasWindow = window.model() != Window.Model.TICKS;
+    long firstMs = ticks.stream().mapToLong(tick -> earliestMs(tick, window)).min().orElseThrow();
+    var created = new TimeRange(firstMs - EARLY_MS_MAX, Long.MAX_VALUE);
+    var name = new NameFilter(null, job, "");
+    var filter = new RunFilter(name, Set.of(), Set.of(), "", 0, "", created, TimeRange.ALL, false);
+    List<RunId> page = history.list(filter, Long.MAX_VALUE, ListQueries.PAGE_MAX);
+    while (!page.isEmpty()) {
+      page.forEach(id -> history.find(id).ifPresent(this::add));
+      page = history.list(filter, page.getLast().value(), ListQueries.PAGE_MAX);
+    }
+  }
+
+  /** How early another schedule may have had a time with the same window. */
+  private long earliestMs(Tick tick, Window window) {
+    int days =
+        switch (window.truncate()) {
+          case NONE, HOUR, DAY -> 1;
+          case WEEK -> 7;
+          case MONTH -> 31;
+          case YEAR -> 366;
+        };
+    return hasWindow
+        ? Math.min(tick.toMs(), tick.timeMs() - Duration.ofDays(days).toMillis())
+        : tick.timeMs();
+  }
+
+  /** Runs arrive newest first. The same runs count as for {@code after}. */
+  private void add(Run run) {
+    Origin origin = run.submission().origin();
+    if (origin.version() == 0 || origin.impliedWindow() || origin.scope() == Origin.Scope.PART) {
+      return;
+    }
+    var last = new LastRun(run.id(), run.state(), run.submission().tickMs().orElse(-1));
+    Optional<DataWindow> window = DataWindow.of(run.submission().params());
+    if (hasWindow && window.isPresent()) {
+      byWindow.putIfAbsent(Interval.of(window.get().tick()), last);
+    } else if (last.tickMs() >= 0) {
+      byTime.putIfAbsent(last.tickMs(), last);
+    }
+  }
+
+  Optional<LastRun> of(Tick tick) {
+    return Stream.concat(
+            Stream.ofNullable(byWindow.get(Interval.of(tick))),
+            Stream.ofNullable(byTime.get(tick.timeMs())))
+        .max(Comparator.comparing(LastRun::id));
+  }
+}
