@@ -82,6 +82,11 @@ public enum Feature {
   CA_ROTATION(FeatureLevel.L4, "renewing or replacing the CA"),
   NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics"),
   /**
+   * Before, a full quota kept a run from replacing the run that filled it, and a webhook's body
+   * identified a repeat for a day.
+   */
+  RUN_ADMISSION(FeatureLevel.L5, "replacing runs at a quota, and webhooks with equal bodies"),
+  /**
    * Before, only conditions knew declared types, a task's condition read its initial state, and run
    * times kept their offset across a clock change.
    */

@@ -68,6 +68,11 @@ public final class Quotas {
     return reached(now, now.runs(), now.quota().runsMax(), "live runs").or(() -> storage(now));
   }
 
+  /** The same for a run that takes the place of a live run. */
+  public Optional<String> lacksForReplacement(String job) {
+    return storage(usage(FullName.namespace(job)));
+  }
+
   /** What a task waits for. One that takes no slot never does. */
   public Optional<String> lacksForTask(Run run, int task) {
     return lacksForTask(namespaceOf(run), Requirements.of(run, task));

@@ -1,5 +1,6 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
@@ -63,8 +64,27 @@ public final class ScheduleDecisions {
 
   /** The deadline of a tick that waits for its namespace's quota, or 0 if it does not wait. */
   public static long heldUntilMs(ScheduleView state, Plan plan) {
-    boolean held = plan.waits() && state.lines().quotas().lacksForRun(plan.job()).isPresent();
+    boolean held = plan.waits() && lacksQuota(state, plan).isPresent();
     return held ? plan.waiting().deadlineMs() : 0;
+  }
+
+  /** What the quota lacks for the next tick. Empty if the tick can cancel a run to make room. */
+  private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
+    Optional<String> lack = state.lines().quotas().lacksForRun(plan.job());
+    if (lack.isEmpty() || !state.level().has(Feature.RUN_ADMISSION)) {
+      return lack;
+    }
+    RegisteredJob job = state.jobs().get(plan.job()).orElseThrow();
+    return cancelsLast(state, plan)
+        ? state.lines().quotas().lacksForReplacement(plan.job())
+        : JobLimits.lacksQuota(state, submission(job, plan.ticks().getFirst()));
+  }
+
+  /** Whether the next tick has yet to cancel the run of the previous one. */
+  private static boolean cancelsLast(ScheduleView state, Plan plan) {
+    return plan.schedule().overlap() == Schedule.Overlap.CANCEL
+        && state.plans().lastLives(plan)
+        && !state.run(new RunId(plan.lastRun())).orElseThrow().stop().requested();
   }
 
   /** What keeps a job's schedule from starting runs on time, including a quota. */
@@ -102,7 +122,7 @@ public final class ScheduleDecisions {
       markWaiting(step, plan, job, lack.get());
       return false;
     }
-    Optional<String> quota = state.lines().quotas().lacksForRun(plan.job());
+    Optional<String> quota = lacksQuota(state, plan);
     if (quota.isPresent()) {
       markWaiting(step, plan, job, quota.get());
       return false;
@@ -121,12 +141,8 @@ public final class ScheduleDecisions {
       step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
       return true;
     }
-    JobLimits.makeRoom(step, submission);
-    if (plan.schedule().overlap() == Schedule.Overlap.CANCEL && state.plans().lastLives(plan)) {
-      RunId last = new RunId(plan.lastRun());
-      if (!state.run(last).orElseThrow().stop().requested()) {
-        JobLimits.replace(step, last, "the next run of its schedule is due");
-      }
+    if (!makeRoom(step, plan, job, submission)) {
+      return false;
     }
     RunId id =
         step.submit(
@@ -136,6 +152,25 @@ public final class ScheduleDecisions {
         .filter(_ -> state.run(id).isPresent())
         .ifPresent(why -> step.rulesOf(id).stop(StopCause.TIMEOUT, why));
     return true;
+  }
+
+  /**
+   * Cancels the runs that the tick replaces, and returns whether its run fits into the quota. With
+   * {@code overlap: cancel} alone, the new run would start beside the cancelled one. At a full
+   * quota the tick therefore waits for that to end, so that runs that never end cannot pile up.
+   */
+  private static boolean makeRoom(
+      Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, Submission submission) {
+    ScheduleView state = step.state();
+    boolean fits = JobLimits.lacksQuota(state, submission).isEmpty();
+    JobLimits.makeRoom(step, submission);
+    if (cancelsLast(state, plan)) {
+      JobLimits.replace(step, new RunId(plan.lastRun()), "the next run of its schedule is due");
+    }
+    Optional<String> lack =
+        fits ? Optional.empty() : state.lines().quotas().lacksForRun(plan.job());
+    lack.ifPresent(quota -> markWaiting(step, plan, job, quota));
+    return lack.isEmpty();
   }
 
   private static String timedOut(ScheduleView state, long timeoutMs) {

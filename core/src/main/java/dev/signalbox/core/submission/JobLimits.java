@@ -5,6 +5,7 @@ import dev.signalbox.core.job.RunLimits.WhenFull;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RegistryEvent;
@@ -14,6 +15,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -49,20 +51,40 @@ public final class JobLimits {
         .filter(run -> run.submission().cause() != Cause.BACKFILL);
   }
 
+  /**
+   * What the namespace's quota lacks for the submission. A run that replaces another needs no place
+   * of its own. The excess is bounded, because it stays queued until that run has ended, and a
+   * queued run ends at once when it is replaced in turn.
+   */
+  public static Optional<String> lacksQuota(SubmissionView state, Submission next) {
+    Quotas quotas = state.lines().quotas();
+    Optional<String> lack = quotas.lacksForRun(next.spec().name());
+    return lack.isPresent()
+            && state.level().has(Feature.RUN_ADMISSION)
+            && !replacedBy(state, next).isEmpty()
+        ? quotas.lacksForReplacement(next.spec().name())
+        : lack;
+  }
+
+  private static List<RunId> replacedBy(SubmissionView state, Submission next) {
+    RunLimits limits = next.spec().limits();
+    if (limits.whenFull() != WhenFull.REPLACE || state.jobs().isPaused(next.spec().name())) {
+      return List.of();
+    }
+    List<RunId> others =
+        rivals(state, next).filter(run -> !run.stop().requested()).map(Run::id).toList();
+    return others.stream()
+        .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))
+        .toList();
+  }
+
   /** Cancels the runs that the new run replaces, if any. */
   public static void makeRoom(Step<? extends SubmissionView> step, Submission next) {
-    RunLimits limits = next.spec().limits();
-
-    if (limits.whenFull() != WhenFull.REPLACE || step.state().jobs().isPaused(next.spec().name())) {
-      return;
+    List<RunId> replaced = replacedBy(step.state(), next);
+    if (!replaced.isEmpty()) {
+      String why = "replaced by " + new RunId(step.state().nextRun());
+      replaced.forEach(run -> replace(step, run, why));
     }
-
-    List<RunId> others =
-        rivals(step.state(), next).filter(run -> !run.stop().requested()).map(Run::id).toList();
-    String why = "replaced by " + new RunId(step.state().nextRun());
-    others.stream()
-        .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))
-        .forEach(run -> replace(step, run, why));
   }
 
   /**

@@ -63,7 +63,7 @@ public final class RunDecisions {
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
       return Step.rejected(Reason.TOO_MANY_RUNS, Integer.toString(StateView.LIVE_RUNS_MAX));
     }
-    Optional<String> quota = state.lines().quotas().lacksForRun(submission.spec().name());
+    Optional<String> quota = JobLimits.lacksQuota(state, submission);
     if (quota.isPresent()) {
       return Step.rejected(
           ErrorCode.QUOTA_REACHED,
