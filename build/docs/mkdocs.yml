@@ -134,6 +134,7 @@ nav:
           - reference/test-file.md
           - reference/values.md
           - reference/schedules.md
+          - reference/webhooks.md
           - reference/files.md
           - reference/python.md
           - reference/airflow-import.md

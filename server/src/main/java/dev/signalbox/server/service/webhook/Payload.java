@@ -25,6 +25,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
   private static final Logger LOG = LoggerFactory.getLogger(Payload.class);
   private static final String FORM = "payload=";
   private static final String S3_KEY = "/s3/object/key";
+  private static final String S3_SEQUENCER = "/s3/object/sequencer";
 
   /**
    * A sender keeps these when it repeats a delivery. The first comes first because it is signed.
@@ -36,8 +37,9 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
    * What one run is made of.
    *
    * @param id the same for each repetition
+   * @param unique whether the sender gives every other notification another id
    */
-  record Item(String id, Values fields) {}
+  record Item(String id, boolean unique, Values fields) {}
 
   /** Empty for a message that only tests or sets up the connection. */
   List<Item> items(int countMax) {
@@ -87,7 +89,14 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
     webhook
         .params()
         .forEach((name, source) -> value(json, source).ifPresent(value -> fields.put(name, value)));
-    return new Item(id(json, position), fields.build());
+    return new Item(id(json, position), hasId(json), fields.build());
+  }
+
+  /** Whether more than an arbitrary body identifies the item. S3 numbers an object's events. */
+  private boolean hasId(String json) {
+    return !webhook.id().isEmpty()
+        || ID_HEADERS.stream().anyMatch(name -> header(name).isPresent())
+        || (webhook.format() == Webhook.Format.S3 && !text(json, S3_SEQUENCER).isEmpty());
   }
 
   private String id(String json, String position) {

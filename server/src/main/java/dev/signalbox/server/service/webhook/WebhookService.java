@@ -17,6 +17,7 @@ import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Webhook;
 import dev.signalbox.core.request.RequestLookup;
@@ -216,8 +217,7 @@ public final class WebhookService {
 
   private void startOne(
       RegisteredJob job, Webhook webhook, Payload.Item item, SendEventResponse.Builder response) {
-    String requestId =
-        "webhook-" + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
+    String requestId = requestId(job, item);
     if (addEarlier(job, requestId, response)) {
       return;
     }
@@ -246,6 +246,13 @@ public final class WebhookService {
       throw ServiceException.of(
           result.getError().getCode() + ": " + result.getError().getMessage());
     }
+  }
+
+  /** Below the feature level, all servers of a cluster must derive the id that older ones do. */
+  private String requestId(RegisteredJob job, Payload.Item item) {
+    boolean byBody = !item.unique() && replica.levels().latest().has(Feature.RUN_ADMISSION);
+    return (byBody ? RequestLookup.OF_WEBHOOK_BODY : "webhook-")
+        + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
   }
 
   /**

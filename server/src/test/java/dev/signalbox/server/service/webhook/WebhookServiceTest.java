@@ -257,6 +257,39 @@ final class WebhookServiceTest {
     assertThat(runs()).hasSize(4);
   }
 
+  private void endAllRuns() {
+    for (long run : List.copyOf(replica.state().runs().keySet())) {
+      var _ = replica.propose(new RunCommand.CancelRun(new RunId(run), StopCause.CANCEL, ""));
+    }
+  }
+
+  private String runOf(String body, String... headers) {
+    return send(body, headers).getStarted(0).getRun();
+  }
+
+  @Test
+  void anEqualBodyIsARepeatOnlyWhileItsRunIsActive() {
+    applyWebhook("");
+    for (String run : List.of("r1", "r2", "r3")) {
+      assertThat(send("{}").getStarted(0).getExisting()).isFalse();
+      assertThat(runOf("{}")).isEqualTo(run);
+      endAllRuns();
+    }
+  }
+
+  @Test
+  void anIdIdentifiesARepeatAfterItsRunHasEnded() {
+    for (int delivery = 0; delivery < 2; delivery++) {
+      applyWebhook("");
+      assertThat(runOf("{}", "idempotency-key", "a")).isEqualTo("r1");
+      applyWebhook("id: /id");
+      assertThat(runOf("{'id': 1}")).isEqualTo("r2");
+      applyWebhook("format: s3");
+      assertThat(runOf("{'Records': [{'s3': {'object': {'sequencer': '0A'}}}]}")).isEqualTo("r3");
+      endAllRuns();
+    }
+  }
+
   @Test
   void gitHubsPingStartsNothingAndItsFormIsDecoded() {
     applyWebhook("params: {ref: /ref}");

@@ -142,6 +142,7 @@ final class WebhooksAndLineageTest {
     return client.send(
         HttpRequest.newBuilder(URI.create(url(server)))
             .header("Content-Type", "text/plain")
+            .header("X-GitHub-Delivery", Hashes.sha256Hex(body.getBytes(UTF_8)))
             .header("X-Hub-Signature-256", "sha256=" + HexFormat.of().formatHex(mac))
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build(),
