@@ -133,6 +133,7 @@ nav:
           - reference/job-file.md
           - reference/test-file.md
           - reference/values.md
+          - reference/retries.md
           - reference/schedules.md
           - reference/webhooks.md
           - reference/files.md

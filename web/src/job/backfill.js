@@ -139,6 +139,7 @@ function BackfillForm({ job }) {
         onValue=${(/** @type {string} */ value) => setter('params')({ ...request.params, [name]: value })} />`;
     })}
     <div class="field-row options">${options}</div>
+    ${plan?.statefulTasks && html`<${Notice}>The backfill works on a copy of the state of ${plan.statefulTasks.join(', ')}.<//>`}
     ${plan && html`<${Repeats} plan=${plan} onLeaveOut=${leaveOut} /><${Plan} plan=${plan} timeZone=${timeZone} />`}
   <//>`;
 }

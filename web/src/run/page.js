@@ -102,11 +102,14 @@ function RetryNotices({ run }) {
       return html`${at > 0 && ', '}<a href=${runHref(id)}>${id}</a> (${outcome})`;
     });
   const partial = run.retryOf
-    ? html`This retry leaves out tasks of <a href=${runHref(run.retryOf)}>${run.retryOf}</a> that have not succeeded.`
+    ? html`This retry leaves out tasks of <a href=${runHref(run.retryOf)}>${run.retryOf}</a> that have not succeeded or are out of date.`
     : 'This run has only some tasks of its job.';
   const repair = html`This run was repaired by <a href=${runHref(run.repairedBy)}>${run.repairedBy}</a>.`;
   const newer = `The job now has version ${run.newerVersion}. A retry can use it.`;
+  const release = (/** @type {string} */ task) =>
+    html`<${Notice}>The teardown <a href=${runHref(run.id, { task })}>${task}</a> has not released this run's resources. Retry only that task.<//>`;
   return html`${run.partial && html`<${Notice}>${partial}<//>`}
+    ${run.unreleased?.map(release)}${run.warnings?.map((text) => html`<${Notice}>Warning: ${text}<//>`)}
     ${run.repairedBy ? html`<${Notice} tone="ok">${repair}<//>` : run.newerVersion && html`<${Notice} tone="busy">${newer}<//>`}
     ${retries.length > 0 && html`<${Notice} tone="busy">This run was retried as ${retries}.<//>`}`;
 }

@@ -24,11 +24,12 @@ function listed(names) {
 }
 
 /** @param {Api.RetryPlan} plan */
-const drawPlan = ({ tasks = [], reused, changed, leftOut, definition }) =>
+const drawPlan = ({ tasks = [], reused, changed, leftOut, warnings = [], definition }) =>
   html`<p role="status"><strong>This runs ${plural(tasks.length, 'task')}${tasks.length > 0 && ':'}</strong>${tasks.length > 0 && ` ${listed(tasks)}`}.</p>
     ${reused && html`<p class="muted">It reuses the results of ${listed(reused)}.</p>`}
     ${changed && html`<${Notice}>These tasks have changed, but have succeeded and will not run: ${listed(changed)}.<//>`}
-    ${leftOut && html`<${Notice}>These tasks have not succeeded, and will not run: ${listed(leftOut)}.<//>`}
+    ${leftOut && html`<${Notice}>These tasks have not succeeded or are out of date, and will not run: ${listed(leftOut)}.<//>`}
+    ${warnings.map((text) => html`<${Notice}>Warning: ${text}<//>`)}
     ${definition && html`<${Diff} lines=${definition} />`}`;
 
 /**

@@ -30,7 +30,7 @@ const taskHref = (task) => hrefWith({ ...OF_ATTEMPT, tab: null, task, attempt: n
  * @param {Api.Task} task
  * @param {Api.Attempt | undefined} attempt
  */
-function factsOf(id, { needs = [] }, attempt) {
+function factsOf(id, { needs = [], stateRead = {} }, attempt) {
   const links = needs
     .slice(0, NEEDS_LISTED_MAX)
     .map((task, at) => html`${at > 0 && ', '}<a href=${runHref(id, { task })}>${task}</a>`);
@@ -40,6 +40,7 @@ function factsOf(id, { needs = [] }, attempt) {
     ['Exit code', attempt?.exitCode?.toString()],
     ['Signal', attempt?.signal],
     ['Worker', attempt?.worker],
+    ['State read', Object.entries(stateRead).map((each) => each.join('=')).join(', ')],
     [
       'Needs',
       needs.length > 0 && html`${links}${needs.length > links.length && ` and ${needs.length - links.length} more`}`,

@@ -37,6 +37,8 @@ def run_info(run: Any) -> models.RunInfo:
         **_copy(run, "job_version retry_of repaired_by unresolved commit"),
         **_copy(run, "note_count matched_error"),
         params=dict(run.params),
+        warnings=tuple(run.warnings),
+        unreleased=tuple(run.unreleased),
         tasks=tuple(map(_task_info, run.tasks)),
         create_time=_time(run, "create_time"),
         start_time=_time(run, "start_time"),
@@ -59,6 +61,7 @@ def _task_info(task: Any) -> models.TaskInfo:
         needs=tuple(task.needs),
         attempts=tuple(map(_attempt_info, task.attempts)),
         outputs=dict(task.values),
+        state_read=dict(task.state_read),
     )
 
 
@@ -69,6 +72,7 @@ def retry_plan(plan: Any) -> models.RetryPlan:
         reused=tuple(plan.reused),
         changed=tuple(plan.changed),
         left_out=tuple(plan.left_out),
+        warnings=tuple(plan.warnings),
         diff="".join(f"{marks.get(line.kind, ' ')} {line.text}\n" for line in plan.definition),
         **_copy(plan, "version newer_version"),
     )

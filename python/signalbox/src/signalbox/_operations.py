@@ -112,6 +112,8 @@ def new_request_id(link: Link) -> str:
 
 
 def submit(link: Link, request: Any) -> Steps[Handle]:
+    if request.from_run and (yield from link.call("Signalbox/GetServerInfo", {})).supported_level < 5:
+        raise errors.SignalboxError("SB-CLI-426", "the server is too old for from_run")
     if request.tasks or request.retry_options.latest:
         yield from require_level_4(link, "tasks" if request.tasks else "latest")
     generated = not request.request_id

@@ -52,7 +52,7 @@ def _retry_request(run: Handle, options: RetryOptions) -> Any:
     done = _requests.names(options.get("done"))
     return _api.message("RunRequest")(
         retry=run.start,
-        unfinished=options.get("failed", False) or bool(done),
+        unfinished=options.get("failed", False) or bool(done and not options.get("tasks")),
         params=_requests.texts("params", options.get("params")),
         request_id=options.get("request_id", ""),
         retry_options={

@@ -30,6 +30,7 @@ class RunOptions(TypedDict, total=False):
     queue: str | None
     priority: int | None
     tasks: str | Sequence[str] | None
+    from_run: str | None
 
 
 def names(value: str | Sequence[str] | None) -> list[str]:
@@ -114,7 +115,7 @@ def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
     fields: dict[str, Any] = {key: value for key, value in options.items() if value is not None}
     fields["params"] = texts("params", options.get("params"))
     fields["tasks"] = names(options.get("tasks"))
-    for key in fields.keys() & {"name", "queue", "request_id"}:
+    for key in fields.keys() & {"name", "queue", "request_id", "from_run"}:
         _expect(key, fields[key], str, "a str")
     _expect("priority", fields.get("priority", 0), numbers.Integral, "an int")
     for key in fields.keys() & {"timeout", "fetch_timeout"}:

@@ -1,6 +1,6 @@
 """What the client's calls return. Times are in UTC."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 _FINAL_STATES = ("SUCCEEDED", "FAILED", "CANCELLED")
@@ -48,6 +48,8 @@ class TaskInfo:
     """Whether the task has failed without failing the run."""
     child_of: str = ""
     """For a child task, such as a dbt model: the task whose process runs it."""
+    state_read: dict[str, str] = field(default_factory=dict)
+    """The task state that it started from."""
 
 
 @dataclass(frozen=True)
@@ -71,12 +73,16 @@ class RunInfo:
     repaired_by: str = ""
     """The later run that has done this run's work successfully."""
     unresolved: bool = False
-    """The run has failed, and no later run has repaired or repeated it."""
+    """The run has failed, and no later run has repaired or repeated it, or it has `unreleased`."""
     commit: str = ""
     """The git commit that the job's version was deployed from."""
     note_count: int = 0
     matched_error: str = ""
     """With `list_runs(error=...)`: the first message that matches."""
+    warnings: tuple[str, ...] = ()
+    """How a retry differs from a clean run. Empty in lists."""
+    unreleased: tuple[str, ...] = ()
+    """The teardowns that have not released the run's resources."""
 
     @property
     def done(self) -> bool:
@@ -97,13 +103,15 @@ class RetryPlan:
     """The tasks that would run."""
     reused: tuple[str, ...]
     changed: tuple[str, ...]
-    """The reused tasks whose definition has changed."""
+    """The reused tasks whose definition, parameters or variables have changed."""
     left_out: tuple[str, ...]
-    """The tasks that have not succeeded, and would not run."""
+    """The tasks that would not run, although they have no result or an outdated one."""
     version: int
     newer_version: int
     """The job's current version, if the retry would not use it. Otherwise 0."""
     diff: str
+    warnings: tuple[str, ...] = ()
+    """How the retry would differ from a clean run."""
 
 
 @dataclass(frozen=True)

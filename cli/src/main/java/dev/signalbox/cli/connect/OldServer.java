@@ -63,6 +63,11 @@ public final class OldServer implements ClientInterceptor {
         if (!options.isEmpty() && supportedLevel(next) < FeatureLevel.L4.number()) {
           throw unsupported(options);
         }
+        if (request instanceof RunRequest run
+            && !run.getFromRun().isEmpty()
+            && supportedLevel(next) < FeatureLevel.L5.number()) {
+          throw unsupported(List.of("--from"));
+        }
         super.sendMessage(request);
       }
     };

@@ -45,7 +45,14 @@ public final class JobText {
         case "CREATE" -> {
           counts[0]++;
           text.append(style.green("+ " + change.getJob()))
-              .append(change.getPaused() ? ": new, paused\n" : ": new\n");
+              .append(
+                  change.getRenamedFrom().isEmpty()
+                      ? ": new"
+                      : ": renamed from "
+                          + change.getRenamedFrom()
+                          + ", with its state and history")
+              .append(change.getPaused() ? ", paused\n" : "\n");
+          change.getDifference().lines().forEach(line -> text.append(difference(line)));
         }
         case "UPDATE" -> {
           counts[1]++;

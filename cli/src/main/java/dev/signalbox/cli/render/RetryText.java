@@ -2,8 +2,10 @@ package dev.signalbox.cli.render;
 
 import dev.signalbox.api.v1.DiffLine;
 import dev.signalbox.api.v1.RetryPlan;
+import dev.signalbox.api.v1.Run;
 import dev.signalbox.cli.text.Cells;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Retries as text for people. */
 public final class RetryText {
@@ -21,6 +23,21 @@ public final class RetryText {
         + "; to use them, retry with --latest";
   }
 
+  /** A line for each warning. */
+  public static String warnings(List<String> warnings) {
+    return warnings.stream()
+        .map(each -> "warning: " + Cells.printable(each) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** How to release what failed teardowns have left; empty if there is nothing. */
+  static String unreleased(Run run) {
+    return run.getUnreleasedCount() == 0
+        ? ""
+        : "its resources are not released; run: signalbox retry %s --task %s\n"
+            .formatted(run.getId(), String.join(" --task ", run.getUnreleasedList()));
+  }
+
   public static String plan(String run, RetryPlan plan) {
     StringBuilder text = new StringBuilder("retry of ").append(run);
     text.append(plan.getVersion() == 0 ? "" : " with version " + plan.getVersion());
@@ -29,6 +46,7 @@ public final class RetryText {
         .append(line("reuses", plan.getReusedList()))
         .append(line("reuses although changed", plan.getChangedList()))
         .append(line("leaves undone", plan.getLeftOutList()));
+    text.append(warnings(plan.getWarningsList()));
     if (plan.getNewerVersion() > 0) {
       text.append(newerVersion(plan.getNewerVersion())).append('\n');
     }

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -53,6 +54,20 @@ public final class RunText {
     text.append('\n').append(style.dim(facts(run))).append('\n');
     if (!repair(run).isEmpty()) {
       text.append(repair(run)).append('\n');
+    }
+    text.append(RetryText.unreleased(run)).append(RetryText.warnings(run.getWarningsList()));
+    for (Task task : run.getTasksList()) {
+      new TreeMap<>(task.getStateReadMap())
+          .forEach(
+              (name, value) ->
+                  text.append(
+                          style.dim(
+                              task.getName()
+                                  + " read state."
+                                  + name
+                                  + "="
+                                  + Cells.printable(value)))
+                      .append('\n'));
     }
     run.getParamsMap().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
@@ -145,9 +160,8 @@ public final class RunText {
       // A terminal has room for the error's own words only.
       String message =
           width > 0 ? BEFORE_ERROR.matcher(run.getMessage()).replaceFirst("") : run.getMessage();
-      cells.add(
-          Cell.left(
-              (repair(run).isEmpty() ? "" : "(" + repair(run) + ") ") + Cells.printable(message)));
+      String mark = run.getUnreleasedCount() > 0 ? "resources not released" : repair(run);
+      cells.add(Cell.left((mark.isEmpty() ? "" : "(" + mark + ") ") + Cells.printable(message)));
       table.add(cells);
     }
     return table.text(width, style);

@@ -31,6 +31,12 @@ public final class JobOptions {
       description = "Run only this task of the job, and skip the others. May be repeated.")
   List<String> tasks = new ArrayList<>();
 
+  @Option(
+      names = "--from",
+      paramLabel = "RUN",
+      description = "With --task, use the parameters, outputs and artifacts of this finished run.")
+  String from = "";
+
   @Option(names = "--name", paramLabel = "NAME", description = "The job's name.")
   @Nullable String name;
 

@@ -122,10 +122,11 @@ public final class JobSource {
     Good good = InputFile.requireValid(file.parse(defaults), file.shownName());
     Deprecations.check(session.link()::notice, file.shownName(), good);
     override(good.spec().name(), request);
-    // The server adds a schedule's parameters, so only it can check a job that needs them.
-    if (good.schedule().isNone()
-        || JobParameters.required(good.spec()).stream()
-            .noneMatch(ValueNames.OF_SCHEDULE::contains)) {
+    // Only the server knows the parameters of a schedule or of an earlier run.
+    if (options.from.isEmpty()
+        && (good.schedule().isNone()
+            || JobParameters.required(good.spec()).stream()
+                .noneMatch(ValueNames.OF_SCHEDULE::contains))) {
       check(good.spec(), request);
     }
     upload.warn(good.spec(), assets, file.shownName());
@@ -257,7 +258,7 @@ public final class JobSource {
     if (options.fetchTimeout != null) {
       request.setFetchTimeout(Times.duration(duration("--fetch-timeout", options.fetchTimeout)));
     }
-    request.addAllTasks(options.tasks);
+    request.addAllTasks(options.tasks).setFromRun(options.from);
     Integer priority = options.priority;
     if (priority != null) {
       if (Math.abs((long) priority) > Bounds.PRIORITY_MAX) {

@@ -5,6 +5,7 @@ import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.JobLookup;
+import dev.signalbox.core.run.Rejections;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Task;
@@ -12,8 +13,6 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
 import java.util.BitSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The rules of approvals. An open approval is a live wait-for attempt, which an answer ends, so
@@ -37,21 +36,6 @@ public final class Approvals {
     }
   }
 
-  /** Whether the task is an approval, or would get one when it is expanded. */
-  public static boolean isOrContains(TaskSpec task, JobLookup jobs) {
-    return isOrContains(task, jobs, new TreeSet<>());
-  }
-
-  private static boolean isOrContains(TaskSpec task, JobLookup jobs, Set<String> seen) {
-    return task.isApproval()
-        || (task.action() instanceof Action.NestedJob nested
-            && !nested.begun()
-            && seen.add(nested.name())
-            && jobs.called(nested.name()).stream()
-                .flatMap(job -> job.spec().tasks().stream())
-                .anyMatch(inner -> isOrContains(inner, jobs, seen)));
-  }
-
   /** The missing approval that marking the task would skip, or let downstream tasks bypass. */
   public static Optional<String> bypassedByMark(Run run, int task, TaskState mark, JobLookup jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
@@ -65,7 +49,7 @@ public final class Approvals {
                 !run.task(each).state().terminal()
                     || (mark == TaskState.SUCCEEDED && isWithheld(run, each)))
         .mapToObj(run::taskSpec)
-        .filter(each -> isOrContains(each, jobs))
+        .filter(each -> Rejections.isOrContainsApproval(each, jobs))
         .map(TaskSpec::name)
         .findFirst();
   }

@@ -162,6 +162,17 @@ public final class DatasetDecisions {
     Datasets datasets = step.state().datasets();
     RegisteredJob job = step.state().jobs().get(name).orElse(null);
     JobDatasets keys = job == null ? JobDatasets.NONE : job.schedule().datasets();
+    // A renamed job takes over the pending updates. Its old name is removed after this call.
+    String former =
+        job == null || before.get(name).isPresent() ? name : job.metadata().renamedFrom();
+    if (!former.equals(name)
+        && !keys.trigger().isNone()
+        && before
+            .get(former)
+            .filter(old -> !old.schedule().datasets().trigger().isNone())
+            .isPresent()) {
+      DatasetsChanged.store(step, datasets.inbox(former).named(name).fittedTo(keys));
+    }
     JobDatasets earlier =
         before.get(name).map(old -> old.schedule().datasets()).orElse(JobDatasets.NONE);
     if (!earlier.trigger().isNone()) {

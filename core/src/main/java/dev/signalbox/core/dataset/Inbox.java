@@ -47,6 +47,10 @@ public record Inbox(
     return started.stream().filter(run -> !run.failed()).toList();
   }
 
+  Inbox named(String job) {
+    return new Inbox(job, pending, started, due, notice);
+  }
+
   public Inbox withDue(boolean now) {
     return new Inbox(name, pending, started, now && !pending.isEmpty(), notice);
   }

@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
@@ -28,6 +29,7 @@ public final class JobParameters {
       // A nested job has its own parameters.
       if (task.parent().isEmpty()) {
         names.addAll(References.required(task));
+        names.addAll(References.inText(task.get(TaskOption.STATE_KEY)));
       }
     }
     names.addAll(References.inText(spec.limits().key()));

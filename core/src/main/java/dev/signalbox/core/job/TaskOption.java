@@ -117,6 +117,14 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Its item is a JSON string, although it looks like another JSON value. */
   public static final TaskOption<Boolean> TEXT_ITEM = flag(25, Feature.TYPED_VALUES);
 
+  /** A text with parameters. Runs for which it differs have separate state. */
+  public static final TaskOption<String> STATE_KEY =
+      of(26, Feature.STATE_KEYS, "", ByteReader::string, (key, out) -> out.string(key));
+
+  /** Its name in an earlier version of its job; empty for none. */
+  public static final TaskOption<String> RENAMED_FROM =
+      of(27, Feature.RENAMES, "", ByteReader::string, (name, out) -> out.string(name));
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

@@ -90,7 +90,14 @@ public enum Feature {
    * Before, only conditions knew declared types, a task's condition read its initial state, and run
    * times kept their offset across a clock change.
    */
-  TYPED_VALUES(FeatureLevel.L5, "declared types in all references, and time zones of run times");
+  TYPED_VALUES(FeatureLevel.L5, "declared types in all references, and time zones of run times"),
+  /**
+   * Before, retries and backfills used the current task state, a repetition saw the outputs of
+   * failed attempts, and a rejection in a nested job did not always stop later tasks.
+   */
+  RECOVERY(FeatureLevel.L5, "retries that restore task state, and runs from an earlier run"),
+  STATE_KEYS(FeatureLevel.L5, "state-key"),
+  RENAMES(FeatureLevel.L5, "renamed-from");
 
   private final FeatureLevel since;
   private final String description;

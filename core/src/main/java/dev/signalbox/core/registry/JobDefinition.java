@@ -32,6 +32,11 @@ public record JobDefinition(
     this(spec, priority, schedule, alerts, text, directory, "", JobMetadata.NONE);
   }
 
+  public JobDefinition renamedFrom(String old) {
+    return new JobDefinition(
+        spec, priority, schedule, alerts, text, directory, worker, metadata.withRenamedFrom(old));
+  }
+
   public JobDefinition withWorker(String id) {
     return new JobDefinition(spec, priority, schedule, alerts, text, directory, id, metadata);
   }

@@ -10,25 +10,40 @@ import java.util.List;
  * What a job is for, who is responsible for it, and how long its runs are kept. All may be empty.
  *
  * @param startsPaused the job is paused when it is first registered
+ * @param renamedFrom the full name of the job that it replaces when it is first registered
+ * @param formerNames the names that a registered job has had, oldest first; empty in a definition
  */
 public record JobMetadata(
     String description,
     String owner,
     List<String> tags,
     JobRetention retention,
-    boolean startsPaused) {
+    boolean startsPaused,
+    String renamedFrom,
+    List<String> formerNames) {
   public static final JobMetadata NONE = new JobMetadata("", "", List.of());
 
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field RETENTION = FIELDS.field(1, Feature.JOB_RETENTION);
   private static final Extensions.Field PAUSED = FIELDS.field(2, Feature.INITIALLY_PAUSED);
+  private static final Extensions.Field RENAMED_FROM = FIELDS.field(3, Feature.RENAMES);
+  private static final Extensions.Field FORMER_NAMES = FIELDS.field(4, Feature.RENAMES);
 
   public JobMetadata(String description, String owner, List<String> tags) {
-    this(description, owner, tags, JobRetention.NONE, false);
+    this(description, owner, tags, JobRetention.NONE, false, "", List.of());
   }
 
   public JobMetadata {
     tags = List.copyOf(tags);
+    formerNames = List.copyOf(formerNames);
+  }
+
+  public JobMetadata withRenamedFrom(String old) {
+    return new JobMetadata(description, owner, tags, retention, startsPaused, old, formerNames);
+  }
+
+  JobMetadata withFormerNames(List<String> names) {
+    return new JobMetadata(description, owner, tags, retention, startsPaused, renamedFrom, names);
   }
 
   /** Whether it has the owner, unless that is empty, and all the tags. Case is ignored. */
@@ -45,6 +60,12 @@ public record JobMetadata(
     if (startsPaused) {
       fields.put(PAUSED, value -> value.bool(true));
     }
+    if (!renamedFrom.isEmpty()) {
+      fields.put(RENAMED_FROM, value -> value.string(renamedFrom));
+    }
+    if (!formerNames.isEmpty()) {
+      fields.put(FORMER_NAMES, value -> value.strings(formerNames, formerNames.size()));
+    }
     fields.write(out);
     out.string(description).string(owner).strings(tags, tags.size());
   }
@@ -54,6 +75,12 @@ public record JobMetadata(
     JobRetention retention =
         fields.get(RETENTION).map(JobRetention::read).orElse(JobRetention.NONE);
     return new JobMetadata(
-        in.string(), in.string(), in.strings(), retention, fields.get(PAUSED).isPresent());
+        in.string(),
+        in.string(),
+        in.strings(),
+        retention,
+        fields.get(PAUSED).isPresent(),
+        fields.get(RENAMED_FROM).map(ByteReader::string).orElse(""),
+        fields.get(FORMER_NAMES).map(ByteReader::strings).orElse(List.of()));
   }
 }

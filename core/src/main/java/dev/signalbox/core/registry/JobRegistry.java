@@ -5,6 +5,7 @@ import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.JobLookup;
 import dev.signalbox.core.run.Run;
@@ -40,6 +41,7 @@ public final class JobRegistry implements JobLookup {
               new TreeMap<>(),
               new TreeMap<>(),
               new TreeSet<>(),
+              new TreeMap<>(),
               DatasetGraph.NONE),
           0,
           0);
@@ -62,12 +64,14 @@ public final class JobRegistry implements JobLookup {
    * @param needs of those that come after others: after which
    * @param runs of those with tasks that run others: which
    * @param listening those that events start
+   * @param renamed the current names by the former ones
    */
   private record Marked(
       Set<String> paused,
       Map<String, List<String>> needs,
       Map<String, List<String>> runs,
       Set<String> listening,
+      Map<String, String> renamed,
       DatasetGraph datasets) {}
 
   private final ByName<RegisteredJob> byName;
@@ -87,6 +91,35 @@ public final class JobRegistry implements JobLookup {
 
   public Optional<RegisteredJob> get(String name) {
     return Optional.ofNullable(byName.get(name));
+  }
+
+  /** The name under which a job is known now. A former name can be given to a new job. */
+  public String currentName(String name) {
+    return marked.renamed().isEmpty() || byName.get(name) != null
+        ? name
+        : marked.renamed().getOrDefault(name, name);
+  }
+
+  /** The job's name, and the former ones whose runs belong to it. */
+  public List<String> namesOf(String job) {
+    List<String> former = get(job).map(each -> each.metadata().formerNames()).orElse(List.of());
+    return Stream.concat(
+            Stream.of(job), former.stream().filter(name -> currentName(name).equals(job)))
+        .toList();
+  }
+
+  /** The name that a definition takes over: its {@code renamed-from}, if it is new. */
+  public Optional<String> replacedBy(JobDefinition definition) {
+    return Optional.of(definition.metadata().renamedFrom())
+        .filter(old -> !old.isEmpty() && byName.get(definition.spec().name()) == null);
+  }
+
+  /** The task renames from the registered job to one that replaces it. */
+  public TaskRenames renamesTo(JobSpec next, String renamedFrom) {
+    return get(next.name())
+        .or(() -> get(renamedFrom))
+        .map(previous -> new TaskRenames(next, previous.spec()))
+        .orElseGet(() -> new TaskRenames(next));
   }
 
   public int count() {
@@ -143,6 +176,7 @@ public final class JobRegistry implements JobLookup {
   public UnaryOperator<Assets> knownAssets(JobSpec job) {
     Map<String, Assets> known = new TreeMap<>();
     Stream.concat(Stream.of(job.name()), job.subJobs().stream())
+        .map(this::currentName)
         .flatMap(name -> get(name).stream())
         .flatMap(kept -> kept.versions().stream())
         .forEach(version -> known.put(version.assets().id(), version.assets()));
@@ -261,7 +295,8 @@ public final class JobRegistry implements JobLookup {
 
   public RegisteredJob changed(
       JobDefinition definition, String author, long nowMs, GitSource source) {
-    @Nullable RegisteredJob before = byName.get(definition.spec().name());
+    Optional<String> former = replacedBy(definition);
+    @Nullable RegisteredJob before = byName.get(former.orElse(definition.spec().name()));
     int number = before == null ? 1 : before.latest().number() + 1;
     Assets assets = definition.spec().assets();
     if (before != null && before.latest().assets().equals(assets)) {
@@ -278,9 +313,11 @@ public final class JobRegistry implements JobLookup {
             definition.worker(),
             assets,
             source);
-    return before == null
-        ? RegisteredJob.of(definition, definition.metadata().startsPaused(), List.of(next))
-        : before.with(next, definition, olderBytes > OLDER_BYTES_MAX ? 2 : VERSIONS_MAX);
+    RegisteredJob job =
+        before == null
+            ? RegisteredJob.of(definition, definition.metadata().startsPaused(), List.of(next))
+            : before.with(next, definition, olderBytes > OLDER_BYTES_MAX ? 2 : VERSIONS_MAX);
+    return former.map(job::formerly).orElse(job);
   }
 
   /** With these instead of what was there, and without those that are gone. */
@@ -317,20 +354,41 @@ public final class JobRegistry implements JobLookup {
       if (!job.schedule().on().isNone()) {
         listeningNow.add(job.name());
       }
-      // One that comes after itself waits for its run before: that is no circle.
-      List<String> others = new ArrayList<>(job.schedule().after().jobs());
-      others.remove(job.name());
+      List<String> others = upstreamOf(job);
       if (!others.isEmpty()) {
-        needsNow.put(job.name(), List.copyOf(others));
+        needsNow.put(job.name(), others);
       }
-      List<String> run = job.packed().subJobs();
-      if (!run.isEmpty()) {
-        runsNow.put(job.name(), run);
+      if (!job.packed().subJobs().isEmpty()) {
+        runsNow.put(job.name(), job.packed().subJobs());
       }
     }
-    Marked markedNow =
-        new Marked(pausedNow, needsNow, runsNow, listeningNow, datasetsWith(jobs, gone));
+    Map<String, String> renamed = renamedWith(jobs, gone);
+    DatasetGraph graph = datasetsWith(jobs, gone);
+    Marked markedNow = new Marked(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
     return new JobRegistry(byName.with(changed, gone), markedNow, newest, older);
+  }
+
+  /** A job that comes after itself waits for its previous run, which is no cycle. */
+  private static List<String> upstreamOf(RegisteredJob job) {
+    List<String> others = new ArrayList<>(job.schedule().after().jobs());
+    others.remove(job.name());
+    return List.copyOf(others);
+  }
+
+  private Map<String, String> renamedWith(Collection<RegisteredJob> jobs, Collection<String> gone) {
+    Map<String, String> renamed = new TreeMap<>(marked.renamed());
+    renamed.values().removeAll(new TreeSet<>(gone));
+    jobs.forEach(
+        job ->
+            job.metadata()
+                .formerNames()
+                .forEach(name -> renamed.merge(name, job.name(), JobRegistry::first)));
+    return renamed;
+  }
+
+  /** Two jobs can have had one name. The choice must not depend on the order of the changes. */
+  private static String first(String one, String other) {
+    return one.compareTo(other) <= 0 ? one : other;
   }
 
   private DatasetGraph datasetsWith(Collection<RegisteredJob> jobs, Collection<String> gone) {

@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Run;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -33,6 +34,10 @@ public final class JobResults {
           case FAILED -> of(job).failed(run.endedMs());
           case CANCELLED -> of(job);
         });
+  }
+
+  public void copy(String from, String to) {
+    Optional.ofNullable(byJob.get(from)).ifPresent(result -> byJob.put(to, result));
   }
 
   public void remove(String job) {

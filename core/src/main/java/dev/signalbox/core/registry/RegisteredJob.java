@@ -26,6 +26,8 @@ public record RegisteredJob(
     JobMetadata metadata,
     boolean paused,
     List<JobVersion> versions) {
+  private static final int FORMER_NAMES_MAX = 10;
+
   public RegisteredJob {
     versions = List.copyOf(versions);
     if (versions.isEmpty()) {
@@ -75,7 +77,7 @@ public record RegisteredJob(
   public boolean is(JobDefinition definition) {
     return latest().text().equals(definition.text())
         && latest().assets().equals(definition.spec().assets())
-        && equals(of(definition, paused, versions));
+        && equals(of(definition, paused, versions).withFormerNames(metadata.formerNames()));
   }
 
   /** A sync adopts an equal job with a new version, so that it can later delete it. */
@@ -87,7 +89,23 @@ public record RegisteredJob(
     List<JobVersion> all = new ArrayList<>(versions);
     all.add(next);
     List<JobVersion> kept = all.subList(Math.max(0, all.size() - versionsMax), all.size());
-    return of(definition, paused, kept);
+    return of(definition, paused, kept).withFormerNames(metadata.formerNames());
+  }
+
+  /** With one more former name. Only the latest ones are remembered. */
+  RegisteredJob formerly(String name) {
+    List<String> names = new ArrayList<>(metadata.formerNames());
+    names.removeAll(List.of(name, name()));
+    names.add(name);
+    return withFormerNames(
+        names.subList(Math.max(0, names.size() - FORMER_NAMES_MAX), names.size()));
+  }
+
+  private RegisteredJob withFormerNames(List<String> names) {
+    return names.equals(metadata.formerNames())
+        ? this
+        : new RegisteredJob(
+            packed, priority, schedule, alerts, metadata.withFormerNames(names), paused, versions);
   }
 
   /** With other assets of its versions. */

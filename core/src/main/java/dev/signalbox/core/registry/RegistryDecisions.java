@@ -61,13 +61,27 @@ public final class RegistryDecisions {
     if (after.count() > JobRegistry.COUNT_MAX) {
       return Step.rejected(Reason.TOO_MANY_JOBS, Integer.toString(JobRegistry.COUNT_MAX));
     }
-    Optional<String> problem = after.problem(step.state().level());
+    Optional<String> problem =
+        after
+            .problem(step.state().level())
+            .or(() -> JobRenames.problem(step.state(), command.changes()));
     if (problem.isPresent()) {
       return Step.rejected(Reason.JOB_ORDER, problem.get());
     }
-    gone.forEach(job -> cancelHeld(step, job));
-    step.emit(new RegistryEvent.JobsChanged(changed, gone));
+    apply(step, changed, gone);
     return step.accepted();
+  }
+
+  private static void apply(
+      Step<? extends RegistryView> step, List<RegisteredJob> changed, List<String> gone) {
+    gone.forEach(job -> cancelHeld(step, job));
+    for (RegisteredJob job : changed) {
+      if (!job.metadata().renamedFrom().isEmpty()
+          && step.state().jobs().get(job.name()).isEmpty()) {
+        step.emit(new RegistryEvent.JobRenamed(job.metadata().renamedFrom(), job.name()));
+      }
+    }
+    step.emit(new RegistryEvent.JobsChanged(changed, gone));
   }
 
   /** Rejects stale syncs: a lost attempt may send its commit after a newer one was applied. */

@@ -8,6 +8,9 @@ public sealed interface RegistryEvent extends Event {
   /** These jobs were created or updated, and those in {@code gone} were deleted. */
   record JobsChanged(List<RegisteredJob> jobs, List<String> gone) implements RegistryEvent {}
 
+  /** A job is about to be created that continues the schedule and the results of another. */
+  record JobRenamed(String from, String to) implements RegistryEvent {}
+
   /** None of the job's scheduled times up to now will run. */
   record TicksSkipped(String job) implements RegistryEvent {}
 

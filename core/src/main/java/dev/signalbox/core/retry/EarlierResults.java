@@ -1,30 +1,30 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.ActionCodec;
-import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.ItemHash;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
 import dev.signalbox.core.run.Upstream;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.core.value.TypedValue;
-import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +33,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** The results that the retried run recorded, by task name. */
-public final class EarlierResults {
-  private static final Pattern NUMBERED = Pattern.compile(".*\\.[0-9]+");
-
-  /** The length of the hash that identifies an item. */
-  private static final int ITEM_CHARS = 16;
-
+final class EarlierResults {
   private final Map<String, Reuse.Result> results = new TreeMap<>();
 
   /** The task specs as they ran; for an expanded task, as it was submitted. */
@@ -64,33 +58,33 @@ public final class EarlierResults {
   /** The names of the items that have results, by their identity. */
   private final Map<String, List<String>> itemNames = new TreeMap<>();
 
+  /** The name that each task had, by its identity. */
+  private final Map<String, String> formerNames = new TreeMap<>();
+
+  /** Skipped tasks that ran again without an outcome, so that later results still depend on it. */
+  private final Set<String> rechecked = new TreeSet<>();
+
+  /** The parameters and variables that each task could read. */
+  private final Map<String, Bases.Scope> scopes = new TreeMap<>();
+
+  private final TaskRenames renames;
+  private final RunContext context;
+  private final boolean complete;
+
   /**
    * @param runs the retried run. If it covers only part of its job, the runs that it retried
    *     follow, newest first. Empty if the new run is not a retry
+   * @param next the job of the new run, whose task names this class uses
    */
-  public EarlierResults(List<Run> runs, RunContext context) {
+  EarlierResults(List<Run> runs, JobSpec next, RunContext context) {
+    this.context = context;
+    renames = new TaskRenames(next);
+    complete = !runs.isEmpty() && RetryFamily.isComplete(runs.getFirst());
     params =
         runs.isEmpty()
             ? Map.of()
             : ValueNames.withoutVariables(runs.getFirst().submission().effectiveValues()).texts();
-    for (Run run : runs) {
-      TaskGroups groups = new TaskGroups(run.spec());
-      Reuse reuse = run.submission().origin().reuse();
-      if (reuse != null) {
-        inherit(reuse);
-      }
-      for (int task = 0; task < run.tasks().size(); task++) {
-        TaskSpec spec = run.taskSpec(task);
-        if (specs.putIfAbsent(spec.name(), spec) == null) {
-          record(run, task, context);
-          items.put(spec.name(), item(run, task));
-          neededItems.put(spec.name(), neededItems(run, task, groups));
-        }
-        if (!added.contains(spec.name())) {
-          known.addAll(groups.lineage(spec));
-        }
-      }
-    }
+    runs.forEach(this::add);
     results.forEach(
         (name, result) ->
             itemNames
@@ -98,57 +92,128 @@ public final class EarlierResults {
                 .add(name));
   }
 
-  /** Inherits reused results, including those of tasks that a failed or cancelled run missed. */
-  private void inherit(Reuse reuse) {
-    added.addAll(reuse.added());
-    reuse
-        .results()
-        .forEach(
-            (task, result) -> {
-              if (result.kind() != Reuse.Kind.LEFT_OUT && !specs.containsKey(task)) {
-                results.put(task, result);
-              } else if (!specs.containsKey(task)) {
-                leftOut.add(task);
-              }
-            });
+  private void add(Run run) {
+    TaskGroups groups = new TaskGroups(run.spec());
+    Bases bases = new Bases(context);
+    Reuse reuse = run.submission().origin().reuse();
+    if (reuse != null) {
+      reuse.added().forEach(task -> added.add(nameNow(run, task)));
+      reuse.results().forEach((task, result) -> inherit(run, task, result, bases));
+    }
+    for (int task = 0; task < run.tasks().size(); task++) {
+      TaskSpec spec = run.taskSpec(task);
+      String name = nameNow(run, spec.name());
+      if (specs.putIfAbsent(name, spec) == null) {
+        record(run, task, bases);
+        items.put(name, ItemHash.of(run, task));
+        formerNames.putIfAbsent(identity(name, ItemHash.of(run, task)), spec.name());
+        neededItems.put(name, neededItems(run, task, groups));
+        scopes.put(name, bases.scope(run, task));
+      }
+      if (!added.contains(name)) {
+        groups.lineage(spec).forEach(each -> known.add(nameNow(run, each)));
+      }
+    }
   }
 
-  private void record(Run run, int task, RunContext context) {
+  /** A run that has both names is from before an unrelated task took the new one. */
+  private String nameNow(Run run, String task) {
+    String name = renames.current(task);
+    return name.equals(task) || run.spec().indexOf(name) < 0 ? name : task;
+  }
+
+  /** Inherits a reused result, even if a failed or cancelled run has not reached its task. */
+  private void inherit(Run run, String task, Reuse.Result result, Bases bases) {
+    String name = nameNow(run, task);
+    int index = run.spec().indexOf(task);
+    if (specs.containsKey(name) || (index >= 0 && !run.task(index).attempts().isEmpty())) {
+      return;
+    }
+    if (result.kind() == Reuse.Kind.LEFT_OUT) {
+      leftOut.add(name);
+    } else if (result.whileSkipped().stream().noneMatch(other -> hasSucceeded(run, other))) {
+      boolean lacksTerms = result.terms() == null && index >= 0;
+      results.put(name, lacksTerms ? result.withTerms(bases.terms(run, index)) : result);
+      result.whileSkipped().forEach(other -> rechecked.add(nameNow(run, other)));
+    }
+  }
+
+  private static boolean hasSucceeded(Run run, String task) {
+    int index = run.spec().indexOf(task);
+    return index >= 0 && run.task(index).state() == TaskState.SUCCEEDED;
+  }
+
+  private void record(Run run, int task, Bases bases) {
     TaskSpec spec = run.taskSpec(task);
+    String name = nameNow(run, spec.name());
     TaskState state = run.task(task).state();
     boolean partial = run.submission().origin().scope() == Origin.Scope.PART;
     if (state == TaskState.SUCCEEDED
         || (state == TaskState.SKIPPED && !partial && Upstream.failure(run, task).isEmpty())) {
-      finished.add(spec.name());
+      finished.add(name);
     }
     if (spec.standsForOthers()) {
-      expanded.add(spec.name());
+      expanded.add(name);
     } else if (Reuse.resultOf(run, task).isEmpty()) {
-      // If a task was due to start but is skipped, a user skipped it.
-      boolean skipped =
-          state == TaskState.SKIPPED
-              && Triggers.of(run, task, context) instanceof Triggers.Verdict.Start;
-      if (state == TaskState.SUCCEEDED || skipped) {
-        Reuse.Kind kind = skipped ? Reuse.Kind.SKIPPED : Reuse.Kind.SUCCEEDED;
-        Blob artifacts = run.artifacts(task).orElse(null);
+      Reuse.Kind kind = kind(run, task).orElse(null);
+      if (kind != null) {
         results.put(
-            spec.name(),
+            name,
             new Reuse.Result(
-                kind, run.id(), run.endedMs(), item(run, task), run.values(task), artifacts));
-      } else if (state == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
-        results.put(
-            spec.name(),
-            new Reuse.Result(
-                Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Values.NONE, null));
-      } else if (!ChildTasks.done(run, task).isEmpty()) {
-        checkpoints.put(spec.name(), String.join(",", ChildTasks.done(run, task)));
-      } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Database) {
-        run.values(task)
-            .text(SqlSteps.RESUME_VALUE)
-            .or(() -> Optional.ofNullable(spec.env().get(SqlSteps.FROM_VARIABLE)))
-            .ifPresent(statement -> checkpoints.put(spec.name(), statement));
+                kind,
+                run.id(),
+                run.endedMs(),
+                ItemHash.of(run, task),
+                kind == Reuse.Kind.FAILED ? Values.NONE : run.values(task),
+                run.artifacts(task).orElse(null),
+                bases.terms(run, task)));
+      } else {
+        checkpoint(run, task).ifPresent(where -> checkpoints.put(name, where));
       }
     }
+  }
+
+  /** How a task's outcome can be reused; empty if the task is decided again. */
+  private Optional<Reuse.Kind> kind(Run run, int task) {
+    Task ended = run.task(task);
+    if (ended.state() == TaskState.SUCCEEDED) {
+      return Optional.of(Reuse.Kind.SUCCEEDED);
+    }
+    if (ended.state() == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
+      return Optional.of(Reuse.Kind.FAILED);
+    }
+    // A rule or a condition skips a task before it is due, except a condition on its state.
+    if (ended.state() != TaskState.SKIPPED
+        || (ended.firstStored() == null
+            && !(Triggers.of(run, task, context) instanceof Triggers.Verdict.Start))) {
+      return Optional.empty();
+    }
+    boolean itself = context.level().has(Feature.RECOVERY) && hasSkippedItself(run, task);
+    return Optional.of(itself ? Reuse.Kind.SKIPPED_ITSELF : Reuse.Kind.SKIPPED);
+  }
+
+  /** Whether its last attempt skipped it, and neither a user's mark nor a rejection. */
+  private static boolean hasSkippedItself(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    Attempt last = run.task(task).last().orElse(null);
+    if (last == null || !spec.maySkipItself()) {
+      return false;
+    }
+    return last.state() == AttemptState.FAILED
+        ? spec.get(TaskOption.EXIT_CODES).skip().contains(last.exitCode())
+        : last.state() != AttemptState.CANCELLED;
+  }
+
+  private static Optional<String> checkpoint(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!ChildTasks.done(run, task).isEmpty()) {
+      return Optional.of(String.join(",", ChildTasks.done(run, task)));
+    }
+    return Engines.isInWorkflow(spec) && spec.action() instanceof Action.Database
+        ? run.values(task)
+            .text(SqlSteps.RESUME_VALUE)
+            .or(() -> Optional.ofNullable(spec.env().get(SqlSteps.FROM_VARIABLE)))
+        : Optional.empty();
   }
 
   /** Whether a downstream task has succeeded, which retrying this task would run again. */
@@ -167,43 +232,6 @@ public final class EarlierResults {
         .anyMatch(each -> !each.getValue().equals(params.get(each.getKey())));
   }
 
-  /** A hash of the task's loop items; empty if its name alone identifies the task. */
-  static String item(Run run, int task) {
-    StringBuilder items = new StringBuilder();
-    for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
-      TaskSpec spec = run.taskSpec(at);
-      String item = spec.env().get(FanOut.VARIABLE);
-      if (item != null) {
-        items.append(item);
-      } else if (spec.get(TaskOption.EXPRESSIONS) && spec.fanOut().isOfItem()) {
-        spec.get(TaskOption.ITEM).forEach(items::append);
-      } else if (NUMBERED.matcher(spec.name()).matches()) {
-        items.append(
-            switch (spec.action()) {
-              case Action.JobCall job -> itemParams(job);
-              case Action.Wait wait -> ActionCodec.fields(wait);
-              default -> "";
-            });
-      }
-      items.append(items.isEmpty() ? "" : "\0");
-    }
-    return items.isEmpty()
-        ? ""
-        : Hashes.sha256Hex(items.toString().getBytes(StandardCharsets.UTF_8))
-            .substring(0, ITEM_CHARS);
-  }
-
-  /** The item's parameters without the types of level 5, so its hash is the same at all levels. */
-  private static Map<String, String> itemParams(Action.JobCall job) {
-    Values given = ValueNames.withoutVariables(Values.of(ActionCodec.arguments(job)));
-    Values.Builder params = Values.NONE.edit();
-    for (String name : given.texts().keySet()) {
-      TypedValue value = given.find(name).orElseThrow();
-      params.put(name, value.type() == ValueType.JSON ? value : TypedValue.untyped(value.text()));
-    }
-    return params.build().encoded();
-  }
-
   boolean isEmpty() {
     return specs.isEmpty();
   }
@@ -213,10 +241,10 @@ public final class EarlierResults {
     return item.isEmpty() ? name : name.replaceAll("\\.[0-9]+(?=\\.|$)", ".") + " " + item;
   }
 
-  private static List<String> neededItems(Run run, int task, TaskGroups groups) {
+  private List<String> neededItems(Run run, int task, TaskGroups groups) {
     return run.spec().tasks().needs(task).stream()
         .filter(need -> groups.isItem(run.taskSpec(need)))
-        .map(need -> identity(run.taskSpec(need).name(), item(run, need)))
+        .map(need -> identity(nameNow(run, run.taskSpec(need).name()), ItemHash.of(run, need)))
         .toList();
   }
 
@@ -243,7 +271,8 @@ public final class EarlierResults {
    */
   Optional<Reuse.Result> resultFor(Run run, int task, Set<String> taken) {
     TaskSpec spec = run.taskSpec(task);
-    List<String> names = itemNames.getOrDefault(identity(spec.name(), item(run, task)), List.of());
+    List<String> names =
+        itemNames.getOrDefault(identity(spec.name(), ItemHash.of(run, task)), List.of());
     // The archives of a nested job refer to each other by task name, so they cannot move.
     Optional<String> source =
         Optional.of(spec.name())
@@ -251,7 +280,7 @@ public final class EarlierResults {
             .or(
                 () ->
                     names.stream()
-                        .filter(_ -> !item(run, task).equals(items.get(spec.name())))
+                        .filter(_ -> !ItemHash.of(run, task).equals(items.get(spec.name())))
                         .filter(
                             name ->
                                 spec.parent().isEmpty()
@@ -265,9 +294,39 @@ public final class EarlierResults {
     return Optional.ofNullable(specs.get(task));
   }
 
-  /** Whether a task with this lineage was added to the job after the first run. */
+  /** Whether a task with this lineage is new or was only repeated; see {@link Reuse#added}. */
   boolean isAdded(List<String> lineage) {
-    return !isEmpty() && lineage.stream().noneMatch(known::contains);
+    return added.contains(lineage.getFirst())
+        || (!isEmpty() && lineage.stream().noneMatch(known::contains));
+  }
+
+  /** Whether the retried run has done all work of its job. */
+  boolean isComplete() {
+    return complete;
+  }
+
+  boolean wasRechecked(String task) {
+    return rechecked.contains(task);
+  }
+
+  boolean hasSucceeded(Run run, int task) {
+    Reuse.Result result = results.get(run.taskSpec(task).name());
+    return result != null
+        && result.state() == TaskState.SUCCEEDED
+        && result.item().equals(ItemHash.of(run, task));
+  }
+
+  Optional<Bases.Scope> scope(String task) {
+    return Optional.ofNullable(scopes.get(task));
+  }
+
+  /** The name of a task in the retried run. It differs after a rename, or if its item has moved. */
+  String formerName(Run run, int task) {
+    String name = run.taskSpec(task).name();
+    String item = ItemHash.of(run, task);
+    return item.equals(items.get(name))
+        ? spec(name).orElseThrow().name()
+        : formerNames.getOrDefault(identity(name, item), name);
   }
 
   boolean wasExpanded(String task) {

@@ -1,9 +1,9 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Rejections;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /**
  * What set-up tasks and approvals require of a retry. It reads the planner's finished trial run.
  */
-record RetryGuards(Run trial, BitSet running, RunContext context) {
+record RetryGuards(Run trial, BitSet running, BitSet mayRun, RunContext context) {
   /** The set-up and teardown tasks of each group in which a task runs. */
   Set<String> setUpsAndTeardowns() {
     TaskGraph tasks = trial.spec().tasks();
@@ -37,8 +37,7 @@ record RetryGuards(Run trial, BitSet running, RunContext context) {
         // Rerunning only a failed teardown does not require running the set-up again.
         if (group.stream()
             .anyMatch(
-                task ->
-                    running.get(task) && tasks.get(task).get(TaskOption.TEARS_DOWN).isEmpty())) {
+                task -> mayRun.get(task) && tasks.get(task).get(TaskOption.TEARS_DOWN).isEmpty())) {
           names.add(spec.sibling(name));
           names.add(spec.name());
         }
@@ -54,7 +53,7 @@ record RetryGuards(Run trial, BitSet running, RunContext context) {
             task ->
                 !running.get(task)
                     && trial.task(task).state() == TaskState.SUCCEEDED
-                    && trial.spec().tasks().downstream(task).intersects(running))
+                    && trial.spec().tasks().downstream(task).intersects(mayRun))
         .mapToObj(task -> trial.taskSpec(task).name())
         .toList();
   }
@@ -107,6 +106,6 @@ record RetryGuards(Run trial, BitSet running, RunContext context) {
 
   private IntStream approvals() {
     return IntStream.range(0, trial.tasks().size())
-        .filter(task -> Approvals.isOrContains(trial.taskSpec(task), context.jobs()));
+        .filter(task -> Rejections.isOrContainsApproval(trial.taskSpec(task), context.jobs()));
   }
 }

@@ -1,13 +1,14 @@
 package dev.signalbox.core.retry;
 
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.References;
-import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.job.Trigger;
-import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.ItemHash;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
@@ -18,13 +19,11 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.validation.Engines;
 import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,15 +37,24 @@ import java.util.stream.IntStream;
  * again. The log stores only the plan, so these decisions need no feature level.
  */
 public final class RetryPlanner {
+  /** No real run has it, so a question that shows the run's id is a new question. */
+  private static final RunId TRIAL_ID = new RunId(Long.MAX_VALUE);
+
   /**
    * Which tasks a user wants to run.
    *
    * @param tasks run only these, whatever their results were; empty for all without a result
    * @param downstream with {@code tasks}, whether to also run their downstream tasks
    * @param done tasks whose work was done manually
+   * @param all run every task, and reuse no result
    */
-  public record Selection(List<String> tasks, boolean downstream, List<String> done) {
+  public record Selection(List<String> tasks, boolean downstream, List<String> done, boolean all) {
+    public static final Selection ALL = new Selection(List.of(), false, List.of(), true);
     public static final Selection UNFINISHED = new Selection(List.of(), false, List.of());
+
+    public Selection(List<String> tasks, boolean downstream, List<String> done) {
+      this(tasks, downstream, done, false);
+    }
   }
 
   /**
@@ -55,7 +63,7 @@ public final class RetryPlanner {
    *
    * @param tasks the tasks that run or may run
    * @param reused the tasks that have succeeded and do not run again
-   * @param leftOut the tasks that have not succeeded and do not run
+   * @param leftOut the tasks that do not run, although they have no result or an outdated one
    * @param names all names that select a task
    * @param problems the inputs or approvals that a task would be missing
    */
@@ -65,7 +73,19 @@ public final class RetryPlanner {
       List<String> reused,
       List<String> leftOut,
       Set<String> names,
-      List<String> problems) {}
+      List<String> problems,
+      Trial trial) {}
+
+  /**
+   * The finished trial run, with sets of its tasks.
+   *
+   * @param running the tasks that run or may run
+   * @param afterWork the tasks before which work is done again, so that their progress is void
+   * @param dropped the tasks that have succeeded before, and are skipped now
+   * @param changedValues the parameters and variables that differ for reused results
+   */
+  record Trial(
+      Run run, BitSet running, BitSet afterWork, BitSet dropped, Set<String> changedValues) {}
 
   private final EarlierResults earlier;
   private final Selection selection;
@@ -93,36 +113,73 @@ public final class RetryPlanner {
   /** Tasks that are left out without ever having succeeded, and their downstream tasks. */
   private final BitSet blocked = new BitSet();
 
-  /** By task: an upstream task that declares artifacts which this run will not have. */
-  private final Map<Integer, String> lacking = new TreeMap<>();
+  private final MissingInputs inputs = new MissingInputs();
 
+  /** Tasks that are left out although their results are out of date. */
+  private final BitSet outdated = new BitSet();
+
+  /**
+   * Tasks that do work again, and their downstream tasks. Waits and repeated set-ups do not count.
+   */
+  private final BitSet working = new BitSet();
+
+  /** Tasks with another outcome that invalidates no result, and their downstream tasks. */
+  private final BitSet altered = new BitSet();
+
+  private final BitSet dropped = new BitSet();
+
+  /** By task: the skipped tasks that run again, among it and its upstream tasks. */
+  private final Map<Integer, Set<String>> rechecks = new TreeMap<>();
+
+  private final ResultChanges changes;
+  private final boolean tracksChanges;
   private Run trial;
   private TaskGroups groups;
 
   private RetryPlanner(
-      Submission next, EarlierResults earlier, Selection selection, Set<String> repeated) {
+      Submission next,
+      EarlierResults earlier,
+      Selection selection,
+      Set<String> repeated,
+      RunContext context) {
+    changes = new ResultChanges(earlier, context);
+    tracksChanges = context.level().has(Feature.RECOVERY);
     this.repeated = new TreeSet<>(repeated);
     this.earlier = earlier;
     this.selection = selection;
     chosen = new TreeSet<>(selection.tasks());
     groups = new TaskGroups(next.spec());
     Reuse reuse = new Reuse(assumed, forced(next.spec()), Set.of(), Map.of());
-    trial = Run.submitted(new RunId(1), next.withOrigin(next.origin().withReuse(reuse)), 0, 0);
+    trial = Run.submitted(TRIAL_ID, next.withOrigin(next.origin().withReuse(reuse)), 0, 0);
   }
 
-  /** Plans a submission that contains its whole job. */
+  /**
+   * Plans a submission that contains its whole job.
+   *
+   * @param earlier see {@link EarlierResults}
+   */
   public static Plan plan(
+      Submission next, List<Run> earlier, Selection selection, RunContext context) {
+    return plan(next, new EarlierResults(earlier, next.spec(), context), selection, context);
+  }
+
+  static Plan plan(
       Submission next, EarlierResults earlier, Selection selection, RunContext context) {
     Submission whole = next.withVariables(context.variablesOf(next));
     Set<String> repeated = new TreeSet<>();
     while (true) {
-      RetryPlanner planner = new RetryPlanner(whole, earlier, selection, repeated);
+      RetryPlanner planner = new RetryPlanner(whole, earlier, selection, repeated, context);
       new RunRules(planner.trial, 0, context, planner::apply).withResults(planner::onDue).begin();
-      RetryGuards guards = new RetryGuards(planner.trial, planner.running, context);
+      planner.rechecks.keySet().stream()
+          .filter(planner::mayFollowRecheck)
+          .forEach(planner.running::set);
+      RetryGuards guards =
+          new RetryGuards(planner.trial, planner.running, planner.mayRun(), context);
       repeated.addAll(guards.setUpsAndTeardowns());
-      if (earlier.hasOtherParams(next)) {
-        repeated.addAll(guards.approvalsInUse());
-      }
+      boolean otherParams = earlier.hasOtherParams(next);
+      guards.approvalsInUse().stream()
+          .filter(name -> otherParams || planner.isUnapproved(name))
+          .forEach(repeated::add);
       if (repeated.equals(planner.repeated)) {
         planner.problems.addAll(
             0,
@@ -131,6 +188,23 @@ public final class RetryPlanner {
         return planner.result(next.spec());
       }
     }
+  }
+
+  /** A task with a result is not listed as running, although a recheck can invalidate that. */
+  private boolean mayFollowRecheck(int task) {
+    return !results.containsKey(trial.taskSpec(task).name());
+  }
+
+  /** The running tasks, and those that run if a skipped task is not skipped again. */
+  private BitSet mayRun() {
+    BitSet all = (BitSet) running.clone();
+    rechecks.keySet().forEach(all::set);
+    return all;
+  }
+
+  private boolean isUnapproved(String approval) {
+    Reuse.Result result = results.get(approval);
+    return result != null && ResultChanges.hasOtherBasis(result);
   }
 
   /** The chosen tasks that depend on one that was not chosen. */
@@ -163,7 +237,7 @@ public final class RetryPlanner {
     TaskSpec spec = run.taskSpec(task);
     boolean certain = spec.when().condition().isEmpty() || !anyNeed(task, running);
     if (running.get(task) && certain) {
-      checkInputs(task);
+      problems.addAll(inputs.of(trial, task, running));
     }
     result.ifPresent(each -> assumed.put(spec.name(), each));
     return result;
@@ -191,20 +265,31 @@ public final class RetryPlanner {
         && (anyNeed(task, stale) || (RunMetadata.isReadBy(spec) && !chosen.isEmpty()))) {
       // The task was skipped with the assumed results, but may run with the real ones.
       decide(task);
+    } else if (!decided.get(task) && earlier.hasSucceeded(trial, task)) {
+      dropped.set(task, !isHandler(spec));
+      altered.set(task);
     }
     inherit(task);
   }
 
   private void inherit(int task) {
-    stale.set(task, stale.get(task) || anyNeed(task, stale));
+    for (BitSet spreading : List.of(stale, working, altered)) {
+      spreading.set(task, spreading.get(task) || anyNeed(task, spreading));
+    }
+    Set<String> upstream = upstreamRechecks(task);
+    if (!upstream.isEmpty()) {
+      rechecks.computeIfAbsent(task, _ -> new TreeSet<>()).addAll(upstream);
+    }
     if (trial.task(task).state() != TaskState.SUCCEEDED) {
       blocked.set(task, blocked.get(task) || anyNeed(task, blocked));
     }
-    needs(task)
-        .mapToObj(lacking::get)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .ifPresent(producer -> lacking.putIfAbsent(task, producer));
+    inputs.inherit(trial, task);
+  }
+
+  private Set<String> upstreamRechecks(int task) {
+    Set<String> names = new TreeSet<>();
+    needs(task).forEach(need -> names.addAll(rechecks.getOrDefault(need, Set.of())));
+    return names;
   }
 
   /** Returns how the task ends in the trial; empty if it is to be expanded. */
@@ -213,11 +298,14 @@ public final class RetryPlanner {
     TaskSpec spec = trial.taskSpec(task);
     stale.set(
         task, stale.get(task) || anyNeed(task, stale) || earlier.hasLostItems(trial, task, groups));
-    boolean isChosen = groups.isPartOf(spec, chosen);
+    boolean isChosen = selection.all() || groups.isPartOf(spec, chosen);
     Optional<Reuse.Result> recorded = earlier.resultFor(trial, task, taken);
     boolean isRepeated = groups.isPartOf(spec, repeated);
-    if (recorded.isPresent() && !isChosen && !isRepeated && !stale.get(task)) {
-      return reuse(task, recorded.get());
+    if (!isChosen && !isRepeated && !stale.get(task)) {
+      Optional<Reuse.Result> kept = keep(task, recorded);
+      if (kept.isPresent()) {
+        return kept;
+      }
     }
     boolean expands = spec.expands();
     if (expands && !stale.get(task) && hasDecidableParts(spec)) {
@@ -225,6 +313,7 @@ public final class RetryPlanner {
     }
     if (groups.isPartOf(spec, selection.done())) {
       stale.set(task);
+      working.set(task);
       return give(task, Reuse.Kind.DONE);
     }
     if (!isChosen && !isRepeated && !follows(task)) {
@@ -235,6 +324,38 @@ public final class RetryPlanner {
       added.add(spec.name());
     }
     return expands ? Optional.empty() : Optional.of(run(task, recorded, isChosen));
+  }
+
+  /** Reuses a result, or assumes that a skip happens again. Empty if neither applies. */
+  private Optional<Reuse.Result> keep(int task, Optional<Reuse.Result> recorded) {
+    TaskSpec spec = trial.taskSpec(task);
+    boolean mayRecheck =
+        chosen.isEmpty() && !spec.expands() && !groups.isPartOf(spec, selection.done());
+    if (recorded.isEmpty()) {
+      return mayRecheck && earlier.wasRechecked(spec.name()) ? recheck(task) : Optional.empty();
+    }
+    Reuse.Result result =
+        changes.withTerms(
+            recorded.get(),
+            trial,
+            task,
+            anyNeed(task, altered),
+            List.copyOf(upstreamRechecks(task)));
+    // A task that skipped itself has looked at the outside world, which may have changed.
+    if (!ResultChanges.isOutdated(result, spec)
+        && !(result.kind() == Reuse.Kind.SKIPPED_ITSELF && chosen.isEmpty())) {
+      return reuse(task, result);
+    }
+    outdated.set(task);
+    return mayRecheck && result.state() == TaskState.SKIPPED ? recheck(task) : Optional.empty();
+  }
+
+  /** Runs a skipped task again. Downstream results hold if it is skipped again. */
+  private Optional<Reuse.Result> recheck(int task) {
+    running.set(task);
+    working.set(task);
+    rechecks.put(task, new TreeSet<>(List.of(trial.taskSpec(task).name())));
+    return Optional.of(Reuse.Result.of(Reuse.Kind.SKIPPED_ITSELF, ""));
   }
 
   /** Whether some of the tasks that it generates may have results, or may have been chosen. */
@@ -253,7 +374,7 @@ public final class RetryPlanner {
 
   private Reuse.Result run(int task, Optional<Reuse.Result> recorded, boolean isChosen) {
     TaskSpec spec = trial.taskSpec(task);
-    if (chosen.isEmpty() && !stale.get(task)) {
+    if (chosen.isEmpty() && !stale.get(task) && !anyNeed(task, working)) {
       earlier
           .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task).texts()))
           .ifPresent(statement -> checkpoints.put(spec.name(), statement));
@@ -262,11 +383,20 @@ public final class RetryPlanner {
     boolean onlyRepeated =
         groups.isPartOf(spec, repeated)
             && recorded.filter(each -> each.state() == TaskState.SUCCEEDED).isPresent();
+    boolean isRepetition =
+        groups.isPartOf(spec, repeated) && (onlyRepeated || added.contains(spec.name()));
     if (isChosen || !(added.contains(spec.name()) || onlyRepeated)) {
       stale.set(task);
+    } else if (isRepetition) {
+      added.add(spec.name());
+      altered.set(
+          task, spec.action() instanceof Action.Approval asked && !asked.form().inputs().isEmpty());
+    } else {
+      altered.set(task);
     }
+    working.set(task, !(spec.action() instanceof Action.Wait) && (isChosen || !isRepetition));
     Values values = recorded.map(Reuse.Result::values).orElse(Values.NONE);
-    return new Reuse.Result(Reuse.Kind.DONE, null, 0, "", values, null);
+    return new Reuse.Result(Reuse.Kind.DONE, null, 0, "", values, null, null);
   }
 
   private Optional<Reuse.Result> reuse(int task, Reuse.Result result) {
@@ -274,7 +404,7 @@ public final class RetryPlanner {
     results.put(spec.name(), result);
     List<String> stored = earlier.spec(spec.name()).orElse(spec).files().artifacts();
     if (result.kind() == Reuse.Kind.SUCCEEDED && !stored.containsAll(spec.files().artifacts())) {
-      lacking.put(task, spec.name());
+      inputs.lacksArtifacts(trial, task);
     }
     return Optional.of(result);
   }
@@ -282,59 +412,38 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> leaveOut(int task) {
     TaskSpec spec = trial.taskSpec(task);
     blocked.set(task, isOwed(spec));
+    // Handlers and clean-up tasks are no work that a failed run still owes.
+    outdated.set(
+        task,
+        (outdated.get(task) || stale.get(task))
+            && tracksChanges
+            && !earlier.isComplete()
+            && !isHandler(spec)
+            && spec.when().rule() != TriggerRule.ALWAYS);
     if ((earlier.isEmpty() || earlier.wasLeftOut(spec.name()))
         && !spec.files().artifacts().isEmpty()) {
-      lacking.put(task, spec.name());
+      inputs.lacksArtifacts(trial, task);
     }
     return give(task, Reuse.Kind.LEFT_OUT);
   }
 
   /** Whether the task still has to run. A failure handler does not once the failure is fixed. */
   private boolean isOwed(TaskSpec task) {
-    return !earlier.isFinished(task.name()) && !task.when().needsFailure();
+    return !earlier.isFinished(task.name()) && !isHandler(task);
+  }
+
+  /** Whether the task runs only in a run that fails. The fallback of an optional task does not. */
+  private boolean isHandler(TaskSpec task) {
+    return task.when().needsFailure()
+        && task.needs().stream()
+            .noneMatch(need -> trial.taskSpec(trial.spec().indexOf(need)).get(TaskOption.OPTIONAL));
   }
 
   private Optional<Reuse.Result> give(int task, Reuse.Kind kind) {
-    Reuse.Result result = Reuse.Result.of(kind, EarlierResults.item(trial, task));
+    Reuse.Result result = Reuse.Result.of(kind, ItemHash.of(trial, task));
     results.put(trial.taskSpec(task).name(), result);
     assumed.put(trial.taskSpec(task).name(), result);
     return Optional.of(result);
-  }
-
-  /** Reports the outputs and artifacts that the task needs from tasks that do not run. */
-  private void checkInputs(int task) {
-    TaskSpec spec = trial.taskSpec(task);
-    String nested = spec.parent().isEmpty() ? "" : spec.parent() + ".";
-    TaskSpec unconditional = spec.withWhen(Trigger.SUCCESS);
-    for (String name : Artifacts.outputsReadBy(unconditional)) {
-      int source = trial.spec().indexOf(nested + ValueNames.taskOf(name));
-      // SQL reads a missing output as NULL, and may expect that of a task that has run.
-      boolean required =
-          source >= 0 && (References.required(unconditional).contains(name) || isLeftOut(source));
-      if (required && !running.get(source) && !trial.inputs(task).has(name)) {
-        problems.add(
-            "task %s reads %s, but %s does not run and has no such output"
-                .formatted(spec.name(), name, trial.taskSpec(source).name()));
-      }
-    }
-    List<String> sources = spec.files().sources();
-    needs(task)
-        .mapToObj(lacking::get)
-        .filter(Objects::nonNull)
-        .filter(
-            producer -> Engines.isProgram(spec) && (sources == null || sources.contains(producer)))
-        .findFirst()
-        .ifPresent(
-            producer ->
-                problems.add(
-                    "task %s receives the artifacts of %s, which does not run and has not stored them"
-                        .formatted(spec.name(), producer)));
-  }
-
-  private boolean isLeftOut(int task) {
-    return Reuse.resultOf(trial, task)
-        .filter(each -> each.kind() == Reuse.Kind.LEFT_OUT)
-        .isPresent();
   }
 
   private IntStream needs(int task) {
@@ -347,13 +456,23 @@ public final class RetryPlanner {
 
   private Plan result(JobSpec job) {
 
+    BitSet afterWork = new BitSet();
+    IntStream.range(0, trial.tasks().size())
+        .filter(task -> anyNeed(task, working))
+        .forEach(afterWork::set);
     return new Plan(
         new Reuse(results, forced(job), added, checkpoints),
         work(running::get),
         work(task -> isReused(trial.taskSpec(task))),
-        work(task -> blocked.get(task) && !running.get(task) && isOwed(trial.taskSpec(task))),
+        work(this::isUndone),
         groups.names(),
-        problems);
+        problems,
+        new Trial(trial, running, afterWork, dropped, changes.changedValues()));
+  }
+
+  private boolean isUndone(int task) {
+    return (blocked.get(task) && !running.get(task) && isOwed(trial.taskSpec(task)))
+        || (outdated.get(task) && Reuse.isLeftOut(trial, task));
   }
 
   private boolean isReused(TaskSpec task) {

@@ -12,6 +12,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
@@ -265,7 +266,7 @@ final class Expansion {
     List<TaskSpec> made = new ArrayList<>(registered.spec().tasks().size());
     long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
-      made.add(within(one, task));
+      made.add(within(one, withJobTimeout(task, registered.spec())));
       size += TaskSize.of(made.getLast());
       if (size > REPLAYED_BYTES_MAX) {
         // Each task repeats the needs of its parent, so even one job can be too large to build.
@@ -321,6 +322,26 @@ final class Expansion {
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.storedAt(context.level()));
     }
+  }
+
+  /** A job file with one task has no other place for that task's timeout than the job's. */
+  private TaskSpec withJobTimeout(TaskSpec task, JobSpec job) {
+    boolean applies =
+        context.level().has(Feature.RECOVERY)
+            && job.tasks().size() == 1
+            && job.timeoutMs() > 0
+            && task.timeoutMs() == 0
+            && !(task.action() instanceof Action.JobCall || task.action() instanceof Action.Delay);
+    if (!applies) {
+      return task;
+    }
+    Repeat repeat = task.get(TaskOption.REPEAT);
+    TaskSpec timed = task.withTimeoutMs(job.timeoutMs());
+    return repeat.isNone() || repeat.timeoutMs() > 0
+        ? timed
+        : timed.with(
+            TaskOption.REPEAT,
+            new Repeat(repeat.until(), repeat.everyMs(), repeat.atMost(), job.timeoutMs()));
   }
 
   /** A task without dependencies gets those of the task that calls its job. */

@@ -110,7 +110,10 @@ public record Inputs(Run run, FeatureLevel level) {
         state.find(name).ifPresent(value -> all.put("state." + name, value.structured()));
       }
     }
-    run.task(task).attempts().forEach(attempt -> all.putAll("self.", attempt.values()));
+    // A repetition that fails starts again from the outputs of the one before it.
+    boolean repeats = !reader.get(TaskOption.REPEAT).isNone() && level.has(Feature.RECOVERY);
+    (repeats ? run.task(task).successes() : run.task(task).attempts())
+        .forEach(attempt -> all.putAll("self.", attempt.values()));
     if (reader.isRound() && reader.fanOut().isOfItem()) {
       run.spec().tasks().needs(task).stream()
           .filter(need -> run.taskSpec(need).fanOut().of().equals(reader.fanOut().of()))

@@ -89,6 +89,20 @@ public record Origin(
         others);
   }
 
+  public Origin withScope(Scope other) {
+    return new Origin(
+        version,
+        retried,
+        backfill,
+        other,
+        note,
+        impliedWindow,
+        startedBy,
+        reuse,
+        ownAssets,
+        details);
+  }
+
   public Origin withOwnAssets(boolean own) {
     return new Origin(
         version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own, details);

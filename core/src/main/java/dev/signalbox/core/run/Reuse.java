@@ -2,12 +2,14 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +33,43 @@ public final class Reuse {
   public enum Kind {
     /** It succeeded in an earlier run. */
     SUCCEEDED,
-    /** A user skipped it in an earlier run. */
+    /** A user, a rejection or a condition on its state skipped it in an earlier run. */
     SKIPPED,
     /** A user has done its work by hand. */
     DONE,
     /** It was not selected. */
     LEFT_OUT,
     /** It is optional, and an earlier run has continued after its failure. */
-    FAILED
+    FAILED,
+    /** Its exit code or its timeout skipped it in an earlier run. */
+    SKIPPED_ITSELF
+  }
+
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field TERMS = FIELDS.field(1, Feature.RECOVERY);
+
+  /**
+   * The terms on which a result is reused.
+   *
+   * @param changed what differs from its basis, which the task's message names
+   * @param whileSkipped upstream tasks that were skipped and run again. The result holds only if
+   *     they are skipped again
+   */
+  public record Terms(Basis basis, List<Basis.Aspect> changed, List<String> whileSkipped) {
+    public Terms(Basis basis) {
+      this(basis, List.of(), List.of());
+    }
+
+    private void write(ByteWriter out) {
+      basis.write(out);
+      out.list(changed, (aspect, to) -> to.u8(aspect.ordinal()));
+      out.strings(whileSkipped, whileSkipped.size());
+    }
+
+    private static Terms read(ByteReader in) {
+      return new Terms(
+          Basis.read(in), in.list(from -> from.oneOf(Basis.Aspect.values())), in.strings());
+    }
   }
 
   /**
@@ -45,7 +77,8 @@ public final class Reuse {
    *
    * @param run the run that produced the result; null if none did
    * @param endedMs when that run ended; 0 if there is none
-   * @param item tells apart the items of a loop that get the same numbered name in different runs
+   * @param item see {@link ItemHash}
+   * @param terms null if no run produced it, and below feature level 5
    */
   public record Result(
       Kind kind,
@@ -53,28 +86,47 @@ public final class Reuse {
       long endedMs,
       String item,
       Values values,
-      @Nullable Blob artifacts) {
+      @Nullable Blob artifacts,
+      @Nullable Terms terms) {
     public static Result of(Kind kind, String item) {
-      return new Result(kind, null, 0, item, Values.NONE, null);
+      return new Result(kind, null, 0, item, Values.NONE, null, null);
+    }
+
+    public Result withTerms(@Nullable Terms other) {
+      return new Result(kind, run, endedMs, item, values, artifacts, other);
+    }
+
+    public List<String> whileSkipped() {
+      return terms == null ? List.of() : terms.whileSkipped();
+    }
+
+    public List<Basis.Aspect> changed() {
+      return terms == null ? List.of() : terms.changed();
     }
 
     public TaskState state() {
       return switch (kind) {
         case SUCCEEDED, DONE -> TaskState.SUCCEEDED;
-        case SKIPPED, LEFT_OUT -> TaskState.SKIPPED;
+        case SKIPPED, SKIPPED_ITSELF, LEFT_OUT -> TaskState.SKIPPED;
         case FAILED -> TaskState.FAILED;
       };
     }
 
     /** Runs store this text, so rewording it needs a feature level. */
     public String message() {
-      return switch (kind) {
-        case SUCCEEDED -> "reused from " + run;
-        case SKIPPED -> "skipped in " + run;
-        case FAILED -> "failed in " + run;
-        case DONE -> "done by hand";
-        case LEFT_OUT -> "not selected";
-      };
+      String what =
+          switch (kind) {
+            case SUCCEEDED -> "reused from " + run;
+            case SKIPPED, SKIPPED_ITSELF -> "skipped in " + run;
+            case FAILED -> "failed in " + run;
+            case DONE -> "done by hand";
+            case LEFT_OUT -> "not selected";
+          };
+      return changed().isEmpty()
+          ? what
+          : what
+              + "; changed since: "
+              + changed().stream().map(Basis.Aspect::words).collect(Collectors.joining(", "));
     }
   }
 
@@ -89,7 +141,8 @@ public final class Reuse {
    * results as it goes.
    *
    * @param forced tasks that start even if a dependency is left out
-   * @param added tasks that the first run's job did not have
+   * @param added tasks that run without invalidating downstream results: those that the first run's
+   *     job did not have, and set-up tasks and approvals that are only repeated
    * @param checkpoints where a task continues: the statement of a SQL program on Argo, or the
    *     fingerprints of the child tasks that have succeeded
    */
@@ -110,7 +163,24 @@ public final class Reuse {
     Reuse reuse = run.submission().origin().reuse();
     return reuse == null
         ? Optional.empty()
-        : Optional.ofNullable(reuse.results.get(run.taskSpec(task).name()));
+        : Optional.ofNullable(reuse.results.get(run.taskSpec(task).name()))
+            .filter(result -> holds(result, run, task));
+  }
+
+  /** A task with a rule that starts early may have taken its result before the others ended. */
+  private static boolean holds(Result result, Run run, int task) {
+    return result.whileSkipped().isEmpty()
+        || run.task(task).message().equals(result.message())
+        || result.whileSkipped().stream()
+            .map(run.spec()::indexOf)
+            .filter(upstream -> upstream >= 0)
+            .map(upstream -> run.task(upstream).state())
+            .allMatch(state -> state == TaskState.SKIPPED || !state.terminal());
+  }
+
+  /** Whether the run does not select the task. */
+  public static boolean isLeftOut(Run run, int task) {
+    return resultOf(run, task).filter(each -> each.kind() == Kind.LEFT_OUT).isPresent();
   }
 
   /** The result with which the task has succeeded without running. */
@@ -171,6 +241,10 @@ public final class Reuse {
         (task, result) -> {
           RunId run = result.run();
           Blob artifacts = result.artifacts();
+          Terms terms = result.terms();
+          if (terms != null) {
+            new Extensions().put(TERMS, terms::write).write(out);
+          }
           out.string(task).u8(result.kind().ordinal()).varint(run == null ? 0 : run.value());
           out.varint(result.endedMs())
               .string(result.item())
@@ -186,6 +260,7 @@ public final class Reuse {
   static Reuse read(ByteReader in) {
     Map<String, Result> results = new TreeMap<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
+      Terms terms = Extensions.read(in, FIELDS).get(TERMS).map(Terms::read).orElse(null);
       String task = in.string();
       Kind kind = in.oneOf(Kind.values());
       long run = in.varint();
@@ -197,7 +272,8 @@ public final class Reuse {
               in.varint(),
               in.string(),
               Values.of(in.map()),
-              in.bool() ? Blob.read(in) : null));
+              in.bool() ? Blob.read(in) : null,
+              terms));
     }
     return new Reuse(
         results, new TreeSet<>(in.strings()), new TreeSet<>(in.strings()), new TreeMap<>(in.map()));

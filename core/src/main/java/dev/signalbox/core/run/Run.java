@@ -98,6 +98,11 @@ public record Run(
     return new Inputs(this, FeatureLevel.CURRENT).resolver(task, List.of());
   }
 
+  /** The parameters and variables of the job that a task belongs to, which may be nested. */
+  public Values parameters(int task) {
+    return nestedJobOf(task).map(Action.NestedJob::values).orElseGet(submission::effectiveValues);
+  }
+
   /** The nested job that a task belongs to. */
   public Optional<Action.NestedJob> nestedJobOf(int task) {
     String parent = taskSpec(task).parent();
@@ -235,7 +240,7 @@ public record Run(
         submission
             .withSpec(alone)
             .withValues(reads ? inputs(task) : submission.values())
-            .withOrigin(zoneOnly()),
+            .withOrigin(originFor(task)),
         alone,
         index,
         createdMs,
@@ -251,9 +256,13 @@ public record Run(
         List.of());
   }
 
-  private Origin zoneOnly() {
+  /** Has what a worker cannot derive from the task alone. */
+  private Origin originFor(int task) {
+    RunDetails zoned = RunDetails.decode(Map.of(), submission.origin().details().zone());
     return Origin.NONE.withDetails(
-        RunDetails.decode(Map.of(), submission.origin().details().zone()));
+        taskSpec(task).action() instanceof Action.Copy
+            ? zoned.with(details -> details.appends = CopyIds.forWorker(this, task))
+            : zoned);
   }
 
   public Run started(long ms) {

@@ -65,6 +65,7 @@ public final class RunCodec {
   private static final Extensions.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
   private static final Extensions.Field DETAILS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
   private static final Extensions.Field ZONE = ORIGIN_FIELDS.field(6, Feature.TYPED_VALUES);
+  private static final Extensions.Field CARRYOVER = ORIGIN_FIELDS.field(7, Feature.RECOVERY);
 
   private static final Extensions.Schema TASK_FIELDS = new Extensions.Schema();
 
@@ -73,6 +74,7 @@ public final class RunCodec {
 
   private static final Extensions.Field ABSORBS = TASK_FIELDS.field(2, Feature.CONTROL_FLOW);
   private static final Extensions.Field CHILDREN = TASK_FIELDS.field(3, Feature.PYTHON_TASKS);
+  private static final Extensions.Field FIRST_STORED = TASK_FIELDS.field(4, Feature.RECOVERY);
 
   private RunCodec() {}
 
@@ -219,6 +221,9 @@ public final class RunCodec {
     if (zone != null) {
       fields.put(ZONE, zone::write);
     }
+    if (!origin.details().carryover().equals(Carryover.NONE)) {
+      fields.put(CARRYOVER, origin.details().carryover()::write);
+    }
     return fields;
   }
 
@@ -257,13 +262,18 @@ public final class RunCodec {
         (flags & HAS_NOTE) == 0
             ? new Origin(version, retried, backfill)
             : new Origin(version, retried, backfill, in.oneOf(Origin.Scope.values()), in.string());
+    RunDetails details =
+        RunDetails.decode(
+            fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()),
+            fields.get(ZONE).map(TimeZoneRules::read).orElse(null));
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
         .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
         .withDetails(
-            RunDetails.decode(
-                fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()),
-                fields.get(ZONE).map(TimeZoneRules::read).orElse(null)))
+            fields
+                .get(CARRYOVER)
+                .map(value -> details.with(all -> all.carryover = Carryover.read(value)))
+                .orElse(details))
         .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
@@ -296,7 +306,10 @@ public final class RunCodec {
   }
 
   private static void writeTask(Task task, ByteWriter out) {
-    if (!task.stored().isEmpty() || task.absorbsFailures() || !task.children().isEmpty()) {
+    if (!task.stored().isEmpty()
+        || task.firstStored() != null
+        || task.absorbsFailures()
+        || !task.children().isEmpty()) {
       writeTaskFields(task, out);
     }
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
@@ -316,6 +329,10 @@ public final class RunCodec {
     Extensions fields = new Extensions();
     if (!task.stored().isEmpty()) {
       fields.put(STORED, value -> value.map(task.stored().encoded()));
+    }
+    Values first = task.firstStored();
+    if (first != null) {
+      fields.put(FIRST_STORED, value -> value.map(first.encoded()));
     }
     if (task.absorbsFailures()) {
       fields.put(ABSORBS, _ -> {});
@@ -350,6 +367,7 @@ public final class RunCodec {
         notBeforeMs,
         attempts,
         stored,
+        fields.get(FIRST_STORED).map(value -> Values.of(value.map())).orElse(null),
         fields.get(ABSORBS).isPresent(),
         fields.get(CHILDREN).map(ChildTask::read).orElse(List.of()));
   }

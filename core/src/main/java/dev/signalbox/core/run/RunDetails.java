@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param time {@code run.time} of the retried run, or of the run whose task started this one
  * @param commit the git commit of the job's version; empty if the version is not from git
  * @param startsDownstream for a backfill, whether its dataset updates start other jobs
- * @param appends by task, the run that first tried an append which may have committed
+ * @param appends by task, identifies an append that may have committed; see {@link CopyIds}
  */
 public record RunDetails(
     @Nullable RunKind kind,
@@ -30,7 +30,8 @@ public record RunDetails(
     @Nullable Updates updates,
     boolean startsDownstream,
     Map<String, String> appends,
-    @Nullable TimeZoneRules zone) {
+    @Nullable TimeZoneRules zone,
+    Carryover carryover) {
   public static final RunDetails NONE = new Builder().build();
 
   private static final String APPEND = "copy:";
@@ -60,11 +61,12 @@ public record RunDetails(
     copy.startsDownstream = startsDownstream;
     copy.appends = appends;
     copy.zone = zone;
+    copy.carryover = carryover;
     change.accept(copy);
     return copy.build();
   }
 
-  /** The stored form of all fields but the zone. */
+  /** The stored form of all fields but the zone and the carryover. */
   Map<String, String> encode() {
     Map<String, String> map = new TreeMap<>();
     Optional.ofNullable(kind).ifPresent(own -> map.put("run.kind", own.word()));
@@ -112,7 +114,8 @@ public record RunDetails(
                 List.of(map.getOrDefault("dataset.causes", "").split(" ", -1))),
         map.containsKey("dataset.triggers"),
         appends,
-        zone);
+        zone,
+        Carryover.NONE);
   }
 
   private static @Nullable RunKind kindOf(@Nullable String word) {
@@ -129,10 +132,11 @@ public record RunDetails(
     boolean startsDownstream;
     Map<String, String> appends = Map.of();
     @Nullable TimeZoneRules zone;
+    Carryover carryover = Carryover.NONE;
 
     private RunDetails build() {
       return new RunDetails(
-          kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone);
+          kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone, carryover);
     }
   }
 }

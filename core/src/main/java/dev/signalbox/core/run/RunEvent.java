@@ -41,8 +41,8 @@ public sealed interface RunEvent {
     }
   }
 
-  /** The next attempt of the task gets this state from earlier runs. */
-  record StateRead(RunId run, int task, Values values) implements RunEvent {}
+  /** The next attempt of the task gets this state. With {@code first}, the task starts from it. */
+  record StateRead(RunId run, int task, Values values, boolean first) implements RunEvent {}
 
   /** The task now has these child tasks. */
   record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}

@@ -51,7 +51,8 @@ public final class RunEvolution {
               e.task(),
               run.task(e.task()).ended(e.state(), e.message()).absorbing(e.absorbsFailures()),
               Change.of(e.task(), e.state(), e.timeMs()));
-      case RunEvent.StateRead e -> run.with(e.task(), run.task(e.task()).withStored(e.values()));
+      case RunEvent.StateRead e ->
+          run.with(e.task(), run.task(e.task()).withStored(e.values(), e.first()));
       case RunEvent.ChildrenChanged e ->
           run.with(e.task(), run.task(e.task()).withChildren(e.children()));
       case RunEvent.AttemptAssigned e -> assigned(run, e);

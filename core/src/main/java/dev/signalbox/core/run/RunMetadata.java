@@ -110,6 +110,15 @@ public final class RunMetadata {
     return with(retry, details -> details.appends = appends);
   }
 
+  public static Submission withCarryover(Submission retry, Carryover carryover) {
+    return with(retry, details -> details.carryover = carryover);
+  }
+
+  /** Whether the run is part of a backfill, retries such a run, or was started by one. */
+  public static boolean isOfBackfill(Run run) {
+    return trigger(run) == RunKind.BACKFILL;
+  }
+
   private static Submission with(Submission run, Consumer<RunDetails.Builder> change) {
     return run.withOrigin(run.origin().withDetails(run.origin().details().with(change)));
   }

@@ -108,14 +108,18 @@ public final class RunRules {
    * @return false if the task has ended instead, because of a condition on that state
    */
   public boolean readState(int task, Values stored) {
+    boolean first = context.level().has(Feature.RECOVERY) && run.task(task).successes().isEmpty();
     if (!Triggers.dependsOnState(run, task, context)) {
-      emit(new RunEvent.StateRead(run.id(), task, stored));
+      emit(new RunEvent.StateRead(run.id(), task, stored, first));
       return true;
     }
     // With the initial values, so that the run shows that the condition was evaluated.
     emit(
         new RunEvent.StateRead(
-            run.id(), task, Values.of(run.taskSpec(task).get(TaskOption.STATE)).with(stored)));
+            run.id(),
+            task,
+            Values.of(run.taskSpec(task).get(TaskOption.STATE)).with(stored),
+            first));
     switch (Triggers.byCondition(run, task, context)) {
       case Triggers.Verdict.Skip(String why, boolean absorbs) ->
           emit(new RunEvent.TaskEnded(run.id(), task, TaskState.SKIPPED, why, nowMs, absorbs));
@@ -253,7 +257,11 @@ public final class RunRules {
 
   /** Starts a task that waits, if it is time. Whether it has ended instead, without a start. */
   private boolean endsBefore(int task) {
-    switch (Triggers.of(run, task, context)) {
+    Triggers.Verdict verdict = Triggers.of(run, task, context);
+    if (!(verdict instanceof Triggers.Verdict.Wait) && endsUnapproved(task)) {
+      return true;
+    }
+    switch (verdict) {
       case Triggers.Verdict.Start start -> start(task);
       case Triggers.Verdict.Skip(String why, boolean absorbs) ->
           emit(
@@ -265,13 +273,25 @@ public final class RunRules {
                   nowMs,
                   absorbs));
       case Triggers.Verdict.Fail(String why) -> {
-        if (!isLeftOut(task) || !reuses(task)) {
+        if (!Reuse.isLeftOut(run, task) || !reuses(task)) {
           failBeforeStart(task, why);
         }
       }
       case Triggers.Verdict.Wait wait -> {}
     }
     return run.task(task).state().terminal();
+  }
+
+  /** Skips a loop or a nested job that would let later tasks run without an approval. */
+  private boolean endsUnapproved(int task) {
+    Optional<String> approval =
+        context.level().has(Feature.RECOVERY) ? Rejections.stopping(run, task) : Optional.empty();
+    approval.ifPresent(
+        name ->
+            emit(
+                new RunEvent.TaskEnded(
+                    run.id(), task, TaskState.SKIPPED, name + " was not approved", nowMs, true)));
+    return approval.isPresent();
   }
 
   private TaskState unsuccessful(int task) {
@@ -293,15 +313,13 @@ public final class RunRules {
     return result.isPresent();
   }
 
-  private boolean isLeftOut(int task) {
-    return Reuse.resultOf(run, task).filter(each -> each.kind() == Reuse.Kind.LEFT_OUT).isPresent();
-  }
-
   private boolean hasPartLeftOut(int task) {
     return run.submission().origin().reuse() != null
         && run.taskSpec(task).needs().stream()
             .map(run.spec()::indexOf)
-            .anyMatch(part -> isLeftOut(part) || (standsForOthers(part) && hasPartLeftOut(part)));
+            .anyMatch(
+                part ->
+                    Reuse.isLeftOut(run, part) || (standsForOthers(part) && hasPartLeftOut(part)));
   }
 
   private void start(int task) {
@@ -331,9 +349,13 @@ public final class RunRules {
   /** The tasks after an optional failure run, which an approval that never opened must prevent. */
   private void failBeforeStart(int task, String why) {
     TaskSpec spec = run.taskSpec(task);
+    boolean approves =
+        context.level().has(Feature.RECOVERY)
+            ? Rejections.isOrContainsApproval(spec, context.jobs())
+            : spec.isApproval();
     end(
         task,
-        spec.isApproval() && spec.get(TaskOption.OPTIONAL) ? TaskState.SKIPPED : TaskState.FAILED,
+        approves && spec.get(TaskOption.OPTIONAL) ? TaskState.SKIPPED : TaskState.FAILED,
         why);
   }
 
@@ -409,6 +431,9 @@ public final class RunRules {
     // That it was late stays true of one that succeeds.
     boolean says = succeeded ? run.isLate() : run.stop().requested();
     String message = says ? run.message() : succeeded ? "" : failure();
+    if (context.level().has(Feature.RECOVERY)) {
+      message = Teardowns.withFailures(message, run);
+    }
     emit(new RunEvent.RunEnded(run.id(), end, message, nowMs));
   }
 

@@ -44,6 +44,7 @@ public final class RunSize {
             // The assets of a registered job are in memory anyway, so they do not count.
             + (submission.origin().version() == 0 ? spec.assets().bytes() : 0)
             + text(submission.requestId());
+    bytes += submission.origin().details().carryover().bytes();
     Reuse reuse = submission.origin().reuse();
     if (reuse != null) {
       bytes += reuse.valuesBytes() + (long) TASK_BYTES * reuse.results().size();

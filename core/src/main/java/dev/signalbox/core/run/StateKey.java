@@ -1,37 +1,96 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.JsonArray;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * Identifies the state of a task across runs.
  *
  * @param job the full name of the run's job
- * @param task its name, in which a loop's item is never replaced by a number
+ * @param task its name, in which a loop's item is never replaced by a number. If it has a {@code
+ *     state-key}, "@" and the key's value follow
  */
 public record StateKey(String job, String task) implements Comparable<StateKey> {
   private static final Comparator<StateKey> ORDER =
       Comparator.comparing(StateKey::job).thenComparing(StateKey::task);
 
   public static StateKey of(Run run, int task) {
-    return new StateKey(run.spec().name(), name(run.spec(), run.taskSpec(task)));
+    return withFormer(run, task).getFirst();
   }
 
-  private static String name(JobSpec job, TaskSpec task) {
+  /** The task's key, and then those that it had before it or its nested job was renamed. */
+  public static List<StateKey> withFormer(Run run, int task) {
+    String suffix = suffix(run, task);
+    return names(run.spec(), run.taskSpec(task), false).stream()
+        .map(name -> new StateKey(run.spec().name(), name + suffix))
+        .toList();
+  }
+
+  /**
+   * Like the task parts of {@link #withFormer}, but each round of a nested job has its own. This
+   * identifies a task in the retries of its run.
+   */
+  public static List<String> slots(Run run, int task) {
+    String suffix = suffix(run, task);
+    return names(run.spec(), run.taskSpec(task), true).stream().map(name -> name + suffix).toList();
+  }
+
+  private static String suffix(Run run, int task) {
+    String key = run.taskSpec(task).get(TaskOption.STATE_KEY);
+    if (key.isEmpty()) {
+      return "";
+    }
+    try {
+      key = Resolver.plain(Scope.of(run.parameters(task))).text(key);
+    } catch (ExpressionException e) {
+      // A run has all parameters that its tasks refer to, unless it fails before any starts.
+      return "@";
+    }
+    return "@" + key.replace("%", "%25").replace("@", "%40");
+  }
+
+  private static List<String> names(JobSpec job, TaskSpec task, boolean withRounds) {
     String own =
         task.get(TaskOption.ITEM).stream()
             .map(
                 item ->
-                    task.fanOut().of() + (task.isRound() ? "" : "." + JsonArray.canonical(item)))
+                    task.fanOut().of()
+                        + (task.isRound() && !withRounds ? "" : "." + JsonArray.canonical(item)))
             .findFirst()
             .orElse(task.name());
-    return task.parent().isEmpty()
-        ? own
-        : name(job, job.tasks().get(job.indexOf(task.parent())))
-            + own.substring(task.parent().length());
+    String old = task.get(TaskOption.RENAMED_FROM);
+    if (task.parent().isEmpty() && old.isEmpty()) {
+      return List.of(own);
+    }
+    List<String> parents =
+        task.parent().isEmpty()
+            ? List.of("")
+            : names(job, job.tasks().get(job.indexOf(task.parent())), withRounds);
+    List<String> names = new ArrayList<>();
+    for (String parent : parents) {
+      names.add(parent + own.substring(task.parent().length()));
+      if (!old.isEmpty() && own.startsWith(written(task))) {
+        names.add(
+            (parent.isEmpty() ? old : parent + "." + old) + own.substring(written(task).length()));
+      }
+    }
+    return names;
+  }
+
+  /** The name of the task, or of the loop that it is an item of. */
+  private static String written(TaskSpec task) {
+    if (task.fanOut().isOfItem()) {
+      return task.fanOut().of();
+    }
+    return task.listLoop().isEmpty() ? task.name() : task.listLoop();
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a task of a run stands; what it is to do is in the spec at the same index.
@@ -13,6 +14,8 @@ import java.util.Optional;
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
  * @param stored its state from earlier runs, as read for its last attempt
+ * @param firstStored the same, as read before any of its attempts had succeeded; null if it has
+ *     read none, and below feature level 5
  * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
  *     failures do not count for later tasks
  * @param children what its attempts have reported, the latest of each name
@@ -23,6 +26,7 @@ public record Task(
     long notBeforeMs,
     List<Attempt> attempts,
     Values stored,
+    @Nullable Values firstStored,
     boolean absorbsFailures,
     List<ChildTask> children) {
   /** Shared by all tasks that wait, of which there may be millions. */
@@ -37,19 +41,35 @@ public record Task(
   }
 
   public Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
-    this(state, message, notBeforeMs, attempts, Values.NONE, false, List.of());
+    this(state, message, notBeforeMs, attempts, Values.NONE, null, false, List.of());
   }
 
   Task withChildren(List<ChildTask> others) {
-    return new Task(state, message, notBeforeMs, attempts, stored, absorbsFailures, others);
+    return new Task(
+        state, message, notBeforeMs, attempts, stored, firstStored, absorbsFailures, others);
   }
 
   Task absorbing(boolean absorbs) {
-    return absorbs ? new Task(state, message, notBeforeMs, attempts, stored, true, children) : this;
+    return absorbs
+        ? new Task(state, message, notBeforeMs, attempts, stored, firstStored, true, children)
+        : this;
   }
 
-  Task withStored(Values values) {
-    return new Task(state, message, notBeforeMs, attempts, values, false, children);
+  Task withStored(Values values, boolean first) {
+    return new Task(
+        state,
+        message,
+        notBeforeMs,
+        attempts,
+        values,
+        first ? values : firstStored,
+        false,
+        children);
+  }
+
+  /** The attempts that have succeeded. Only a task that repeats has more than one. */
+  public List<Attempt> successes() {
+    return attempts.stream().filter(each -> each.state() == AttemptState.SUCCEEDED).toList();
   }
 
   public Optional<Attempt> last() {
@@ -64,25 +84,34 @@ public record Task(
   public Task ready(long notBefore) {
     return attempts.isEmpty() && notBefore == 0
         ? READY
-        : new Task(TaskState.READY, message, notBefore, attempts, Values.NONE, false, children);
+        : new Task(
+            TaskState.READY,
+            message,
+            notBefore,
+            attempts,
+            Values.NONE,
+            firstStored,
+            false,
+            children);
   }
 
   public Task assigned(Attempt attempt) {
     List<Attempt> all = new ArrayList<>(attempts);
     all.add(attempt);
-    return new Task(TaskState.RUNNING, "", 0, all, stored, false, children);
+    return new Task(TaskState.RUNNING, "", 0, all, stored, firstStored, false, children);
   }
 
   public Task withLast(Attempt attempt) {
     if (attempts.size() == 1) {
-      return new Task(state, message, notBeforeMs, List.of(attempt), stored, false, children);
+      return new Task(
+          state, message, notBeforeMs, List.of(attempt), stored, firstStored, false, children);
     }
     List<Attempt> all = new ArrayList<>(attempts);
     all.set(all.size() - 1, attempt);
-    return new Task(state, message, notBeforeMs, all, stored, false, children);
+    return new Task(state, message, notBeforeMs, all, stored, firstStored, false, children);
   }
 
   public Task ended(TaskState end, String why) {
-    return new Task(end, why, 0, attempts, stored, false, children);
+    return new Task(end, why, 0, attempts, stored, firstStored, false, children);
   }
 }

@@ -338,6 +338,12 @@ public record Plan(
         job, schedule, paused, ticks, knownMs, lastRun, ran, waiting, undone, skippedMs, clockMs);
   }
 
+  Plan named(String other) {
+    return new Plan(
+        other, schedule, paused, ticks, knownMs, lastRun, ran, waiting, undone, skippedMs,
+        resumedMs);
+  }
+
   Plan paused(boolean now) {
     return new Plan(
         job, schedule, now, ticks, knownMs, lastRun, ran, waiting, undone, skippedMs, resumedMs);

@@ -188,6 +188,11 @@ public final class Plans {
     }
   }
 
+  /** A renamed job continues where its schedule was. */
+  public void copy(String from, String to) {
+    get(from).ifPresent(plan -> put(plan.named(to)));
+  }
+
   public void remove(String job) {
     Plan before = plans.remove(job);
     if (before != null) {

@@ -27,9 +27,12 @@ import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.ScheduleDecisions;
+import dev.signalbox.core.schedule.ScheduleEvent;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.taskstate.TaskStateStored;
+import dev.signalbox.core.taskstate.WorkingCopies;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Variables;
 import java.util.ArrayList;
@@ -69,6 +72,21 @@ final class CommandStep implements Step<State> {
     if (event instanceof RegistryEvent.JobsChanged(List<RegisteredJob> jobs, List<String> gone)) {
       jobs.forEach(job -> DatasetDecisions.jobChanged(this, job.name(), before));
       gone.forEach(job -> DatasetDecisions.jobChanged(this, job, before));
+      gone.forEach(this::discardWorkingCopies);
+      jobs.forEach(
+          job ->
+              TaskStateDecisions.renameTasks(
+                  this,
+                  job.name(),
+                  () -> before.renamesTo(job.spec(), job.metadata().renamedFrom())));
+    } else if (event instanceof RegistryEvent.JobRenamed(String from, String to)) {
+      TaskStateDecisions.renameJob(this, from, to);
+    } else if (event instanceof ScheduleEvent.BackfillChanged changed) {
+      state
+          .backfills()
+          .get(changed.backfill())
+          .map(Backfill::job)
+          .ifPresent(this::discardWorkingCopies);
     } else if (event instanceof DatasetsChanged(Inbox _, boolean removed) && !removed) {
       triggersDue = true;
     }
@@ -83,7 +101,7 @@ final class CommandStep implements Step<State> {
         .ifPresent(effects::add);
     if (event instanceof RunEvent.AttemptEnded end) {
       TaskStateDecisions.after(state, run, end.task(), end.outcome())
-          .ifPresent(next -> emit(new TaskStateStored(next)));
+          .forEach(next -> emit(new TaskStateStored(next)));
     }
     if (event instanceof RunEvent.AttemptEnded end
         && end.outcome().state() == AttemptState.SUCCEEDED
@@ -98,8 +116,16 @@ final class CommandStep implements Step<State> {
     if (run.state().terminal()) {
       ended.add(run);
       DatasetDecisions.runEnded(this, run);
+      discardWorkingCopies(run.spec().name());
     }
     return run;
+  }
+
+  private void discardWorkingCopies(String job) {
+    WorkingCopies.discard(
+        this,
+        job,
+        number -> state.backfills().get(number).filter(each -> !each.phase().ended()).isPresent());
   }
 
   /**

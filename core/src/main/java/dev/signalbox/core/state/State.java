@@ -278,6 +278,10 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
       case ClusterEvent.ClockSet(long ahead) -> setClock(ahead);
       case TaskStateStored e -> taskStates.put(e.state());
       case RegistryEvent.JobsChanged e -> changeJobs(e.jobs(), e.gone());
+      case RegistryEvent.JobRenamed(String from, String to) -> {
+        plans.copy(from, to);
+        results.copy(from, to);
+      }
       case RegistryEvent.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
       case RegistryEvent.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
       case ValueEvent.ValueShared(SharedValue value) -> values = values.with(value);

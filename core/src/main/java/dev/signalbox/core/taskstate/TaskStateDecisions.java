@@ -2,18 +2,24 @@ package dev.signalbox.core.taskstate;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskRenames;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Carryover;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Reads and writes task state. An attempt holds a {@link Claim} on its state from the read to the
@@ -24,40 +30,105 @@ public final class TaskStateDecisions {
 
   /** Reads the task's state. Returns false if a condition on that state has ended the task. */
   public static boolean read(Step<? extends TaskStateView> step, Run run, int task) {
-    return run.taskSpec(task).get(TaskOption.STATE).isEmpty()
-        || step.rulesOf(run.id())
-            .readState(task, step.state().taskStates().values(StateKey.of(run, task)));
+    if (run.taskSpec(task).get(TaskOption.STATE).isEmpty()) {
+      return true;
+    }
+    TaskStates states = step.state().taskStates();
+    StateKey key = StateKey.of(run, task);
+    states.find(run, task).ifPresent(stored -> move(step, stored, key));
+    Values values =
+        WorkingCopies.keyOf(step.state(), run, key)
+            .flatMap(states::find)
+            .map(TaskStates.Stored::values)
+            .or(() -> Carryover.stateFor(run, task))
+            .orElse(states.values(key));
+    return step.rulesOf(run.id()).readState(task, values);
   }
 
   /** The outcome, or a failure if its state cannot be stored. */
   public static Outcome checked(TaskStateView state, Run run, int task, Outcome outcome) {
-    return after(state, run, task, outcome)
-        .flatMap(state.taskStates()::problem)
-        .map(Outcome::failed)
+    List<TaskStates.Stored> changes = after(state, run, task, outcome);
+    Optional<String> problem =
+        changes.stream().flatMap(next -> state.taskStates().problem(next).stream()).findFirst();
+    if (problem.isPresent() || changes.isEmpty()) {
+      return problem.map(Outcome::failed).orElse(outcome);
+    }
+    Values result = changes.getFirst().values();
+    return state
+        .taskStates()
+        .find(StateKey.of(run, task))
+        .filter(now -> !now.values().equals(result) && !RunMetadata.isOfBackfill(run))
+        .filter(now -> changes.stream().noneMatch(next -> next.key().equals(now.key())))
+        .map(now -> outcome.withNote("the state from " + now.author() + " is kept"))
         .orElse(outcome);
   }
 
-  /** The task's state after the outcome; empty if it is unchanged. */
-  public static Optional<TaskStates.Stored> after(
+  /** The states that the outcome changes. */
+  public static List<TaskStates.Stored> after(
       TaskStateView state, Run run, int task, Outcome outcome) {
-    Set<String> declared = run.taskSpec(task).get(TaskOption.STATE).keySet();
-    if (declared.isEmpty() || outcome.state() != AttemptState.SUCCEEDED) {
-      return Optional.empty();
+    TaskSpec spec = run.taskSpec(task);
+    if (spec.get(TaskOption.STATE).isEmpty() || outcome.state() != AttemptState.SUCCEEDED) {
+      return List.of();
     }
     StateKey key = StateKey.of(run, task);
-    Values.Builder changed = state.taskStates().values(key).edit();
-    for (String name : declared) {
+    List<TaskStates.Stored> changes = new ArrayList<>();
+    String author = run.id().toString();
+    Optional<StateKey> copy = WorkingCopies.keyOf(state, run, key);
+    if (copy.isPresent()) {
+      Values own = updated(spec, run.task(task).stored(), outcome.values());
+      changes.add(new TaskStates.Stored(copy.get(), own, author, state.clockMs()));
+    }
+    Values current = state.taskStates().values(key);
+    Values next = updated(spec, current, outcome.values());
+    if (!next.equals(current)
+        && (copy.isEmpty() || WorkingCopies.mayPublish(state.taskStates(), run, task, next))) {
+      changes.add(new TaskStates.Stored(key, next, author, state.clockMs()));
+    }
+    return changes;
+  }
+
+  /** A task's state after a successful attempt with these outputs. */
+  public static Values updated(TaskSpec task, Values state, Values outputs) {
+    Values.Builder changed = state.edit();
+    for (String name : task.get(TaskOption.STATE).keySet()) {
       // The maximum of no new rows is NULL, which must not reset a watermark.
-      outcome
-          .values()
+      outputs
           .find(name)
           .filter(value -> !value.isNullOrEmpty())
           .ifPresent(value -> changed.put(name, value));
     }
-    Values values = changed.build();
-    return values.equals(state.taskStates().values(key))
-        ? Optional.empty()
-        : Optional.of(new TaskStates.Stored(key, values, run.id().toString(), state.clockMs()));
+    return changed.build();
+  }
+
+  public static void renameJob(Step<? extends TaskStateView> step, String from, String to) {
+    for (TaskStates.Stored stored : step.state().taskStates().ofJob(from)) {
+      move(step, stored, new StateKey(to, stored.key().task()));
+    }
+  }
+
+  /** Moves a job's state to the current names of its tasks. Finds those only if it has any. */
+  public static void renameTasks(
+      Step<? extends TaskStateView> step, String job, Supplier<TaskRenames> renames) {
+    List<TaskStates.Stored> states = step.state().taskStates().ofJob(job);
+    if (!states.isEmpty()) {
+      TaskRenames tasks = renames.get();
+      for (TaskStates.Stored stored : states) {
+        move(step, stored, new StateKey(job, tasks.current(stored.key().task())));
+      }
+    }
+  }
+
+  /** If the new name has a state too, the more recent one wins. */
+  private static void move(
+      Step<? extends TaskStateView> step, TaskStates.Stored from, StateKey to) {
+    if (step.state()
+        .taskStates()
+        .find(to)
+        .filter(other -> other.timeMs() >= from.timeMs())
+        .isEmpty()) {
+      step.emit(new TaskStateStored(from.deleted()));
+      step.emit(new TaskStateStored(from.withKey(to)));
+    }
   }
 
   public static Decision set(Step<? extends TaskStateView> step, SetTaskState set) {

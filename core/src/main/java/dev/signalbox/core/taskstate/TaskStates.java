@@ -5,6 +5,8 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.value.Values;
@@ -24,6 +26,19 @@ public final class TaskStates {
    * @param author the run or user that last changed the state
    */
   public record Stored(StateKey key, Values values, String author, long timeMs) {
+    /** The run that last changed the state; empty if a user did. */
+    public Optional<RunId> run() {
+      return RunId.parse(author).stream().mapToObj(RunId::new).findFirst();
+    }
+
+    Stored withKey(StateKey other) {
+      return new Stored(other, values, author, timeMs);
+    }
+
+    Stored deleted() {
+      return new Stored(key, Values.NONE, author, timeMs);
+    }
+
     private long chars() {
       return values.isEmpty()
           ? 0
@@ -44,6 +59,22 @@ public final class TaskStates {
   public Values values(StateKey key) {
     Stored stored = all.get(key);
     return stored == null ? Values.NONE : stored.values();
+  }
+
+  public Optional<Stored> find(StateKey key) {
+    return Optional.ofNullable(all.get(key));
+  }
+
+  /** The state of a run's task, which may still be stored under a former name. */
+  public Optional<Stored> find(Run run, int task) {
+    return StateKey.withFormer(run, task).stream().flatMap(key -> find(key).stream()).findFirst();
+  }
+
+  /** The states whose job names start with this text. */
+  List<Stored> withPrefix(String prefix) {
+    return all.tailMap(new StateKey(prefix, "")).values().stream()
+        .takeWhile(each -> each.key().job().startsWith(prefix))
+        .toList();
   }
 
   /** The error message, if the state would exceed a limit. */

@@ -86,7 +86,9 @@ class JobSettingsTest {
   @Test
   void onlyTheFirstVersionDecidesWhetherAJobIsPaused() {
     JobDefinition paused =
-        job(Schedule.NONE, new JobMetadata("", "", List.of(), JobRetention.NONE, true));
+        job(
+            Schedule.NONE,
+            new JobMetadata("", "", List.of(), JobRetention.NONE, true, "", List.of()));
     assertThat(feature(paused)).contains(Feature.INITIALLY_PAUSED);
     story.keep(paused);
     story.keep(job(Schedule.NONE, METADATA));

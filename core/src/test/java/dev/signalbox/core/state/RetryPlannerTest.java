@@ -9,7 +9,6 @@ import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.retry.EarlierResults;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
@@ -70,8 +69,7 @@ class RetryPlannerTest {
       }
       Submission next =
           pipeline.submission(random.nextInt(3) == 0 ? Map.of("mode", "full") : Map.of());
-      var earlier = new EarlierResults(List.of(last), pipeline.context());
-      Plan plan = RetryPlanner.plan(next, earlier, Selection.UNFINISHED, pipeline.context());
+      Plan plan = RetryPlanner.plan(next, List.of(last), Selection.UNFINISHED, pipeline.context());
       Map<String, Outcome> before = Map.copyOf(recorded);
       Map<String, Seen> inRetry = new TreeMap<>();
       Run retry =
@@ -166,11 +164,7 @@ class RetryPlannerTest {
   private Plan plan(RunId before, JobSpec job, Selection selection) {
     var context =
         new RunContext(story.state.jobs(), story.state.values()::variable, story.state.level());
-    return RetryPlanner.plan(
-        Submission.of(job),
-        new EarlierResults(List.of(story.run(before)), context),
-        selection,
-        context);
+    return RetryPlanner.plan(Submission.of(job), List.of(story.run(before)), selection, context);
   }
 
   private Plan plan(RunId before, Selection selection) {

@@ -155,7 +155,7 @@ public final class JobFile {
     AssetReader assetReader = new AssetReader(job, defaults.assets());
     Schedule schedule = TriggerKeys.readInto(schedule(job, name, assetReader), job, namespace);
     JobAlerts alerts = JobKeys.ALERTS.get(job);
-    JobMetadata metadata = JobKeys.metadata(job);
+    JobMetadata metadata = JobKeys.metadata(job, namespace);
     Assets assets = assetReader.read();
     String directory = assetReader.isProject() ? "" : defaults.directory();
     TaskListReader reader = new TaskListReader(job, directory, namespace, assetReader.sizes());

@@ -7,6 +7,7 @@ import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -38,7 +39,7 @@ public final class JobHints {
   /** The keys that a hint about a comparison, or about a key without effect, needs. */
   private static final Pattern KEYS =
       Pattern.compile(
-          "\\b(if|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
+          "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
@@ -75,6 +76,7 @@ public final class JobHints {
         .forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
     for (TaskSpec task : job.spec().tasks()) {
       found.check(task);
+      found.checkSharedState(job.spec(), task);
       SqlVariableHints.of(job.spec(), task).forEach(hint -> found.add(task, hint));
       Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
           .flatMap(condition -> constants.in(condition).stream())
@@ -111,6 +113,30 @@ public final class JobHints {
           "with \"windows: false\", a run that datasets start has no "
               + String.join(", ", names)
               + "; remove the key, or use ${run.date}");
+    }
+  }
+
+  /** A concurrency key says that runs are about different things, such as customers. */
+  private void checkSharedState(JobSpec job, TaskSpec task) {
+    Set<String> missing = new TreeSet<>(References.inText(job.limits().key()));
+    missing.removeAll(ValueNames.OF_SCHEDULE);
+    missing.remove(ValueNames.key(task.fanOut().over()));
+    if (!task.get(TaskOption.STATE).isEmpty()
+        && task.get(TaskOption.STATE_KEY).isEmpty()
+        && !missing.isEmpty()) {
+      hints.put(
+          "state of " + task.name(),
+          "task %s: runs with different concurrency keys share its state; add state-key: %s, or a constant if they should"
+              .formatted(Problems.quote(task.name()), job.limits().key()));
+    } else if (task.get(TaskOption.STATE_KEY).contains("${")) {
+      missing.removeAll(References.inText(task.get(TaskOption.STATE_KEY)));
+      missing.forEach(
+          name ->
+              add(
+                  task,
+                  "runs that differ in ${params."
+                      + name
+                      + "} share its state, because state-key lacks it"));
     }
   }
 

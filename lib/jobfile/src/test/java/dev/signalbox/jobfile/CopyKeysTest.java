@@ -9,8 +9,8 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.retry.CopyIds;
-import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.util.List;
 import java.util.Map;
@@ -99,9 +99,7 @@ class CopyKeysTest {
   }
 
   private String retry(String day) {
-    jobs.submit(
-        CopyIds.inherit(
-            jobs.run(), Submission.of(jobs.run().spec()).withParams(Map.of("day", day))));
+    jobs.retry(Selection.ALL, Map.of("day", day));
     return CopyIds.of(jobs.run(), 0);
   }
 

@@ -2,8 +2,11 @@ package dev.signalbox.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -15,35 +18,46 @@ import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.RegistryCommand;
-import dev.signalbox.core.retry.EarlierResults;
+import dev.signalbox.core.retry.PlannedRetry;
+import dev.signalbox.core.retry.Repair;
+import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.value.Values;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Runs job files on the state machine. Each command is encoded, and each step restores a snapshot.
@@ -100,16 +114,32 @@ final class JobDriver {
     assertThat(change(text)).isInstanceOf(Decision.Accepted.class);
   }
 
-  Decision change(String text) {
+  Decision change(String text, JobChange... more) {
     JobSpec job = parse(text);
     var file = (JobFile.Result.Good) read(text);
     int version = state.jobs().get(job.name()).map(now -> now.latest().number()).orElse(0);
-    return apply(
-        new RegistryCommand.ChangeJobs(
-            List.of(
-                new JobChange(
-                    job.name(), version, new JobDefinition(job, 0, file.schedule(), text, ""))),
-            "test"));
+    var definition =
+        new JobDefinition(job, 0, file.schedule(), file.alerts(), text, "", "", file.metadata());
+    List<JobChange> changes = new ArrayList<>(List.of(more));
+    changes.add(new JobChange(job.name(), version, definition));
+    return apply(new RegistryCommand.ChangeJobs(changes, "test"));
+  }
+
+  /** Starts a backfill of so many past days, one at a time. */
+  void backfill(String job, int days) {
+    long dayMs = 86_400_000;
+    List<Tick> ticks =
+        IntStream.range(-days, 0)
+            .mapToObj(day -> new Tick(nowMs + day * dayMs, nowMs + (day - 1) * dayMs, 0))
+            .toList();
+    current = new RunId(state.nextRun());
+    apply(
+        new ScheduleCommand.BeginBackfill(
+            new BackfillOrder("", job, "", 1, false, ticks, "", Map.of(), false)));
+  }
+
+  void set(String variable, String value) {
+    apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, variable, value, "test"));
   }
 
   RunId submit(String text) {
@@ -128,14 +158,53 @@ final class JobDriver {
 
   RetryPlanner.Plan plan(Submission next, Selection selection) {
     var context = new RunContext(state.jobs(), state.values()::variable, state.level());
-    return RetryPlanner.plan(next, new EarlierResults(List.of(run()), context), selection, context);
+    return RetryPlanner.plan(next, List.of(run()), selection, context);
   }
 
-  void retry(Selection selection) {
-    RetryPlanner.Plan plan = plan(selection, Map.of());
-    assertThat(plan.problems()).isEmpty();
-    submit(
-        Submission.of(run().submission().spec()).withOrigin(Origin.NONE.withReuse(plan.reuse())));
+  PlannedRetry retry(Selection selection) {
+    return retry(selection, Map.of());
+  }
+
+  PlannedRetry retry(Selection selection, Map<String, String> params) {
+    return retry(run(), run().submission().spec(), selection, params);
+  }
+
+  /** Submits a retry, unless it conflicts with another one. */
+  PlannedRetry retry(Run before, JobSpec job, Selection selection, Map<String, String> params) {
+    Values values =
+        ValueNames.withoutVariables(before.submission().values()).with(Values.of(params));
+    Submission next =
+        RunMetadata.repeating(
+            before,
+            new Submission(job, values, 0, 0, Cause.RETRY, "", new Origin(0, before.id())),
+            state.level());
+    List<Run> others =
+        ended.values().stream()
+            .filter(run -> !run.id().equals(before.id()) && first(run).equals(first(before)))
+            .toList();
+    var context = new RunContext(state.jobs(), state.values()::variable, state.level());
+    var planned =
+        PlannedRetry.of(
+            next, new RetryFamily(List.of(before), others), selection, context, state.taskStates());
+    assertThat(planned.plan().problems()).isEmpty();
+    if (planned.conflict().isEmpty()) {
+      submit(planned.submission());
+    }
+    return planned;
+  }
+
+  private RunId first(Run run) {
+    RunId retried = run.submission().origin().retried();
+    return retried == null ? run.id() : first(Objects.requireNonNull(ended.get(retried)));
+  }
+
+  Repair repair(Run run) {
+    return Repair.of(
+        Work.of(run),
+        ended.values().stream()
+            .filter(each -> each.id().compareTo(run.id()) > 0)
+            .map(Work::of)
+            .iterator());
   }
 
   Run run() {

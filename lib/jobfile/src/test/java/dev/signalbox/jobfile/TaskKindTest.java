@@ -49,6 +49,8 @@ class TaskKindTest {
           "exit-codes: {skip: 3}",
           "repeat: {until: self.done, at-most: 2}",
           "state: {s: t}",
+          "state-key: k, state: {s: t}",
+          "renamed-from: old",
           "produces: d",
           "reads: d",
           "pool: p",

@@ -17,6 +17,7 @@ import dev.signalbox.server.service.admin.LimitService;
 import dev.signalbox.server.service.admin.PoolService;
 import dev.signalbox.server.service.admin.ServerFacts;
 import dev.signalbox.server.service.admin.ValueService;
+import dev.signalbox.server.service.common.RenamedHistory;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.dataset.DatasetService;
 import dev.signalbox.server.service.dataset.LineageService;
@@ -94,18 +95,19 @@ public record Services(
       Backend backend, TokenCodec tokens, SubmissionRules rules, Supplier<ServerFacts> facts) {
     ReplicatedState replica = backend.replica();
     Proposals proposals = backend.proposals();
-    RunFinder runs = new RunFinder(replica, backend.history(), tokens);
+    RunFinder runs =
+        new RunFinder(replica, new RenamedHistory(backend.history(), replica::jobs), tokens);
     BlobPermits permits = new BlobPermits(rules.blobs(), tokens);
     RunService reads = new RunService(runs, rules);
     JobService jobs = new JobService(replica, proposals, rules, permits);
-    SubmitService submits = new SubmitService(runs, jobs, rules, backend.blocking());
+    SubmitService submits = new SubmitService(reads, jobs, rules, backend.blocking());
     return new Services(
         submits,
         reads,
         new FetchService(runs, backend.output(), backend.input(), rules),
         new RunControl(runs, proposals, rules.suspensions(), backend.blocking()),
         jobs,
-        new BackfillService(replica, jobs, backend.history()),
+        new BackfillService(replica, jobs, runs.history()),
         new EventService(jobs, submits, rules.limits().batchMax()),
         new WebhookService(replica, submits, rules, InstantSource.system(), System::nanoTime),
         ValueService.ofSecrets(replica, proposals, rules.secrets()),

@@ -10,7 +10,7 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.retry.CopyIds;
+import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.rows.sql.CopyOrder;

@@ -165,6 +165,13 @@ public final class BackfillCommand extends ClientCommand {
     if (!backfill.getCalendarWarning().isEmpty()) {
       context.terminal().printErr(backfill.getCalendarWarning() + "\n");
     }
+    if (backfill.getStatefulTasksCount() > 0) {
+      context
+          .terminal()
+          .printErr(
+              "the backfill starts from the current state of %s, and does not change that for scheduled runs\n"
+                  .formatted(String.join(", ", backfill.getStatefulTasksList())));
+    }
     target
         .printer(context)
         .document(

@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class StateCommand extends CommandGroup {
   private static final String JOB = "The name of the job.";
-  private static final String TASK = "The name of the task; TASK.ITEM for an item of a loop.";
+  private static final String TASK =
+      "The name of the task; TASK.ITEM for an item of a loop, and TASK@VALUE with a state-key.";
 
   public StateCommand(ProcessContext context) {
     super(context);

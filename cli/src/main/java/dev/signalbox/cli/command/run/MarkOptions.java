@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.run;
 
 import dev.signalbox.api.v1.MarkRequest;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.Task;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -9,13 +10,19 @@ import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What {@code mark} and {@code skip} share: deciding for a task of one run, or of many. */
 final class MarkOptions {
+  private static final Set<String> UNFINISHED = Set.of("WAITING", "READY", "RUNNING");
+  private static final int NAMES_MAX = 10;
+
   @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to record in the run.")
   private String reason = "";
 
@@ -65,5 +72,33 @@ final class MarkOptions {
             + " is "
             + request.getState().toLowerCase(Locale.ROOT);
     target.printer(context).document(marked, () -> said + "\n");
+    List<String> overtaken = overtaken(marked, request.getTask());
+    if (!overtaken.isEmpty()) {
+      context
+          .terminal()
+          .printErr(
+              "warning: the tasks after %s no longer wait for these unfinished tasks: %s\n"
+                  .formatted(request.getTask(), String.join(", ", overtaken)));
+    }
+  }
+
+  /** A mark takes effect at once, so later tasks can overtake those before the marked task. */
+  private static List<String> overtaken(Run run, String name) {
+    boolean isLoop = run.getTasksList().stream().noneMatch(task -> task.getName().equals(name));
+    Predicate<String> isMarked = task -> isLoop ? task.startsWith(name + ".") : task.equals(name);
+    Set<String> needs = new HashSet<>();
+    boolean hasDependents = false;
+    for (Task task : run.getTasksList()) {
+      if (isMarked.test(task.getName())) {
+        needs.addAll(task.getNeedsList());
+      }
+      hasDependents |=
+          !task.getState().equals("SKIPPED") && task.getNeedsList().stream().anyMatch(isMarked);
+    }
+    return run.getTasksList().stream()
+        .filter(task -> needs.contains(task.getName()) && UNFINISHED.contains(task.getState()))
+        .map(Task::getName)
+        .limit(hasDependents ? NAMES_MAX : 0)
+        .toList();
   }
 }

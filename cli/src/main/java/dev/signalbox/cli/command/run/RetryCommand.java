@@ -67,7 +67,8 @@ public final class RetryCommand extends ClientCommand {
   @Option(
       names = "--done",
       paramLabel = "TASK",
-      description = "Like --failed, but treat this task as completed manually. May be repeated.")
+      description =
+          "Treat this task as completed manually. Implies --failed unless --task is given. May be repeated.")
   private List<String> done = new ArrayList<>();
 
   @Option(
@@ -162,6 +163,7 @@ public final class RetryCommand extends ClientCommand {
                 + (job.getNewerVersion() == 0
                     ? ""
                     : "; " + RetryText.newerVersion(job.getNewerVersion())));
+    context.terminal().printErr(RetryText.warnings(job.getWarningsList()));
   }
 
   private void preview(Session session, RunRequest retry) {
@@ -183,7 +185,7 @@ public final class RetryCommand extends ClientCommand {
     RunRequest.Builder request =
         RunRequest.newBuilder()
             .setRetry(which)
-            .setUnfinished(failed || !done.isEmpty())
+            .setUnfinished(failed || (!done.isEmpty() && tasks.isEmpty()))
             .setRequestId(requestId);
     request
         .getRetryOptionsBuilder()

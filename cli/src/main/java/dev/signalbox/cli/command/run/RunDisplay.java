@@ -71,6 +71,7 @@ final class RunDisplay {
     }
     if (!json) {
       WindowNotice.of(request, started).ifPresent(view::notice);
+      RetryText.warnings(accepted.getWarningsList()).lines().forEach(view::notice);
       if (accepted.getNewerVersion() > 0) {
         view.notice(RetryText.newerVersion(accepted.getNewerVersion()));
       } else if (started.getChangedJobsCount() > 0) {

@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.run;
 
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.cli.render.RetryText;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
@@ -49,6 +50,7 @@ public final class SubmitCommand extends ClientCommand {
       RunRequest request = new JobSource(context, job, session).request();
       Job accepted = session.submit(request);
       target.printer(context).document(accepted, () -> accepted.getToken() + "\n");
+      context.terminal().printErr(RetryText.warnings(accepted.getWarningsList()));
       // After the token: this is a second call, which may have to wait for a failover.
       if (!request.hasSpec() && !target.json) {
         WindowNotice.show(session, request, accepted);

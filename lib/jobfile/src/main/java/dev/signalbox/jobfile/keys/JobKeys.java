@@ -208,6 +208,11 @@ public final class JobKeys {
               Type.BOOLEAN,
               "The job is [paused](../guides/jobs.md#pausing) when it is first registered. Later versions do not pause or resume it.")
           .byDefault(false);
+  public static final Key<Job, String> RENAMED_FROM =
+      TABLE.key(
+          "renamed-from",
+          Type.NAME,
+          "The job's [previous name](../guides/jobs.md#renaming). When it is first registered, it replaces that job, and takes over its state, pause and history.");
   public static final Key<Job, Window> WINDOW =
       TABLE.key(
           "window",
@@ -272,7 +277,7 @@ public final class JobKeys {
 
   private JobKeys() {}
 
-  public static JobMetadata metadata(Fields job) {
+  public static JobMetadata metadata(Fields job, String namespace) {
     List<String> tags = TAGS.get(job).stream().map(String::strip).distinct().toList();
     if (tags.size() > TAGS_MAX) {
       TAGS.reject(job, "has more than " + TAGS_MAX + " items");
@@ -282,7 +287,9 @@ public final class JobKeys {
         OWNER.get(job).strip(),
         tags,
         retention(job),
-        PAUSED.get(job));
+        PAUSED.get(job),
+        RENAMED_FROM.find(job).map(old -> FullName.in(namespace, old)).orElse(""),
+        List.of());
   }
 
   private static JobRetention retention(Fields job) {

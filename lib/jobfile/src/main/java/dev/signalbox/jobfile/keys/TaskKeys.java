@@ -24,6 +24,7 @@ import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
@@ -334,6 +335,18 @@ public final class TaskKeys {
           Type.VALUE.map().as(Map.of(), TaskKeys::nestedParams),
           TaskOption.STATE,
           "The outputs to [keep for later runs](../guides/state.md), with their initial values.");
+  public static final Key<TaskSpec, String> STATE_KEY =
+      option(
+          "state-key",
+          text(RunLimits.KEY_BYTES_MAX),
+          TaskOption.STATE_KEY,
+          "Runs for which this text differs have [separate state](../guides/state.md#keys): `${params.customer}`.");
+  public static final Key<TaskSpec, String> RENAMED_FROM =
+      option(
+          "renamed-from",
+          Type.NAME,
+          TaskOption.RENAMED_FROM,
+          "The task's [previous name](../guides/jobs.md#renaming), whose state and results it takes over.");
   public static final Key<TaskSpec, List<String>> PRODUCES = DatasetKeys.produces(TABLE);
   public static final Key<TaskSpec, List<String>> READS = DatasetKeys.reads(TABLE);
   static final Key<TaskSpec, PoolUse> POOL =
@@ -382,7 +395,9 @@ public final class TaskKeys {
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
           "hook",
-          key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF).contains(key));
+          key ->
+              !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF, RENAMED_FROM)
+                  .contains(key));
 
   /** What describes a task's own work or its outcome cannot be a default. */
   public static final KeyTable<TaskSpec> DEFAULTS =
@@ -401,7 +416,8 @@ public final class TaskKeys {
                           ARTIFACTS,
                           ON_TIMEOUT,
                           REPEAT,
-                          STATE)
+                          STATE,
+                          STATE_KEY)
                       .contains(key));
 
   private TaskKeys() {}

@@ -37,7 +37,16 @@ public enum TaskKind {
   /** The keys that every kind accepts. */
   public static final List<String> COMMON =
       List.of(
-          "needs", "when", "optional", "if", "for-each", "at-most", "item-of", "produces", "reads");
+          "needs",
+          "when",
+          "optional",
+          "if",
+          "for-each",
+          "at-most",
+          "item-of",
+          "produces",
+          "reads",
+          "renamed-from");
 
   /** An error for a key names the actions that accept it, if there are at most so many. */
   private static final int NAMED_ACTIONS_MAX = 3;
@@ -52,7 +61,7 @@ public enum TaskKind {
 
     private static final String PROCESS =
         "tears-down datasource env secrets secret-files workdir artifacts artifacts-from retries"
-            + " timeout on-timeout exit-codes state pool priority grace limits runs-on container";
+            + " timeout on-timeout exit-codes state state-key pool priority grace limits runs-on container";
 
     private final String keys;
     private final String conflict;

@@ -80,7 +80,11 @@ public final class TaskListReader {
     if (TaskKeys.ACTIONS.stream().anyMatch(key -> key.isIn(job))) {
       // A missing name is already reported. The task's own problems are still of interest.
       String task = name.isEmpty() ? "unnamed" : name;
-      return List.of(reader.read(task, job.only(JobKeys.SINGLE_TASK.names()), job));
+      // The task is named after its job, so it is renamed with that.
+      return List.of(
+          reader
+              .read(task, job.only(JobKeys.SINGLE_TASK.names()), job)
+              .with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job)));
     }
     if (mayBeEmpty) {
       return List.of(TaskSpec.of("nothing", new Action.Script("true")));
@@ -119,6 +123,8 @@ public final class TaskListReader {
 
   private List<TaskSpec> named(List<YamlNode.Entry> entries) {
     Set<String> names = new HashSet<>();
+    Set<String> taken = new HashSet<>();
+    entries.forEach(entry -> taken.add(entry.key().text()));
     List<TaskSpec> tasks = new ArrayList<>();
     long inherited = 0;
     for (YamlNode.Entry entry : entries) {
@@ -130,9 +136,13 @@ public final class TaskListReader {
       } else if (!names.add(name)) {
         Fields.duplicate(problems, entry.key(), "\"tasks\"");
       } else {
-        tasks.add(
-            reader.read(
-                name, Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names()), job));
+        Fields fields = Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names());
+        tasks.add(reader.read(name, fields, job));
+        String former = tasks.getLast().get(TaskOption.RENAMED_FROM);
+        if (!former.isEmpty() && !taken.add(former)) {
+          TaskKeys.RENAMED_FROM.reject(
+              fields, "is a name that a task still has, or that another task takes over");
+        }
         inherited += inheritableSize(tasks.getLast());
       }
       if (inherited > YamlReader.BYTES_MAX) {

@@ -9,6 +9,7 @@ import static dev.signalbox.jobfile.keys.TaskKeys.WORKDIR;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -21,6 +22,7 @@ import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
@@ -166,6 +168,7 @@ final class TaskReader {
     if (task.get(TaskOption.DATASETS).produces().size() > DatasetUse.NAMES_MAX) {
       TaskKeys.PRODUCES.reject(fields, "has more than " + DatasetUse.NAMES_MAX + " datasets");
     }
+    checkStateKey(task, fields);
     boolean repeats = !task.get(TaskOption.REPEAT).isNone();
     if (task.timeoutMs() == 0 && !repeats && kind.accepts(TaskKeys.ON_TIMEOUT)) {
       rejectAny(
@@ -188,6 +191,16 @@ final class TaskReader {
       }
     }
     return task.withNeeds(needs.toArray(String[]::new)).withWhen(TriggerRule.ALWAYS);
+  }
+
+  private static void checkStateKey(TaskSpec task, Fields fields) {
+    String key = task.get(TaskOption.STATE_KEY);
+    if (!key.isEmpty() && task.get(TaskOption.STATE).isEmpty()) {
+      TaskKeys.STATE_KEY.reject(fields, "requires \"state\"");
+    } else if (!RunLimits.isKey(key)
+        || References.braces(key).count() != References.inText(key).size()) {
+      TaskKeys.STATE_KEY.reject(fields, "can refer only to parameters, as in ${params.customer}");
+    }
   }
 
   /** A nested job repeats as a loop, whose items the run chains. */

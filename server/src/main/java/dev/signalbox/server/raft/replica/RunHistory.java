@@ -3,9 +3,12 @@ package dev.signalbox.server.raft.replica;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSearch;
 import dev.signalbox.server.raft.search.RunTally;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds runs, live or finished. Each method may read a disk or ask another server. */
@@ -24,6 +27,16 @@ public interface RunHistory {
    */
   default List<RunId> list(RunFilter filter, long beforeId, int limit) {
     return search().list(filter, beforeId, limit).stream().map(row -> new RunId(row.id())).toList();
+  }
+
+  /** Whether {@link #list} selects such a run. */
+  default boolean matches(RunFilter filter, RunRow run) {
+    return filter.matches(run);
+  }
+
+  /** The latest runs of each job. A job that is missing from the result needs {@link #list}. */
+  default Map<String, List<RunRow>> recent(Collection<String> jobs, int limit) {
+    return isComplete() ? search().recent(jobs, limit) : Map.of();
   }
 
   /** Whether this server has all runs that retention has left. */

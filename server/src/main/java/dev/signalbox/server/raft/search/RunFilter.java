@@ -52,6 +52,12 @@ public record RunFilter(
         names, states, causes, queue, backfill, startedBy, created, ended.notBefore(ms), late);
   }
 
+  /** The same filter for another job of the same namespace. */
+  public RunFilter withName(String job) {
+    NameFilter other = new NameFilter(names.namespaces(), job, names.search());
+    return new RunFilter(other, states, causes, queue, backfill, startedBy, created, ended, late);
+  }
+
   public boolean matches(RunRow run) {
     return names.matchesName(run.name())
         && matches(run.traits())

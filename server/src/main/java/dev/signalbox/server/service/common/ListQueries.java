@@ -92,13 +92,15 @@ public final class ListQueries {
   }
 
   /**
-   * Only a failed run can be unresolved, and a search for an error reads others only on request.
+   * A successful run is never unresolved, and a search for an error reads others only on request.
    */
   private static Set<RunState> states(ListRequest request) {
     Set<RunState> states =
         choices("state", request.getStatesList(), RunState.class, RunState::name);
-    boolean failures = request.getUnresolved() || !request.getError().isEmpty();
-    return failures && states.isEmpty() ? Set.of(RunState.FAILED) : states;
+    if (states.isEmpty() && request.getUnresolved()) {
+      return Set.of(RunState.FAILED, RunState.CANCELLED);
+    }
+    return states.isEmpty() && !request.getError().isEmpty() ? Set.of(RunState.FAILED) : states;
   }
 
   /** Naming the cause "session" asks for sessions, too. */

@@ -14,6 +14,7 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
@@ -24,6 +25,7 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
@@ -38,6 +40,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -72,7 +75,10 @@ public final class RunMessages {
 
   /** With tasks and spec, and with the definition if that fits a client's default limit. */
   public static dev.signalbox.api.v1.Run full(Run run) {
-    dev.signalbox.api.v1.Run.Builder message = head(run).setSpec(SpecMessages.spec(run.spec()));
+    dev.signalbox.api.v1.Run.Builder message =
+        head(run)
+            .setSpec(SpecMessages.spec(run.spec()))
+            .addAllWarnings(RunMetadata.of(run).carryover().warnings());
     int tasks = run.tasks().size();
     int attemptsEach = run.attemptsTotal() <= ATTEMPTS_MAX ? ATTEMPTS_MAX : ATTEMPTS_MAX / tasks;
     BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
@@ -171,6 +177,11 @@ public final class RunMessages {
       message.setApproval(approval(run, index, approval));
     }
     message.putAllValues(run.values(index).texts());
+    if (task.firstStored() != null || !task.attempts().isEmpty()) {
+      message.putAllStateRead(run.taskSpec(index).get(TaskOption.STATE));
+      message.putAllStateRead(
+          Objects.requireNonNullElse(task.firstStored(), task.stored()).texts());
+    }
     Reuse.successOf(run, index)
         .map(Reuse.Result::run)
         .ifPresent(from -> message.setReusedFrom(from.toString()));

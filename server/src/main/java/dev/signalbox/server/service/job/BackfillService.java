@@ -17,6 +17,8 @@ import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
@@ -98,6 +100,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
       return times
           .preview(job.name())
           .addAllTriggeredJobs(triggered)
+          .addAllStatefulTasks(statefulTasks(job))
           .setCalendarWarning(warning)
           .addAllDownstream(more.stream().map(each -> preview(caller, each)).toList())
           .build();
@@ -113,7 +116,19 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     // Those that come after others wait for them: so it is right however far this gets.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(each, request)));
-    return begun.addAllTriggeredJobs(triggered).setCalendarWarning(warning).build();
+    return begun
+        .addAllTriggeredJobs(triggered)
+        .addAllStatefulTasks(statefulTasks(job))
+        .setCalendarWarning(warning)
+        .build();
+  }
+
+  private List<String> statefulTasks(RegisteredJob job) {
+    return job.spec().tasks().stream()
+        .filter(_ -> replica.levels().latest().has(Feature.RECOVERY))
+        .filter(task -> !task.get(TaskOption.STATE).isEmpty())
+        .map(TaskSpec::name)
+        .toList();
   }
 
   private List<String> triggered(Caller caller, BackfillOrder first, List<BackfillOrder> more) {

@@ -51,11 +51,11 @@ public final class Diffs {
       lines.add(new Line(Kind.FILE, "large assets:"));
       before
           .archive()
-          .map(JobPlan::describe)
+          .map(JobDifferences::describe)
           .ifPresent(text -> lines.add(new Line(Kind.REMOVED, text)));
       after
           .archive()
-          .map(JobPlan::describe)
+          .map(JobDifferences::describe)
           .ifPresent(text -> lines.add(new Line(Kind.ADDED, text)));
     }
     return lines;

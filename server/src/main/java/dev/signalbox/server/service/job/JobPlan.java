@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValues;
@@ -8,7 +9,6 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -24,8 +24,6 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.State;
-import dev.signalbox.core.text.FileDifference;
-import dev.signalbox.core.text.LineDifference;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -41,13 +39,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What must change so that the kept jobs are as some documents say. */
 final class JobPlan {
-  /** All differences together; an answer has room for them. */
-  private static final int DIFFERENCES_CHARS_MAX = 1024 * 1024;
-
   /** What nobody could read back from the log; some bytes tell how many changes there are. */
   private static final int CHANGES_BYTES_MAX = JobCodec.CHANGES_BYTES_MAX - 16;
 
@@ -61,9 +57,10 @@ final class JobPlan {
   private final GitSource source;
   private final Map<String, JobDefinition> wanted = new TreeMap<>();
   private final Set<String> names = new HashSet<>();
+  private final Set<String> deleted = new HashSet<>();
   private final List<JobChange> changes = new ArrayList<>();
   private final ApplyJobsResponse.Builder answer = ApplyJobsResponse.newBuilder();
-  private int differencesChars;
+  private final JobDifferences differences = new JobDifferences();
   private long changesBytes;
 
   private JobPlan(Caller caller, JobRegistry now, GitSource source) {
@@ -75,15 +72,23 @@ final class JobPlan {
   /**
    * The way from the jobs that are kept to the documents.
    *
-   * @param prune whether what is in no document goes, of the namespace that they belong to
+   * @param request says whether to delete the jobs of their namespace that are in no document
    * @param role what the caller needs in the namespace of each document
    * @throws ServiceException with what is wrong in the documents
    */
   static JobPlan of(
-      List<JobDocument> documents, boolean prune, JobRegistry now, Submitter from, Role role) {
+      List<JobDocument> documents,
+      ApplyJobsRequest request,
+      JobRegistry now,
+      Submitter from,
+      Role role) {
     JobPlan plan = new JobPlan(from.caller(), now, GitSource.NONE);
-    plan.add(documents, from, role);
-    if (prune) {
+    plan.add(
+        documents,
+        from,
+        role,
+        job -> request.getPrune() || request.containsExpectedVersions(job.name()));
+    if (request.getPrune()) {
       String filter = plan.onlyNamespace() + "/";
       now.all().stream()
           .filter(job -> FullName.matches(filter, job.name()) && !plan.names.contains(job.name()))
@@ -97,7 +102,7 @@ final class JobPlan {
   static JobPlan ofCommit(
       List<JobDocument> documents, GitSource source, JobRegistry now, Submitter from) {
     JobPlan plan = new JobPlan(from.caller(), now, source);
-    plan.add(documents, from, Role.EDITOR);
+    plan.add(documents, from, Role.EDITOR, plan::isOwn);
     now.all().stream()
         .filter(job -> plan.isOwn(job) && !plan.names.contains(job.name()))
         .forEach(plan::delete);
@@ -109,11 +114,16 @@ final class JobPlan {
     return source.isNone() || source.sync().equals(job.latest().source().sync());
   }
 
-  private void add(List<JobDocument> documents, Submitter from, Role role) {
+  /** See {@link JobReplacements#withRevert} for {@code covered}. */
+  private void add(
+      List<JobDocument> documents, Submitter from, Role role, Predicate<RegisteredJob> covered) {
     read(documents, from);
+    var renames = new JobReplacements(now, names);
+    wanted.replaceAll((_, job) -> renames.withRevert(job, covered));
     authorize(role);
     wanted.values().forEach(job -> refuseWrongParams(job.spec()));
     wanted.forEach(this::change);
+    wanted.values().forEach(job -> renames.replaced(job, this::isOwn).ifPresent(this::delete));
     wanted.values().stream()
         .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
         .limit(PROBLEMS_TOLD)
@@ -196,7 +206,8 @@ final class JobPlan {
     return this;
   }
 
-  JobPlan warnOfDatasets(State state) {
+  JobPlan warnOfState(State state) {
+    answer.addAllWarnings(new StateWarnings(now, state.taskStates(), this::afterwards).of(changes));
     answer.addAllWarnings(new DatasetWarnings(caller, state).of(changes));
     return this;
   }
@@ -424,13 +435,20 @@ final class JobPlan {
         .ifPresent(answer::addWarnings);
     before.ifPresent(job -> warnOfPausedKey(job, definition));
     changes.add(new JobChange(name, version, definition, source));
+    Optional<RegisteredJob> continued =
+        before.or(() -> now.replacedBy(definition).flatMap(now::get));
     answer.addChanges(
         dev.signalbox.api.v1.JobChange.newBuilder()
             .setJob(name)
             .setAction(before.isPresent() ? "UPDATE" : "CREATE")
-            .setVersion(version + 1)
-            .setPaused(before.isEmpty() && definition.metadata().startsPaused())
-            .setDifference(before.map(job -> difference(job, definition)).orElse("")));
+            .setVersion(continued.map(job -> job.latest().number()).orElse(0) + 1)
+            .setPaused(
+                before.isEmpty()
+                    && continued
+                        .map(RegisteredJob::paused)
+                        .orElse(definition.metadata().startsPaused()))
+            .setRenamedFrom(now.replacedBy(definition).orElse(""))
+            .setDifference(continued.map(job -> differences.of(job, definition)).orElse("")));
   }
 
   /** Whoever adds or removes the key probably expects it to take effect. */
@@ -446,6 +464,9 @@ final class JobPlan {
   }
 
   private void delete(RegisteredJob job) {
+    if (!deleted.add(job.name())) {
+      return;
+    }
     JobChange gone = new JobChange(job.name(), job.latest().number(), null, source);
     changes.add(gone);
     count(gone);
@@ -454,33 +475,5 @@ final class JobPlan {
             .setJob(job.name())
             .setAction("DELETE")
             .setVersion(job.latest().number()));
-  }
-
-  static String describe(Blob archive) {
-    return "(large assets: %d bytes, %.12s)".formatted(archive.bytes(), archive.sha256());
-  }
-
-  private String difference(RegisteredJob before, JobDefinition after) {
-    if (differencesChars > DIFFERENCES_CHARS_MAX) {
-      return "(not shown: there are too many)";
-    }
-    List<String> lines = new ArrayList<>(LineDifference.of(before.latest().text(), after.text()));
-    if (!before.latest().directory().equals(after.directory()) && lines.isEmpty()) {
-      lines.add("- (in " + before.latest().directory() + ")");
-      lines.add("+ (in " + after.directory() + ")");
-    }
-    lines.addAll(
-        FileDifference.of(before.latest().assets().files(), after.spec().assets().files()));
-    Optional<Blob> large = after.spec().assets().archive();
-    if (!before.latest().assets().archive().equals(large)) {
-      before.latest().assets().archive().ifPresent(old -> lines.add("- " + describe(old)));
-      large.ifPresent(archive -> lines.add("+ " + describe(archive)));
-    }
-    if (lines.isEmpty() && !DatasetEdge.of(before.spec()).equals(DatasetEdge.of(after.spec()))) {
-      lines.add("+ (its tables, as datasets)");
-    }
-    String difference = String.join("\n", lines);
-    differencesChars += difference.length();
-    return difference;
   }
 }

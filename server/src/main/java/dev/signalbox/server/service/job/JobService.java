@@ -111,7 +111,7 @@ public record JobService(
   public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
     RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
     return carryOut(
-        caller, JobPlan.without(caller, job, replica.jobs()).warnOfDatasets(replica.state()), "");
+        caller, JobPlan.without(caller, job, replica.jobs()).warnOfState(replica.state()), "");
   }
 
   private JobPlan planned(Caller caller, Role role, ApplyJobsRequest request) {
@@ -123,8 +123,7 @@ public record JobService(
       throw ApiErrors.badRequest(
           "the request has no documents; to delete a job, delete it by name");
     }
-    JobPlan plan =
-        JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role);
+    JobPlan plan = JobPlan.of(documents, request, replica.jobs(), submitter(caller), role);
     // The state checks the plan's versions again, so no change can come in between.
     for (JobChange change : plan.changes()) {
       if (request.getExpectedVersionsOrDefault(change.job(), change.version())
@@ -138,7 +137,7 @@ public record JobService(
   private JobPlan checked(JobPlan plan) {
     return plan.allowedBy(replica.state().auth(), rules.pinning().engines())
         .warn(replica.values())
-        .warnOfDatasets(replica.state())
+        .warnOfState(replica.state())
         .warnOfCalendars(System.currentTimeMillis());
   }
 

@@ -107,17 +107,19 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     if (names.isEmpty()) {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,
-          "job %s has no task %s with state; see `signalbox state list`. An item of a loop is TASK.ITEM"
+          "job %s has no task %s with state; see `signalbox state list`. An item of a loop is TASK.ITEM, and a task with state-key is TASK@VALUE"
               .formatted(key.job(), Quoting.quote(key.task())));
     }
     return names;
   }
 
-  /** By task. The tasks of loops and nested jobs appear once they have stored something. */
+  /** By task. Loop items, nested tasks and state keys appear once they have stored something. */
   private NavigableMap<String, TaskStates.Stored> states(String job) {
     NavigableMap<String, TaskStates.Stored> all = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {
-      if (task.fanOut().isNone() && !task.get(TaskOption.STATE).isEmpty()) {
+      if (task.fanOut().isNone()
+          && !task.get(TaskOption.STATE).isEmpty()
+          && task.get(TaskOption.STATE_KEY).isEmpty()) {
         all.put(task.name(), unset(new StateKey(job, task.name())));
       }
     }
@@ -134,7 +136,11 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
 
   private TaskStateValues message(TaskStates.Stored stored) {
     StateKey key = stored.key();
-    Map<String, String> values = new TreeMap<>(declared(key.job(), key.task()));
+    Map<String, String> values = new TreeMap<>(declared(key.job(), key.task(), false));
+    int at = key.task().lastIndexOf('@');
+    if (at > 0) {
+      values.putAll(declared(key.job(), key.task().substring(0, at), true));
+    }
     values.putAll(stored.values().texts());
     TaskStateValues.Builder message =
         TaskStateValues.newBuilder().setTask(key.task()).putAllValues(values);
@@ -145,12 +151,14 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   }
 
   /** The initial values of a task, which may be a loop's item or belong to a nested job. */
-  private Map<String, String> declared(String job, String name) {
+  private Map<String, String> declared(String job, String name, boolean keyed) {
     Map<String, String> initial = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {
       boolean loop = !task.fanOut().isNone() && !task.isRound();
+      Map<String, String> own =
+          task.get(TaskOption.STATE_KEY).isEmpty() == keyed ? Map.of() : task.get(TaskOption.STATE);
       if (!loop && task.name().equals(name)) {
-        return task.get(TaskOption.STATE);
+        return own;
       }
       if (!name.startsWith(task.name() + ".")) {
         continue;
@@ -159,14 +167,14 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
       if (task.action() instanceof Action.JobCall nested) {
         if (!task.startsRun() && (!loop || rest.contains("."))) {
           initial.putAll(
-              declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest));
+              declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
         }
       } else if (task.fanOut().items().contains(rest)
           || // A number is more likely the position in a task name than an item.
           (!task.fanOut().over().isEmpty()
               && !rest.matches("[0-9]+")
               && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {
-        initial.putAll(task.get(TaskOption.STATE));
+        initial.putAll(own);
       }
     }
     return initial;

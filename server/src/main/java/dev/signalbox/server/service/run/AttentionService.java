@@ -57,13 +57,12 @@ public record AttentionService(RunService reads) {
     for (int batch : BATCHES) {
       List<RunRow> rows = history.search().list(failed, beforeId, batch);
       for (RunRow row : rows) {
-        if (searched.add(row.name())) {
+        String job = reads.runs().replica().jobs().currentName(row.name());
+        if (searched.add(job)) {
           if (response.getJobsCount() == limit || searched.size() > JOBS_SEARCHED_MAX) {
             return response.setMore(true).build();
           }
-          add(
-              reads.list(caller, unresolved.setName(row.name()).build(), Sizing.PROTOBUF),
-              response);
+          add(reads.list(caller, unresolved.setName(job).build(), Sizing.PROTOBUF), response);
         }
         beforeId = row.id();
       }

@@ -4,10 +4,10 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunRow;
-import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ final class ListedRuns {
   private final RunHistory history;
   private final Supplier<Cache<RunId, Listed>> finished = Suppliers.memoize(ListedRuns::newCache);
 
-  record Listed(RunRow row, Run message, LaterRuns.Work work, RunErrors errors, int tasks) {}
+  record Listed(RunRow row, Run message, Work work, RunErrors errors, int tasks) {}
 
   ListedRuns(RunHistory history) {
     this.history = history;
@@ -47,7 +47,7 @@ final class ListedRuns {
                     new Listed(
                         RunRow.of(run),
                         RunMessages.brief(run),
-                        LaterRuns.Work.of(run),
+                        Work.of(run),
                         RunErrors.of(run),
                         run.tasks().size()));
     loaded

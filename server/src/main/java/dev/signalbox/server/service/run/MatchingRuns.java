@@ -57,7 +57,8 @@ final class MatchingRuns {
       position = id.value();
       // The run may have changed or expired since it was listed.
       Optional<ListedRuns.Listed> listed = runs.find(id);
-      Optional<T> run = listed.filter(found -> filter.matches(found.row())).flatMap(select);
+      Optional<T> run =
+          listed.filter(found -> history.matches(filter, found.row())).flatMap(select);
       if (run.isPresent()) {
         return run;
       }

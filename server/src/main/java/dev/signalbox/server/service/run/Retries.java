@@ -13,29 +13,32 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobRenames;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
-import dev.signalbox.core.retry.CopyIds;
 import dev.signalbox.core.retry.PartialRetry;
+import dev.signalbox.core.retry.PlannedRetry;
+import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.job.Diffs;
@@ -63,14 +66,21 @@ final class Retries {
   /** Empty for an ad hoc run, and if the job was deleted. */
   private final Optional<RegisteredJob> registered;
 
+  private final LaterRuns later;
+
   /** The submission with the names of its tasks, as {@link RetryPlan} describes them. */
   private record Retry(
-      Submission submission, List<String> tasks, List<String> reused, List<String> leftOut) {}
+      Submission submission,
+      List<String> tasks,
+      List<String> reused,
+      List<String> changed,
+      List<String> leftOut) {}
 
-  Retries(RunRequest request, RunFinder runs, Caller caller, Role role) {
+  Retries(RunRequest request, RunService reads, Caller caller, Role role) {
     this.request = request;
     this.options = request.getRetryOptions();
-    this.runs = runs;
+    this.runs = reads.runs();
+    this.later = reads.later();
     this.caller = caller;
     this.role = role;
     selections = new TaskSelections(runs.replica(), caller);
@@ -79,14 +89,14 @@ final class Retries {
     before = options.getLatest() ? found : runs.withAssets(found);
     registered =
         found.submission().origin().version() > 0
-            ? jobs.get(found.spec().name())
+            ? jobs.get(jobs.currentName(found.spec().name()))
             : Optional.empty();
   }
 
   /** The current version of the submission's job; 0 if it has that version, or none. */
   static int newerVersion(Submission submission, JobRegistry jobs) {
     int own = submission.origin().version();
-    return jobs.get(submission.spec().name())
+    return jobs.get(jobs.currentName(submission.spec().name()))
         .map(job -> job.latest().number())
         .filter(current -> own > 0 && current != own)
         .orElse(0);
@@ -98,8 +108,7 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(
-        CopyIds.inherit(before, withDetails(build(rules).submission())));
+    return TaskSelections.checkSize(build(rules).submission());
   }
 
   private Submission withDetails(Submission plain) {
@@ -120,17 +129,21 @@ final class Retries {
             .addAllTasks(retry.tasks())
             .addAllLeftOut(retry.leftOut())
             .addAllReused(retry.reused())
+            .addAllWarnings(retry.submission().origin().details().carryover().warnings())
             .setVersion(retry.submission().origin().version())
             .setNewerVersion(newerVersion(retry.submission(), jobs));
-    if (options.getLatest()) {
-      JobSpec old =
-          new RunComparisons(runs, caller).whole(runs.history().withAssets(before)).spec();
-      if (!old.equals(job)) {
-        plan.addAllDefinition(
-            Diffs.of(RunComparisons.definition(old), RunComparisons.definition(job)));
-      }
-      retry.reused().stream().filter(task -> differs(task, old, job)).forEach(plan::addChanged);
+    JobSpec old =
+        options.getLatest()
+            ? new RunComparisons(runs, caller).whole(runs.history().withAssets(before)).spec()
+            : job;
+    if (!old.equals(job)) {
+      plan.addAllDefinition(
+          Diffs.of(RunComparisons.definition(old), RunComparisons.definition(job)));
     }
+    Set<String> changed = Set.copyOf(retry.changed());
+    retry.reused().stream()
+        .filter(task -> changed.contains(task) || differs(task, old, job))
+        .forEach(plan::addChanged);
     return plan.build();
   }
 
@@ -159,32 +172,45 @@ final class Retries {
     Map<String, String> params = params(job);
     params.keySet().removeIf(ValueNames::isOutput);
     Submission next = convert(job, job, params, rules);
+    Submission whole = withDetails(next.withOrigin(origin(job, Scope.WHOLE)));
+    String owner =
+        whole.origin().version() == before.submission().origin().version()
+            ? "run " + before.id()
+            : "version " + whole.origin().version() + " of job " + job.name();
+    PlannedRetry planned =
+        selections.plan(whole, family(isWhole() ? List.of(before) : chain()), selection(), owner);
     if (isWhole()) {
       JobSpec known =
           options.getLatest() || !before.submission().origin().hasWholeJob() ? job : before.spec();
       return new Retry(
-          next.withOrigin(origin(job, Scope.WHOLE)),
-          workNames(known.tasks().stream()),
-          List.of(),
-          List.of());
+          planned.submission(), workNames(known.tasks().stream()), List.of(), List.of(), List.of());
     }
-    var selection =
-        new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
-    Plan plan =
-        selections.plan(withDetails(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
+    Plan plan = planned.plan();
     if (plan.tasks().isEmpty()
         && options.getDoneCount() == 0
         && before.state() == RunState.SUCCEEDED) {
-      throw nothingFailed();
+      throw TaskSelections.nothingFailed(before);
     }
     TaskSelections.requireInputs(
         plan, "run the upstream task again with --task TASK --downstream, or retry the whole run");
-    Origin origin = origin(job, plan.leftOut().isEmpty() ? Scope.REST : Scope.PART);
     return new Retry(
-        next.withOrigin(origin.withReuse(plan.reuse())),
-        plan.tasks(),
-        plan.reused(),
-        plan.leftOut());
+        planned.submission(), plan.tasks(), plan.reused(), planned.changed(), plan.leftOut());
+  }
+
+  private Selection selection() {
+    return isWhole()
+        ? Selection.ALL
+        : new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
+  }
+
+  /** A repeated request must get the plan that it got before its own run existed. */
+  private RetryFamily family(List<Run> chain) {
+    String id = request.getRequestId();
+    return new RetryFamily(
+        chain,
+        later.family(before).stream()
+            .takeWhile(run -> id.isEmpty() || !id.equals(run.submission().requestId()))
+            .toList());
   }
 
   private void check() {
@@ -192,7 +218,8 @@ final class Retries {
     if (request.hasSpec()
         || request.hasDocument()
         || !request.getJob().isEmpty()
-        || request.getTasksCount() > 0) {
+        || request.getTasksCount() > 0
+        || !request.getFromRun().isEmpty()) {
       throw rejected("retry", run + " defines what runs; omit the other job fields");
     }
     if (!before.state().terminal()) {
@@ -215,8 +242,21 @@ final class Retries {
     if (options.getDownstream() && options.getTasksCount() == 0) {
       throw rejected("downstream", "name the tasks whose downstream tasks should run");
     }
-    if (options.getDoneCount() > 0 && !request.getUnfinished()) {
-      throw rejected("done", "it applies only to a retry of the failed tasks");
+    if (!request.getUnfinished() && !options.getTasksList().containsAll(options.getDoneList())) {
+      throw rejected(
+          "done", "it applies only to a retry of the failed tasks, or to the tasks that are named");
+    }
+    checkVersion(run);
+  }
+
+  private void checkVersion(String run) {
+    if (!options.getLatest()
+        && registered
+            .filter(job -> JobRenames.usesOldState(before.spec(), new TaskRenames(job.spec())))
+            .isPresent()) {
+      throw rejected(
+          "retry",
+          "a task of " + run + " was renamed together with its state; retry with --latest");
     }
     if (options.getLatest()) {
       selections.requireLevel();
@@ -315,7 +355,10 @@ final class Retries {
               throw rejected("params", problem);
             });
     // Limits are about what runs beside it now.
-    JobSpec limited = registered.map(now -> job.withLimits(now.limits())).orElse(job);
+    JobSpec limited =
+        registered
+            .map(now -> job.as(now.name(), job.queue(), job.timeoutMs()).withLimits(now.limits()))
+            .orElse(job);
     RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
     return SpecConversion.retry(again, limited, before.submission().priority(), rules);
   }
@@ -334,14 +377,7 @@ final class Retries {
   }
 
   private Retry ofExpandedTasks(SubmissionRules rules) {
-    if (!PartialRetry.supports(before.spec())) {
-      throw rejected(
-          "retry",
-          "a nested job has changed since run "
-              + before.id()
-              + "; use --latest or --task, or retry the whole run");
-    }
-    JobSpec job = request.getUnfinished() ? unfinished() : chosen();
+    JobSpec job = new ExpandedTasks(request, before).job();
     Map<String, String> params = params(job);
     params.putAll(PartialRetry.outputsFor(before, job).encoded());
     boolean completes = request.getUnfinished() || PartialRetry.completes(before, job);
@@ -353,72 +389,27 @@ final class Retries {
         request.getUnfinished() ? Set.copyOf(names) : PartialRetry.named(before.spec(), names);
     Stream<TaskSpec> known =
         before.spec().tasks().stream().filter(task -> again.contains(task.name()));
+    Submission next =
+        withDetails(convert(job, before.spec(), params, rules).withOrigin(origin(job, scope)));
+    RetryFamily family = family(List.of(before));
+    RunContext context = selections.context();
+    Optional<RunId> continuation = PlannedRetry.continuation(next, family, selection());
+    if (continuation.isPresent() && context.level().has(Feature.RECOVERY)) {
+      throw rejected(
+          "retry",
+          "run %s was continued by %s; retry that run".formatted(before.id(), continuation.get()));
+    }
     return new Retry(
-        convert(job, before.spec(), params, rules).withOrigin(origin(job, scope)),
+        PlannedRetry.ofExpandedTasks(
+            next, family, selection(), context, runs.replica().state().taskStates()),
         workNames(known),
+        List.of(),
         List.of(),
         workNames(PartialRetry.leftOut(before, job).stream()));
   }
 
   private static List<String> workNames(Stream<TaskSpec> tasks) {
     return tasks.filter(task -> !task.standsForOthers()).map(TaskSpec::name).toList();
-  }
-
-  private JobSpec unfinished() {
-    requireKnown("done", options.getDoneList(), before.spec());
-    JobSpec job = PartialRetry.unfinished(before).orElseThrow(this::nothingFailed);
-    String advice = "; use --latest or --task, or retry the whole run";
-    if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
-      throw rejected("params", "some tasks were generated from the old values" + advice);
-    }
-    Optional<String> decided =
-        PartialRetry.staleCondition(before, job, request.getParamsMap().keySet());
-    if (decided.isPresent()) {
-      throw rejected(
-          "params", "task " + decided.get() + " was skipped because of the old values" + advice);
-    }
-    Optional<String> expanded = PartialRetry.staleExpansion(job);
-    if (expanded.isPresent()) {
-      throw rejected(
-          "unfinished",
-          "task " + expanded.get() + " was expanded after a task that runs again" + advice);
-    }
-    return PartialRetry.withDone(job, options.getDoneList());
-  }
-
-  private ServiceException nothingFailed() {
-    boolean skipped = before.tasks().stream().anyMatch(task -> task.state() == TaskState.SKIPPED);
-    return rejected(
-        "unfinished",
-        skipped
-            ? "no task of run "
-                + before.id()
-                + " has failed; to run one that was skipped, use --task TASK --downstream"
-            : "every task of run " + before.id() + " has succeeded");
-  }
-
-  private JobSpec chosen() {
-    JobSpec submitted = before.submission().spec();
-    if (hasMadeTasks(submitted)) {
-      throw rejected(
-          "tasks", "run " + before.id() + " was a partial retry; name the run that it retried");
-    }
-    for (String name : options.getTasksList()) {
-      if (before.spec().indexOf(name) >= 0 && submitted.indexOf(name) < 0) {
-        throw rejected(
-            "tasks", name + " was generated while the job ran; name the task that generated it");
-      }
-    }
-    requireKnown("tasks", options.getTasksList(), submitted);
-    return PartialRetry.only(before, options.getTasksList(), options.getDownstream());
-  }
-
-  private static boolean hasMadeTasks(JobSpec job) {
-    return job.tasks().stream().anyMatch(TaskSpec::standsForOthers);
-  }
-
-  private void requireKnown(String path, List<String> names, JobSpec job) {
-    TaskSelections.requireKnown(path, names, new TaskGroups(job).names(), "run " + before.id());
   }
 
   private String note() {

@@ -20,6 +20,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.text.Nearest;
@@ -56,13 +57,15 @@ public record RunDetailService(RunFinder runs, RunService service) {
         (caller, request) -> new RunComparisons(runs, caller).compare(request));
     table.blocking(
         RunDetailsGrpc.getGetGridMethod(),
-        (caller, request) -> TaskGrids.of(runs.history(), caller, request));
+        (caller, request) -> TaskGrids.of(runs, caller, request));
   }
 
   RunSummary summary(Caller caller, GetRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     RunSummary.Builder summary = RunSummary.newBuilder().setHasAssets(Assets.areIn(run.spec()));
-    var head = service.withOutlook(RunMessages.brief(run), run).toBuilder();
+    var head =
+        service.withOutlook(RunMessages.brief(run), run).toBuilder()
+            .addAllWarnings(RunMetadata.of(run).carryover().warnings());
     run.submission().params().keySet().stream()
         .filter(ValueNames::isOutput)
         .forEach(head::removeParams);
@@ -112,7 +115,7 @@ public record RunDetailService(RunFinder runs, RunService service) {
       }
       retry.putParams(parts[0], parts[1]);
     }
-    return new Retries(retry.build(), runs, caller, Role.VIEWER).plan(service.rules());
+    return new Retries(retry.build(), service, caller, Role.VIEWER).plan(service.rules());
   }
 
   TaskGraph graph(Caller caller, GetRequest request) {

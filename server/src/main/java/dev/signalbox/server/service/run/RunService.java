@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -23,6 +24,7 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.common.RunReference;
 import dev.signalbox.server.service.job.SubmissionRules;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +34,11 @@ import java.util.function.BiFunction;
 public record RunService(
     RunFinder runs, SubmissionRules rules, ListedRuns listed, LaterRuns later) {
   public RunService(RunFinder runs, SubmissionRules rules) {
-    this(runs, rules, new ListedRuns(runs.history()), new LaterRuns(runs.history()));
+    this(
+        runs,
+        rules,
+        new ListedRuns(runs.history()),
+        new LaterRuns(runs.history(), job -> runs.replica().jobs().currentName(job)));
   }
 
   public void register(OperationTable table) {
@@ -103,13 +109,18 @@ public record RunService(
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run plain, Run run) {
     var message = withNoteCount(plain, run.id());
     boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
-    if (!failed && run.submission().origin().hasWholeJob()) {
+    if (!failed
+        && run.submission().origin().hasWholeJob()
+        && !(run.state().terminal() && run.spec().tasks().hasTeardowns())) {
       return message;
     }
     int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
-    return later.repairs().addTo(message, LaterRuns.Work.of(run)).toBuilder()
+    return later.repairs().addTo(message, Work.of(run)).toBuilder()
         .setNewerVersion(failed ? newer : 0)
-        .addAllChangedJobs(Retries.changedJobs(run, runs.replica().jobs()))
+        .addAllChangedJobs(
+            failed || !run.submission().origin().hasWholeJob()
+                ? Retries.changedJobs(run, runs.replica().jobs())
+                : List.of())
         .build();
   }
 

@@ -97,8 +97,7 @@ record StatisticsService(RunHistory history) {
     }
     int limit =
         request.getLimit() == 0 ? RECENT_DEFAULT : within("limit", request.getLimit(), RECENT_MAX);
-    Map<String, List<RunRow>> indexed =
-        history.isComplete() ? history.search().recent(jobs, limit) : Map.of();
+    Map<String, List<RunRow>> indexed = history.recent(jobs, limit);
     RecentRunsResponse.Builder response = RecentRunsResponse.newBuilder();
     for (String job : jobs) {
       List<RunRow> rows = Objects.requireNonNullElseGet(indexed.get(job), () -> load(job, limit));

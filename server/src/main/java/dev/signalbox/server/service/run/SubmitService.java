@@ -50,6 +50,7 @@ public final class SubmitService {
   private final ReplicatedState replica;
   private final TokenCodec tokens;
   private final RunFinder runs;
+  private final RunService reads;
   private final JobService jobs;
   private final SubmissionRules rules;
   private final ServiceLimits limits;
@@ -57,10 +58,12 @@ public final class SubmitService {
   private final Executor blocking;
   private volatile ExecutionObserver observer = ExecutionObserver.NONE;
 
-  public SubmitService(RunFinder runs, JobService jobs, SubmissionRules rules, Executor blocking) {
+  public SubmitService(
+      RunService reads, JobService jobs, SubmissionRules rules, Executor blocking) {
+    this.reads = reads;
+    this.runs = reads.runs();
     this.replica = runs.replica();
     this.tokens = runs.tokens();
-    this.runs = runs;
     this.jobs = jobs;
     this.rules = rules;
     this.limits = rules.limits();
@@ -165,6 +168,7 @@ public final class SubmitService {
     return !request.getJob().isEmpty()
         || !request.getRetry().isEmpty()
         || request.getTasksCount() > 0
+        || !request.getFromRun().isEmpty()
         || request.getDocument().getText().contains("datasource")
         || request.getSpec().getTasksList().stream()
             .map(task -> task.getSql().getDatasource())
@@ -173,8 +177,12 @@ public final class SubmitService {
 
   private Submission submission(Caller caller, RunRequest request) {
     if (!request.getRetry().isEmpty()) {
-      Retries retry = new Retries(request, runs, caller, Role.RUNNER);
+      Retries retry = new Retries(request, reads, caller, Role.RUNNER);
       return authorized(caller, retry.submission(rules), retry.queue());
+    }
+    if (!request.getFromRun().isEmpty()) {
+      RunFromEarlier from = new RunFromEarlier(request, runs, caller);
+      return from.submission(each -> ofJob(caller, each));
     }
     Submission whole = ofJob(caller, request);
     return request.getTasksCount() == 0
@@ -281,9 +289,12 @@ public final class SubmitService {
   }
 
   private Job withVersion(Job job, Submission submission) {
-    return submission.cause() == Cause.RETRY
-        ? job.toBuilder().setNewerVersion(Retries.newerVersion(submission, replica.jobs())).build()
-        : job;
+    List<String> warnings = submission.origin().details().carryover().warnings();
+    int newer =
+        submission.cause() == Cause.RETRY ? Retries.newerVersion(submission, replica.jobs()) : 0;
+    return newer == 0 && warnings.isEmpty()
+        ? job
+        : job.toBuilder().setNewerVersion(newer).addAllWarnings(warnings).build();
   }
 
   /** Names the run that has the request id, so that a client that lost the response can find it. */

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.TaskGrid;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -14,6 +15,7 @@ import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -23,6 +25,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,11 +49,16 @@ final class TaskGrids {
   private final long nowMs = System.currentTimeMillis();
   private final int firstRow;
 
-  private TaskGrids(int firstRow) {
+  /** Gives the name that a task has now. */
+  private final UnaryOperator<String> currentName;
+
+  private TaskGrids(int firstRow, UnaryOperator<String> currentName) {
+    this.currentName = currentName;
     this.firstRow = firstRow;
   }
 
-  static TaskGrid of(RunHistory history, Caller caller, GetGridRequest request) {
+  static TaskGrid of(RunFinder runs, Caller caller, GetGridRequest request) {
+    RunHistory history = runs.history();
     check(request);
     Roles.require(caller, Role.VIEWER, request.getName());
     Matcher token = PAGE_TOKEN.matcher(request.getPageToken());
@@ -66,13 +74,23 @@ final class TaskGrids {
             .setPageSize(count + 1)
             .build();
     List<RunId> ids = MatchingRuns.ids(history, caller, list);
-    TaskGrids page = new TaskGrids(continues ? Integer.parseInt(token.group(2)) : 0);
+    TaskGrids page =
+        new TaskGrids(
+            continues ? Integer.parseInt(token.group(2)) : 0, renames(runs, request.getName()));
     ids.stream().limit(count).forEach(id -> history.find(id).ifPresent(page::add));
     if (page.rows.size() > page.firstRow + ROWS_MAX) {
       RunId before = new RunId(ids.getFirst().value() + 1);
       page.grid.setNextPageToken(before + "-" + (page.firstRow + ROWS_MAX));
     }
     return page.build().setOlderRuns(ids.size() > count).build();
+  }
+
+  private static UnaryOperator<String> renames(RunFinder runs, String job) {
+    return runs.replica()
+        .jobs()
+        .get(job)
+        .<UnaryOperator<String>>map(registered -> new TaskRenames(registered.spec())::current)
+        .orElse(name -> name);
   }
 
   private static void check(GetGridRequest request) {
@@ -94,7 +112,7 @@ final class TaskGrids {
     Map<String, List<Integer>> tasksByRow = new HashMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       String loop = groups.outermostLoop(run.taskSpec(task));
-      String row = loop.isEmpty() ? run.taskSpec(task).name() : loop;
+      String row = currentName.apply(loop.isEmpty() ? run.taskSpec(task).name() : loop);
       rows.putIfAbsent(row, rows.size());
       int position = rows.getOrDefault(row, 0);
       if (position >= firstRow && position < firstRow + ROWS_MAX) {

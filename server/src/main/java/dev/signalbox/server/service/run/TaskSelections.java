@@ -4,7 +4,8 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.retry.EarlierResults;
+import dev.signalbox.core.retry.PlannedRetry;
+import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
@@ -12,6 +13,7 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.submission.RunCommand;
@@ -41,41 +43,55 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
   /** A run that is no retry, with only the named tasks. */
   Submission only(Submission whole, List<String> tasks) {
     requireLevel();
-    Plan plan = plan(whole, List.of(), new Selection(tasks, false, List.of()));
+    Selection selection = new Selection(tasks, false, List.of());
+    Plan plan = RetryPlanner.plan(dated(whole), List.of(), selection, context());
+    check(plan, selection, "job " + whole.spec().name());
     requireInputs(
         plan,
-        "add the upstream task with --task, or take its result from an earlier run with: signalbox retry RUN --task TASK");
+        "add the upstream task with --task, or take its result from an earlier run with --from RUN");
     Origin origin = whole.origin();
     Origin.Scope scope = plan.leftOut().isEmpty() ? Origin.Scope.WHOLE : Origin.Scope.PART;
     String note = Bounds.message("(" + String.join(", ", tasks) + ")");
-    return checkSize(
+    Submission run =
         whole.withOrigin(
             new Origin(origin.version(), null, 0, scope, note)
                 .withImpliedWindow(origin.impliedWindow())
-                .withReuse(plan.reuse())));
+                .withReuse(plan.reuse()));
+    return checkSize(PlannedRetry.withWarnings(run, plan, context().level()));
   }
 
-  /** See {@link EarlierResults} for the runs. */
-  Plan plan(Submission next, List<Run> earlier, Selection selection) {
+  /**
+   * Plans a run with the results of earlier runs.
+   *
+   * @param owner what has the tasks, for errors
+   */
+  PlannedRetry plan(Submission next, RetryFamily family, Selection selection, String owner) {
+    PlannedRetry planned =
+        PlannedRetry.of(dated(next), family, selection, context(), replica.state().taskStates());
+    check(planned.plan(), selection, owner);
+    if (!planned.conflict().isEmpty()) {
+      throw rejected("retry", planned.conflict());
+    }
+    return planned;
+  }
+
+  RunContext context() {
+    return new RunContext(
+        replica.jobs(), replica.state().values()::variable, replica.levels().latest());
+  }
+
+  private Submission dated(Submission next) {
     // The plan names the tasks of nested jobs.
     Roles.requireSubJobs(caller, Role.VIEWER, next.spec(), replica.jobs()::subJobs);
-    var context =
-        new RunContext(
-            replica.jobs(), replica.state().values()::variable, replica.levels().latest());
-    Submission dated = replica.read(state -> ScheduleDecisions.withLatest(state, next));
-    Plan plan = RetryPlanner.plan(dated, new EarlierResults(earlier, context), selection, context);
-    String owner =
-        earlier.isEmpty() ? "job " + next.spec().name() : "run " + earlier.getFirst().id();
-    if (!earlier.isEmpty()
-        && next.origin().version() != earlier.getFirst().submission().origin().version()) {
-      owner = "version " + next.origin().version() + " of job " + next.spec().name();
-    }
+    return replica.read(state -> ScheduleDecisions.withLatest(state, next));
+  }
+
+  private static void check(Plan plan, Selection selection, String owner) {
     requireKnown("tasks", selection.tasks(), plan.names(), owner);
     requireKnown("done", selection.done(), plan.names(), owner);
-    if (plan.tasks().isEmpty() && !selection.tasks().isEmpty()) {
+    if (plan.tasks().isEmpty() && !selection.tasks().isEmpty() && selection.done().isEmpty()) {
       throw rejected("tasks", "no task would run: a condition is false, or a loop has no items");
     }
-    return plan;
   }
 
   static void requireKnown(
@@ -102,6 +118,17 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
           "tasks", "the job and the reused results exceed 3 MiB together; run all tasks");
     }
     return submission;
+  }
+
+  static ServiceException nothingFailed(Run before) {
+    boolean skipped = before.tasks().stream().anyMatch(task -> task.state() == TaskState.SKIPPED);
+    return rejected(
+        "unfinished",
+        skipped
+            ? "no task of run "
+                + before.id()
+                + " has failed; to run one that was skipped, use --task TASK --downstream"
+            : "every task of run " + before.id() + " has succeeded");
   }
 
   static ServiceException rejected(String path, String why) {

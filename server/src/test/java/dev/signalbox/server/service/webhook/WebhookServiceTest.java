@@ -78,7 +78,7 @@ final class WebhookServiceTest {
   WebhookServiceTest() {
     SubmissionRules rules = services.jobs().rules();
     var jobs = new JobService(replica, new ToState(replica), rules, services.jobs().permits());
-    var submits = new SubmitService(services.runs().runs(), jobs, rules, Runnable::run);
+    var submits = new SubmitService(services.runs(), jobs, rules, Runnable::run);
     webhooks =
         new WebhookService(
             replica, submits, rules, () -> Instant.ofEpochSecond(NOW_SECONDS), () -> nowNs);

@@ -1,0 +1,58 @@
+package dev.signalbox.core.job;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Translates the task names of a job's earlier versions, as its {@code renamed-from} keys say. */
+public final class TaskRenames {
+  private final JobSpec job;
+  private final Map<String, String> byOldName = new TreeMap<>();
+
+  /** The job must be as it was written, without generated tasks. */
+  public TaskRenames(JobSpec job) {
+    this.job = job;
+    TaskGroups groups = null;
+    for (TaskSpec task : job.tasks()) {
+      String old = task.get(TaskOption.RENAMED_FROM);
+      if (!old.isEmpty() && task.parent().isEmpty()) {
+        groups = groups == null ? new TaskGroups(job) : groups;
+        byOldName.put(old, groups.lineage(task).getLast());
+      }
+    }
+  }
+
+  /** Also undoes the renames of the previous version, if the job has gone back to the old names. */
+  public TaskRenames(JobSpec job, JobSpec previous) {
+    this(job);
+    Map<String, String> earlier = new TaskRenames(previous).byOldName;
+    Set<String> names = earlier.isEmpty() ? Set.of() : new TaskGroups(job).names();
+    earlier.forEach(
+        (old, renamed) -> {
+          if (names.contains(old) && !names.contains(renamed)) {
+            byOldName.putIfAbsent(renamed, old);
+          }
+        });
+  }
+
+  /** The current names by the old ones. */
+  public Map<String, String> all() {
+    return Collections.unmodifiableMap(byOldName);
+  }
+
+  /** The current name of a task, of one of its items or nested tasks, or of their state. */
+  public String current(String name) {
+    if (byOldName.isEmpty() || job.indexOf(name) >= 0) {
+      return name;
+    }
+    for (int end = name.length(); end > 0; end--) {
+      boolean boundary = end == name.length() || name.charAt(end) == '.' || name.charAt(end) == '@';
+      String renamed = boundary ? byOldName.get(name.substring(0, end)) : null;
+      if (renamed != null) {
+        return renamed + name.substring(end);
+      }
+    }
+    return name;
+  }
+}

@@ -1,0 +1,171 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.retry.RetryPlanner.Plan;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.Carryover;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.taskstate.TaskStates;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A retry that is ready to be submitted. Every form of retry follows one rule: a task that runs
+ * again starts from the state that it started from before, and a decision is reused only if what it
+ * was based on is the same.
+ *
+ * @param conflict why another retry of the same run forbids this one; empty if none does
+ */
+public record PlannedRetry(Submission submission, Plan plan, String conflict) {
+  /**
+   * Plans a retry.
+   *
+   * @param next has the whole job, and the retry's parameters
+   */
+  public static PlannedRetry of(
+      Submission next,
+      RetryFamily family,
+      Selection selection,
+      RunContext context,
+      TaskStates states) {
+    Submission resolved = next.withVariables(context.variablesOf(next));
+    Run base =
+        context.level().has(Feature.RECOVERY) ? family.base(resolved, selection) : family.retried();
+    var earlier =
+        new EarlierResults(
+            base.id().equals(family.retried().id()) ? family.chain() : List.of(base),
+            next.spec(),
+            context);
+    Plan plan = RetryPlanner.plan(next, earlier, selection, context);
+    List<Run> unknown =
+        selection.all() || !context.level().has(Feature.RECOVERY)
+            ? List.of()
+            : family.unknownTo(base, resolved);
+    String conflict =
+        unknown.stream()
+            .flatMap(run -> conflict(run, plan.reuse()).stream())
+            .findFirst()
+            .orElse("");
+    Origin.Scope scope =
+        plan.leftOut().isEmpty() && conflict.isEmpty() ? Origin.Scope.REST : Origin.Scope.PART;
+    Submission planned =
+        selection.all()
+            ? next
+            : next.withOrigin(next.origin().withScope(scope).withReuse(plan.reuse()));
+    var progress = new Progress(family, base, plan.trial(), context, states);
+    RetryWarnings warnings = new RetryWarnings(family, base, plan.trial());
+    if (!family.releasesOnly(selection)) {
+      warnings.ofOtherRetries(unknown);
+    }
+    warnings.ofResults(selection.all() ? Map.of() : plan.reuse().results());
+    return new PlannedRetry(
+        progress.addTo(planned, selection, earlier::formerName, warnings),
+        plan,
+        selection.tasks().isEmpty()
+            ? finishedBy(
+                    unknown.stream().filter(run -> run.id().compareTo(base.id()) > 0).toList(),
+                    resolved)
+                .orElse(conflict)
+            : "");
+  }
+
+  /** Completes a {@link PartialRetry}, which has only the tasks that run again. */
+  public static Submission ofExpandedTasks(
+      Submission next,
+      RetryFamily family,
+      Selection selection,
+      RunContext context,
+      TaskStates states) {
+    Run base = family.retried();
+    BitSet running = new BitSet();
+    BitSet afterWork = new BitSet();
+    PartialRetry.named(base.spec(), next.spec().tasks().stream().map(TaskSpec::name).toList())
+        .forEach(name -> running.set(base.spec().indexOf(name)));
+    for (int task = 0; task < base.tasks().size(); task++) {
+      afterWork.set(task, base.spec().tasks().needs(task).stream().anyMatch(running::get));
+    }
+    var trial = new RetryPlanner.Trial(base, running, afterWork, new BitSet(), Set.of());
+    return new Progress(family, base, trial, context, states)
+        .addTo(
+            next,
+            selection,
+            (run, task) -> run.taskSpec(task).name(),
+            new RetryWarnings(family, base, trial));
+  }
+
+  /** The unfinished retry that a {@link PartialRetry} of the retried run would ignore. */
+  public static Optional<RunId> continuation(
+      Submission next, RetryFamily family, Selection selection) {
+    return Optional.of(family.base(next, selection).id())
+        .filter(id -> !id.equals(family.retried().id()));
+  }
+
+  /**
+   * Another retry has repeated a task whose older result is reused, but not all that follows it.
+   */
+  private static Optional<String> conflict(Run other, Reuse reuse) {
+    for (int task = 0; task < other.tasks().size() && !RetryFamily.isComplete(other); task++) {
+      String name = other.taskSpec(task).name();
+      Reuse.Result result = reuse.results().get(name);
+      RunId source = result == null ? null : result.run();
+      Reuse own = other.submission().origin().reuse();
+      if (source != null
+          && source.compareTo(other.id()) < 0
+          && !other.task(task).attempts().isEmpty()
+          && other.taskSpec(task).get(TaskOption.TEARS_DOWN).isEmpty()
+          && (own == null || !own.added().contains(name))) {
+        return Optional.of(
+            "%s has run task %s again without finishing, so the results of %s are out of date; retry %1$s, or retry all tasks"
+                .formatted(other.id(), name, source));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Adds its warnings to a run of only some tasks that is not a retry. */
+  public static Submission withWarnings(Submission run, Plan plan, FeatureLevel level) {
+    return level.has(Feature.RECOVERY)
+        ? RunMetadata.withCarryover(
+            run, Carryover.onlyWarnings(RetryWarnings.ofSelection(plan.trial())))
+        : run;
+  }
+
+  /** Repeating the unfinished tasks would repeat work that has succeeded there. */
+  private static Optional<String> finishedBy(List<Run> others, Submission next) {
+    Bases.Scope params = Bases.Scope.of(next.effectiveValues());
+    return others.stream()
+        .filter(run -> RetryFamily.isComplete(run) && run.submission().origin().retried() != null)
+        .filter(run -> run.submission().origin().version() >= next.origin().version())
+        .filter(run -> params.hasParamsOf(Bases.Scope.of(run.submission().effectiveValues())))
+        .findFirst()
+        .map(run -> run.id() + " has already finished this work; to repeat some of it, use --task");
+  }
+
+  /** How the retry differs from a clean run. */
+  public List<String> warnings() {
+    return submission.origin().details().carryover().warnings();
+  }
+
+  /** The reused tasks whose definition, parameters or variables have changed. */
+  public List<String> changed() {
+    return plan.reused().stream()
+        .filter(
+            name ->
+                ResultChanges.hasOtherBasis(
+                    Objects.requireNonNull(plan.reuse().results().get(name))))
+        .toList();
+  }
+}

@@ -1,0 +1,120 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Teardowns;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What later runs have made of a run's failure. This is the only place that decides whether a run
+ * repairs another, whatever has started either.
+ *
+ * @param repairedBy the first run that has done its work; null while a resource is unreleased
+ * @param supersededBy otherwise, the latest run for the same work that was not cancelled
+ * @param unreleased the teardowns that have not released the run's resources
+ * @param unresolved it needs attention
+ */
+public record Repair(
+    @Nullable RunId repairedBy,
+    @Nullable RunId supersededBy,
+    List<String> unreleased,
+    boolean unresolved) {
+  public static final Repair NONE = new Repair(null, null, List.of(), false);
+
+  /** Whether later runs can change anything about the run. */
+  public static boolean appliesTo(Work run) {
+    return hasFailed(run) || (run.state().terminal() && !run.effects().unreleased().isEmpty());
+  }
+
+  /**
+   * Decides for one run.
+   *
+   * @param later the later runs of its job, oldest first. Only the needed ones are consumed
+   */
+  public static Repair of(Work run, Iterator<Work> later) {
+    if (!appliesTo(run)) {
+      return NONE;
+    }
+    Map<Teardowns.Resource, List<String>> open = new LinkedHashMap<>(run.effects().unreleased());
+    Set<RunId> retries = new TreeSet<>(Set.of(run.id()));
+    RunId succeeded = null;
+    RunId latest = null;
+    while (later.hasNext() && !(open.isEmpty() && (succeeded != null || !hasFailed(run)))) {
+      Work next = later.next();
+      open.keySet().removeAll(next.effects().released());
+      boolean isRetry =
+          next.retried() != null
+              && retries.contains(next.retried())
+              && (!run.purpose().isNamed() || next.purpose().hasTimeOf(run.purpose()))
+              && retries.add(next.id());
+      if (hasFailed(run)
+          && succeeded == null
+          && !next.partial()
+          && (isRetry ? !hasOtherState(next, run) : repeats(next, run))) {
+        succeeded = next.state() == RunState.SUCCEEDED ? next.id() : null;
+        latest = next.state() == RunState.CANCELLED ? latest : next.id();
+      }
+    }
+    if (succeeded != null && open.isEmpty()) {
+      return new Repair(succeeded, null, List.of(), false);
+    }
+    boolean abandoned =
+        run.state() == RunState.FAILED && latest == null && run.purpose().kind() != Work.Kind.QUERY;
+    return new Repair(
+        null, latest, Teardowns.names(open), abandoned || (hasFailed(run) && !open.isEmpty()));
+  }
+
+  /** The causes of the runs that can repair this one. */
+  public static Set<Cause> causes(Work run) {
+    Set<Cause> causes = EnumSet.complementOf(EnumSet.of(Cause.SESSION));
+    // Each time is scheduled once, and a job's scheduled runs are by far the most.
+    if (run.purpose().kind() != Work.Kind.SYNC
+        && (run.cause() == Cause.SCHEDULE || run.purpose().tickMs() < 0)) {
+      causes.remove(Cause.SCHEDULE);
+    }
+    return causes;
+  }
+
+  private static boolean hasFailed(Work run) {
+    return run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
+  }
+
+  /** Other parameters can select another state, which leaves the failed run's data behind. */
+  private static boolean hasOtherState(Work retry, Work failed) {
+    return retry.purpose().inputs() != failed.purpose().inputs()
+        && !retry.effects().started().containsAll(failed.effects().advanced());
+  }
+
+  /** Whether a run that is not a retry of the failed one does the same work. */
+  private static boolean repeats(Work later, Work failed) {
+    Work.Purpose now = later.purpose();
+    Work.Purpose then = failed.purpose();
+    // A run that starts from the state which the failed one has left misses that run's data.
+    if (then.kind() == Work.Kind.QUERY
+        || now.kind() != then.kind()
+        || (later.effects().declined() && !failed.effects().declined())
+        || !later.effects().started().containsAll(failed.effects().advanced())) {
+      return false;
+    }
+    if (then.kind() == Work.Kind.SYNC) {
+      return true;
+    }
+    if (then.isNamed()) {
+      // A scheduled time is done by any run for it, as for "after" and "backfill --only".
+      boolean anyInputs =
+          then.kind() == Work.Kind.REGISTERED
+              && (then.inputs() == 0 || failed.cause() == Cause.BACKFILL);
+      return now.isNamed() && now.hasTimeOf(then) && (anyInputs || now.inputs() == then.inputs());
+    }
+    boolean byHand = later.cause() == Cause.MANUAL || later.cause() == Cause.RETRY;
+    return now.inputs() == then.inputs() && (now.hasTimeOf(then) || (then.implied() && byHand));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Basis;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Compares the basis of each recorded result with what its task would be given in a retry. */
+final class ResultChanges {
+  private final EarlierResults earlier;
+  private final Bases bases;
+
+  /** The parameters and variables that differ from those of the retried run. */
+  private final Set<String> values = new TreeSet<>();
+
+  ResultChanges(EarlierResults earlier, RunContext context) {
+    this.earlier = earlier;
+    bases = new Bases(context);
+  }
+
+  /**
+   * The result with the terms on which this task can reuse it.
+   *
+   * @param upstreamChanged an upstream task has another outcome, which does not invalidate it
+   * @param whileSkipped see {@link Reuse.Terms}
+   */
+  Reuse.Result withTerms(
+      Reuse.Result result,
+      Run trial,
+      int task,
+      boolean upstreamChanged,
+      List<String> whileSkipped) {
+    Reuse.Terms terms = result.terms();
+    if (terms == null) {
+      return result;
+    }
+    Basis basis = terms.basis();
+    Bases.Scope now = bases.scope(trial, task);
+    Bases.Scope before = earlier.scope(trial.taskSpec(task).name()).orElse(now);
+    if (basis.params() == before.hash() && now.hasParamsOf(before)) {
+      basis = basis.withParams(now.hash());
+    }
+    Set<Basis.Aspect> changed = basis.differences(bases.of(trial, task));
+    if (upstreamChanged || terms.changed().contains(Basis.Aspect.UPSTREAM)) {
+      changed.add(Basis.Aspect.UPSTREAM);
+    }
+    if (changed.contains(Basis.Aspect.PARAMS)) {
+      Bases.differences(now.params(), before.params())
+          .forEach(name -> values.add("params." + name));
+    }
+    if (changed.contains(Basis.Aspect.VARIABLES)) {
+      values.addAll(Bases.differences(bases.variables(trial, task), before.variables()));
+    }
+    return result.withTerms(new Reuse.Terms(basis, List.copyOf(changed), whileSkipped));
+  }
+
+  /**
+   * Whether the result is a decision, not work, and what it was based on has changed. A user's
+   * decision does not depend on assets. An approval is asked again only if a task needs it.
+   */
+  static boolean isOutdated(Reuse.Result result, TaskSpec task) {
+    return switch (result.kind()) {
+      case SKIPPED_ITSELF -> !result.changed().isEmpty();
+      case SKIPPED -> hasOtherBasis(result);
+      case FAILED -> task.isApproval() && hasOtherBasis(result);
+      case SUCCEEDED, DONE, LEFT_OUT -> false;
+    };
+  }
+
+  static boolean hasOtherBasis(Reuse.Result result) {
+    return result.changed().stream()
+        .anyMatch(aspect -> aspect != Basis.Aspect.ASSETS && aspect != Basis.Aspect.UPSTREAM);
+  }
+
+  Set<String> changedValues() {
+    return values;
+  }
+}

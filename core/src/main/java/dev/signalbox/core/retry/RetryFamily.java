@@ -1,0 +1,111 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.retry.RetryPlanner.Selection;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.Teardowns;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run that is retried, and the other runs that descend from the same first run. They have changed
+ * the same data, so a retry must account for them.
+ *
+ * @param chain the retried run, as {@link EarlierResults} describes it
+ * @param others oldest first
+ */
+public record RetryFamily(List<Run> chain, List<Run> others) {
+  /** Only the first run and the latest ones are recorded with a retry. */
+  private static final int IDS_MAX = 100;
+
+  /** Whether the run has done all work of its job, by itself or with reused results. */
+  static boolean isComplete(Run run) {
+    return run.state() == RunState.SUCCEEDED
+        && run.submission().origin().scope() != Origin.Scope.PART;
+  }
+
+  Run retried() {
+    return chain.getFirst();
+  }
+
+  /**
+   * The run that a retry continues: the retried one, or its latest unfinished retry. Otherwise work
+   * that has succeeded there would be repeated.
+   */
+  Run base(Submission next, Selection selection) {
+    Run base = retried();
+    if (isComplete(base) || releasesOnly(selection)) {
+      return base;
+    }
+    for (Run other : others) {
+      if (base.id().equals(baseOf(other))
+          && other.state().terminal()
+          && !isComplete(other)
+          && other.submission().origin().hasWholeJob()
+          && hasSameParams(other, next)) {
+        base = other;
+      }
+    }
+    return base;
+  }
+
+  /** A failed teardown needs the outputs of its own run's set-up task. */
+  boolean releasesOnly(Selection selection) {
+    return !selection.tasks().isEmpty()
+        && Teardowns.names(Teardowns.unreleased(retried())).containsAll(selection.tasks());
+  }
+
+  /** The runs with the same parameters whose results the base does not know. */
+  List<Run> unknownTo(Run base, Submission next) {
+    Map<RunId, Run> unknown = new TreeMap<>();
+    all().forEach(run -> unknown.put(run.id(), run));
+    Run known = unknown.remove(base.id());
+    while (known != null) {
+      RunId before = baseOf(known);
+      known = before == null ? null : unknown.remove(before);
+    }
+    return unknown.values().stream().filter(run -> hasSameParams(run, next)).toList();
+  }
+
+  /** Oldest first. */
+  List<Run> all() {
+    return Stream.concat(Stream.of(retried()), others.stream())
+        .sorted(Comparator.comparing(Run::id))
+        .toList();
+  }
+
+  /** Includes the runs that retention has deleted. */
+  List<RunId> ids() {
+    TreeSet<RunId> ids = new TreeSet<>();
+    for (Run run : all()) {
+      ids.add(run.id());
+      ids.addAll(RunMetadata.of(run).carryover().runs());
+      Optional.ofNullable(baseOf(run)).ifPresent(ids::add);
+    }
+    while (ids.size() > IDS_MAX) {
+      ids.remove(ids.higher(ids.first()));
+    }
+    return List.copyOf(ids);
+  }
+
+  private static @Nullable RunId baseOf(Run run) {
+    RunId base = RunMetadata.of(run).carryover().base();
+    return base == null ? run.submission().origin().retried() : base;
+  }
+
+  private boolean hasSameParams(Run run, Submission next) {
+    Bases.Scope params = Bases.Scope.of(run.submission().effectiveValues());
+    return Stream.of(retried().submission(), next)
+        .anyMatch(each -> params.hasParamsOf(Bases.Scope.of(each.effectiveValues())));
+  }
+}

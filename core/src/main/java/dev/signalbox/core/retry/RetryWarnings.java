@@ -1,0 +1,193 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Basis;
+import dev.signalbox.core.run.Carryover;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Teardowns;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Describes how a retry differs from a clean run. Its plan and its run show these texts. */
+final class RetryWarnings {
+  private static final int NAMES_MAX = 10;
+
+  private final RetryFamily family;
+  private final Run base;
+  private final RetryPlanner.Trial trial;
+  private final List<String> warnings = new ArrayList<>();
+
+  RetryWarnings(RetryFamily family, Run base, RetryPlanner.Trial trial) {
+    this.family = family;
+    this.base = base;
+    this.trial = trial;
+  }
+
+  List<String> all() {
+    return warnings.stream().map(Bounds::message).toList();
+  }
+
+  void ofOtherRetries(List<Run> unknown) {
+    if (!base.id().equals(family.retried().id())) {
+      int version = base.submission().origin().version();
+      warnings.add(
+          "this continues %s, an unfinished retry of %s%s"
+              .formatted(
+                  base.id(),
+                  family.retried().id(),
+                  version > trial.run().submission().origin().version()
+                      ? ", but with an older version of the job than "
+                          + version
+                          + "; consider --latest"
+                      : ""));
+    }
+    add(
+        "the results of these other retries are not used, so their work may be repeated",
+        unknown.stream().map(run -> run.id().toString()).toList());
+  }
+
+  void ofResults(Map<String, Reuse.Result> results) {
+    for (Basis.Aspect aspect : Basis.Aspect.values()) {
+      List<String> names = new ArrayList<>();
+      results.forEach(
+          (name, result) -> {
+            if (result.changed().contains(aspect) && result.state() != TaskState.SKIPPED) {
+              names.add(name);
+            }
+          });
+      add("reused although " + subject(aspect) + " changed", names);
+    }
+    add(
+        "skipped now, but the effects of an earlier success remain",
+        names(trial.dropped().stream()));
+  }
+
+  private String subject(Basis.Aspect aspect) {
+    String prefix = aspect == Basis.Aspect.PARAMS ? "params." : "vars.";
+    List<String> values =
+        trial.changedValues().stream().filter(name -> name.startsWith(prefix)).toList();
+    return switch (aspect) {
+      case DEFINITION -> "the definition";
+      case PARAMS, VARIABLES -> values.isEmpty() ? aspect.words() : listed(values);
+      case ASSETS, QUESTION, UPSTREAM -> aspect.words();
+    };
+  }
+
+  void ofAppends(List<String> repeated) {
+    add(
+        "these appends may have committed before; they run again because a parameter or an upstream task changes, which can double rows",
+        repeated);
+  }
+
+  void ofState(Map<String, Carryover.Start> starts, List<String> overtaken, List<String> held) {
+    Run shape = trial.run();
+    Map<String, List<String>> byText = new TreeMap<>();
+    for (int task : runningWithState().toArray()) {
+      Carryover.Start start = starts.get(StateKey.slots(shape, task).getFirst());
+      String key = StateKey.of(shape, task).task();
+      String text;
+      if (!overtaken.contains(key)) {
+        text =
+            held.contains(key)
+                ? "these tasks do not change the job's state, so the next run repeats their work"
+                : "";
+      } else if (start == null || start.next() == null) {
+        text =
+            "these tasks did not finish before, and continue from the state that a later run has stored";
+      } else {
+        text =
+            "these tasks start from their earlier state, so they may repeat the work of later runs, whose state is kept";
+      }
+      byText.computeIfAbsent(text, _ -> new ArrayList<>()).add(shape.taskSpec(task).name());
+    }
+    byText.remove("");
+    byText.forEach(this::add);
+  }
+
+  void ofSetState(Set<String> recorded, Map<String, Carryover.Start> starts) {
+    add(
+        "these tasks start from the state that a user has set or cleared, not from their earlier state",
+        names(
+            runningWithState()
+                .filter(
+                    task -> {
+                      String slot = StateKey.slots(trial.run(), task).getFirst();
+                      return recorded.contains(slot) && !starts.containsKey(slot);
+                    })));
+  }
+
+  private IntStream runningWithState() {
+    return StateStarts.statefulTasks(trial.run())
+        .filter(task -> trial.running().get(task) && !RunMetadata.isOfBackfill(trial.run()));
+  }
+
+  /** For a run of only some tasks that takes nothing from an earlier run. */
+  static List<String> ofSelection(RetryPlanner.Trial trial) {
+    Run shape = trial.run();
+    List<String> names =
+        StateStarts.statefulTasks(shape)
+            .filter(task -> trial.running().get(task) && StateStarts.leavesOutReaders(shape, task))
+            .mapToObj(task -> shape.taskSpec(task).name())
+            .toList();
+    return names.isEmpty()
+        ? List.of()
+        : List.of(
+            "these tasks store their state, but the tasks after them do not run, and will miss that data: "
+                + listed(names));
+  }
+
+  void ofResources() {
+    Set<Teardowns.Resource> released = new LinkedHashSet<>(Teardowns.released(trial.run()));
+    family.all().forEach(run -> released.addAll(Teardowns.released(run)));
+    for (Run run : family.all()) {
+      Map<Teardowns.Resource, List<String>> open = Teardowns.unreleased(run);
+      open.keySet().removeAll(released);
+      if (!open.isEmpty()) {
+        warnings.add(
+            "this does not release the resources of %s; to do that, run: signalbox retry %1$s --task %s"
+                .formatted(run.id(), String.join(" --task ", Teardowns.names(open))));
+      }
+    }
+    add(
+        "these teardowns use the run's id, which is not that of the run that created their resources",
+        names(trial.running().stream().filter(this::releasesByRunId)));
+  }
+
+  private boolean releasesByRunId(int task) {
+    TaskSpec spec = trial.run().taskSpec(task);
+    return spec.get(TaskOption.TEARS_DOWN).stream()
+            .map(setUp -> trial.run().spec().indexOf(spec.sibling(setUp)))
+            .anyMatch(setUp -> setUp >= 0 && !trial.running().get(setUp))
+        && Stream.concat(spec.texts().stream(), spec.action().code().stream())
+            .anyMatch(text -> text.contains("run.id") || text.contains("SIGNALBOX_RUN"));
+  }
+
+  private List<String> names(IntStream tasks) {
+    return tasks.mapToObj(task -> trial.run().taskSpec(task).name()).toList();
+  }
+
+  private void add(String text, List<String> names) {
+    if (!names.isEmpty()) {
+      warnings.add(text + ": " + listed(names));
+    }
+  }
+
+  private static String listed(List<String> names) {
+    String first = String.join(", ", names.subList(0, Math.min(NAMES_MAX, names.size())));
+    return names.size() > NAMES_MAX
+        ? first + " and " + (names.size() - NAMES_MAX) + " more"
+        : first;
+  }
+}

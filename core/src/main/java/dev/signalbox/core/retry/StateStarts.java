@@ -1,0 +1,131 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Carryover;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.taskstate.TaskStateDecisions;
+import dev.signalbox.core.taskstate.TaskStates;
+import dev.signalbox.core.value.Values;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Decides which state each task of a retry starts from. */
+final class StateStarts {
+  private static final Pattern OWN_OUTPUT = Pattern.compile("(\\$\\{\\s*|['\"`.])self\\.");
+
+  private StateStarts() {}
+
+  /**
+   * The starts of the tasks that have done work in a run or in those before it, by {@link
+   * StateKey#slots}. A task that has only failed has changed nothing, and later runs have done its
+   * work, so it has none. A backfill has its own state, which no other run continues.
+   */
+  static Map<String, Carryover.Start> recordedBy(Run run) {
+    Map<String, Carryover.Start> starts = new TreeMap<>(RunMetadata.of(run).carryover().states());
+    boolean ofBackfill = RunMetadata.isOfBackfill(run);
+    for (int index = 0; index < run.tasks().size(); index++) {
+      Task task = run.task(index);
+      Values read = firstRead(run, index).orElse(null);
+      boolean finished =
+          task.state() == TaskState.SUCCEEDED
+              || (task.state() == TaskState.SKIPPED && task.attempts().isEmpty());
+      if (read == null || !(finished || ofBackfill || !task.successes().isEmpty())) {
+        continue;
+      }
+      String slot = StateKey.slots(run, index).getFirst();
+      Carryover.Start before = starts.get(slot);
+      Values first = before == null ? read : before.first();
+      Values reached = read;
+      for (Attempt attempt : task.successes()) {
+        reached = TaskStateDecisions.updated(run.taskSpec(index), reached, attempt.values());
+      }
+      boolean isPrivate = ofBackfill || (before != null && before.next() != null);
+      starts.put(slot, new Carryover.Start(first, finished ? first : isPrivate ? reached : null));
+    }
+    return starts;
+  }
+
+  /** Below feature level 5, a run has recorded only what the last attempt read. */
+  private static Optional<Values> firstRead(Run run, int index) {
+    Task task = run.task(index);
+    if (run.taskSpec(index).get(TaskOption.STATE).isEmpty()) {
+      return Optional.empty();
+    }
+    boolean readOnce = task.state() == TaskState.SUCCEEDED && task.successes().size() == 1;
+    return Optional.ofNullable(task.firstStored())
+        .or(() -> Optional.of(task.stored()).filter(_ -> readOnce));
+  }
+
+  /**
+   * The starts for a retry.
+   *
+   * @param runs the runs whose records count, the most relevant first
+   * @param shape a run with the tasks of the retry
+   * @param continues whether an unfinished task may continue where it has stopped
+   */
+  static Map<String, Carryover.Start> of(
+      List<Run> runs, Run shape, IntPredicate continues, TaskStates states) {
+    Map<String, Carryover.Start> latest = recordedBy(runs.getFirst());
+    Map<String, Carryover.Start> starts = new TreeMap<>();
+    for (Run run : runs) {
+      recordedBy(run)
+          .forEach(
+              (slot, start) ->
+                  starts.putIfAbsent(slot, new Carryover.Start(start.first(), start.first())));
+    }
+    for (int task = 0; task < shape.tasks().size() && !starts.isEmpty(); task++) {
+      if (shape.taskSpec(task).get(TaskOption.STATE).isEmpty()) {
+        continue;
+      }
+      List<String> slots = StateKey.slots(shape, task);
+      String slot = slots.stream().filter(starts::containsKey).findFirst().orElse("");
+      Carryover.Start start = starts.remove(slot);
+      if (start != null
+          && (RunMetadata.isOfBackfill(shape) || !isOverridden(start, states.find(shape, task)))) {
+        boolean resumes = continues.test(task) && !readsOwnOutputs(shape.taskSpec(task));
+        starts.put(slots.getFirst(), resumes ? latest.getOrDefault(slot, start) : start);
+      }
+    }
+    return starts;
+  }
+
+  static IntStream statefulTasks(Run run) {
+    return IntStream.range(0, run.tasks().size())
+        .filter(
+            task ->
+                !run.taskSpec(task).get(TaskOption.STATE).isEmpty()
+                    && !run.taskSpec(task).standsForOthers());
+  }
+
+  /** Whether the run leaves out a task that would process the data of this one. */
+  static boolean leavesOutReaders(Run run, int task) {
+    return run.spec().tasks().downstream(task).stream()
+        .anyMatch(next -> Reuse.isLeftOut(run, next) && run.taskSpec(next).when().needsSuccess());
+  }
+
+  /** A user who has set or cleared the state wants the retry to start from that. */
+  private static boolean isOverridden(Carryover.Start start, Optional<TaskStates.Stored> current) {
+    return current
+        .map(stored -> stored.run().isEmpty() && !stored.values().equals(start.first()))
+        .orElse(!start.first().isEmpty());
+  }
+
+  /** Such a task starts again at its first repetition, because a retry has no {@code self}. */
+  private static boolean readsOwnOutputs(TaskSpec task) {
+    return Stream.concat(task.texts().stream(), task.action().code().stream())
+        .anyMatch(text -> OWN_OUTPUT.matcher(text).find());
+  }
+}

@@ -1,0 +1,108 @@
+package dev.signalbox.core.taskstate;
+
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.run.Carryover;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.core.value.Values;
+import java.math.BigDecimal;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
+
+/**
+ * A retry and a backfill work on their own copy of a task's state, so that they can repeat old work
+ * without moving the state of newer runs. A copy is stored under the job name {@code JOB#r42} or
+ * {@code JOB#b7}, until that run or backfill has ended.
+ */
+public final class WorkingCopies {
+  private static final String OF_RUN = "#r";
+  private static final String OF_BACKFILL = "#b";
+
+  private WorkingCopies() {}
+
+  /** Empty if the run uses the job's state directly. */
+  static Optional<StateKey> keyOf(TaskStateView state, Run run, StateKey key) {
+    long backfill = run.submission().origin().backfill();
+    if (!state.level().has(Feature.RECOVERY)
+        || !(RunMetadata.isOfBackfill(run) || RunMetadata.of(run).carryover().base() != null)) {
+      return Optional.empty();
+    }
+    String owner = backfill > 0 ? OF_BACKFILL + backfill : OF_RUN + run.id().value();
+    return Optional.of(new StateKey(key.job() + owner, key.task()));
+  }
+
+  /** Whether a run with a working copy may also change the job's state to these values. */
+  static boolean mayPublish(TaskStates states, Run run, int task, Values next) {
+    StateKey key = StateKey.of(run, task);
+    Carryover carryover = RunMetadata.of(run).carryover();
+    if (RunMetadata.isOfBackfill(run) || carryover.held().contains(key.task())) {
+      return false;
+    }
+    TaskStates.Stored current = states.find(key).orElse(null);
+    if (current == null) {
+      return true;
+    }
+    RunId author = current.run().orElse(null);
+    List<RunId> related = carryover.runs();
+    if (author != null
+        && (author.equals(run.id())
+            || (related.contains(author) && !carryover.overtaken().contains(key.task())))) {
+      return true;
+    }
+    Values initial = Values.of(run.taskSpec(task).get(TaskOption.STATE));
+    boolean hasReadIt =
+        initial
+            .with(run.task(task).stored())
+            .texts()
+            .equals(initial.with(current.values()).texts());
+    boolean isNewer = author != null && author.compareTo(related.getFirst()) > 0;
+    return hasReadIt && !(isNewer && goesBack(current.values(), next));
+  }
+
+  /** A task may store its window's date whatever it has read. Other values have no order. */
+  private static boolean goesBack(Values from, Values to) {
+    return from.texts().entrySet().stream()
+        .anyMatch(each -> isBefore(to.text(each.getKey()).orElse(""), each.getValue()));
+  }
+
+  private static boolean isBefore(String value, String other) {
+    OptionalLong time = Times.parse(value, ZoneOffset.UTC);
+    OptionalLong otherTime = Times.parse(other, ZoneOffset.UTC);
+    if (time.isPresent() && otherTime.isPresent()) {
+      return time.getAsLong() < otherTime.getAsLong();
+    }
+    try {
+      return new BigDecimal(value).compareTo(new BigDecimal(other)) < 0;
+    } catch (NumberFormatException e) {
+      return false;
+    }
+  }
+
+  /** Deletes the job's copies whose runs and backfills have ended. */
+  public static void discard(
+      Step<? extends TaskStateView> step, String job, LongPredicate isLiveBackfill) {
+    TaskStates states = step.state().taskStates();
+    if (states.isEmpty()) {
+      return;
+    }
+    for (TaskStates.Stored copy : states.withPrefix(job + "#")) {
+      String owner = copy.key().job().substring(job.length());
+      long number = Long.parseLong(owner.substring(OF_RUN.length()));
+      boolean live =
+          owner.startsWith(OF_RUN)
+              ? step.state().run(new RunId(number)).isPresent()
+              : isLiveBackfill.test(number);
+      if (!live) {
+        step.emit(new TaskStateStored(copy.deleted()));
+      }
+    }
+  }
+}
