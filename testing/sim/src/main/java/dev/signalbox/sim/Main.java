@@ -1,10 +1,14 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.sim.recovery.Mismatch;
+import dev.signalbox.sim.recovery.RecoverySimulation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,7 @@ public final class Main {
   private Bug bug = Bug.NONE;
   private boolean verbose;
   private boolean cluster;
+  private boolean recovery;
   private Workload workload = Workload.RUNS;
 
   private Main() {}
@@ -40,7 +45,7 @@ public final class Main {
       System.err.println(problem.get());
       System.exit(2);
     }
-    System.exit(main.run() ? 0 : 1);
+    System.exit((main.recovery ? main.recover() : main.run()) ? 0 : 1);
   }
 
   private Optional<String> parse(String[] args) {
@@ -49,7 +54,9 @@ public final class Main {
     try {
       for (int i = 0; i < args.length; i++) {
         String option = args[i];
-        if (List.of("--trace", "--cluster", "--flow", "--quotas", "--datasets").contains(option)) {
+        if (List.of("--trace", "--cluster", "--flow", "--quotas", "--datasets", "--recovery")
+            .contains(option)) {
+          recovery |= option.equals("--recovery");
           verbose |= option.equals("--trace");
           cluster |= option.equals("--cluster");
           workload = WORKLOADS.getOrDefault(option, workload);
@@ -95,7 +102,7 @@ public final class Main {
     return problem
         + "\n"
         + "usage: ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster]"
-        + " [--flow | --datasets | --quotas] [--trace]\n"
+        + " [--flow | --datasets | --quotas | --recovery] [--trace]\n"
         + "bugs: "
         + bugs;
   }
@@ -124,6 +131,25 @@ public final class Main {
     System.out.printf(
         "%d seeds from %d passed: %d runs, %d jobs within them, %.1f s, %.0f seeds/s%n",
         seeds, seed, runs, subJobs, seconds, seeds / Math.max(seconds, 1e-3));
+    return true;
+  }
+
+  private boolean recover() throws IOException {
+    for (long each = seed; each < seed + seeds; each++) {
+      List<String> lines = new ArrayList<>();
+      try {
+        new RecoverySimulation(
+                each, FeatureLevel.CURRENT, verbose ? System.out::println : lines::add)
+            .run();
+      } catch (Mismatch e) {
+        lines.forEach(System.out::println);
+        System.out.printf(
+            "%s%nSEED=%d COMMIT=%s ./dev sim --recovery --seed %2$d%n",
+            e.getMessage(), each, commit());
+        return false;
+      }
+    }
+    System.out.printf("%d seeds from %d passed%n", seeds, seed);
     return true;
   }
 
