@@ -74,12 +74,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
     return new PlannedRetry(
         progress.addTo(planned, selection, earlier::formerName, warnings),
         plan,
-        selection.tasks().isEmpty()
-            ? finishedBy(
-                    unknown.stream().filter(run -> run.id().compareTo(base.id()) > 0).toList(),
-                    resolved)
-                .orElse(conflict)
-            : "");
+        selection.tasks().isEmpty() ? conflict : "");
   }
 
   /** Completes a {@link PartialRetry}, which has only the tasks that run again. */
@@ -141,17 +136,6 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
         ? RunMetadata.withCarryover(
             run, Carryover.onlyWarnings(RetryWarnings.ofSelection(plan.trial())))
         : run;
-  }
-
-  /** Repeating the unfinished tasks would repeat work that has succeeded there. */
-  private static Optional<String> finishedBy(List<Run> others, Submission next) {
-    Bases.Scope params = Bases.Scope.of(next.effectiveValues());
-    return others.stream()
-        .filter(run -> RetryFamily.isComplete(run) && run.submission().origin().retried() != null)
-        .filter(run -> run.submission().origin().version() >= next.origin().version())
-        .filter(run -> params.hasParamsOf(Bases.Scope.of(run.submission().effectiveValues())))
-        .findFirst()
-        .map(run -> run.id() + " has already finished this work; to repeat some of it, use --task");
   }
 
   /** How the retry differs from a clean run. */

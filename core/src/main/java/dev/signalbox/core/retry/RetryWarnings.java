@@ -53,9 +53,14 @@ final class RetryWarnings {
                           + "; consider --latest"
                       : ""));
     }
+    List<String> finished = new ArrayList<>();
+    List<String> unfinished = new ArrayList<>();
+    unknown.forEach(
+        run -> (RetryFamily.isComplete(run) ? finished : unfinished).add(run.id().toString()));
+    add("this repeats work that other retries have already finished", finished);
     add(
         "the results of these other retries are not used, so their work may be repeated",
-        unknown.stream().map(run -> run.id().toString()).toList());
+        unfinished);
   }
 
   void ofResults(Map<String, Reuse.Result> results) {

@@ -335,7 +335,8 @@ class RetryRulesTest {
         .containsExactly("this continues r2, an unfinished retry of r1");
     assertThat(jobs.running()).containsExactly("b");
     jobs.succeed("b");
-    assertThat(retry(first, Selection.UNFINISHED).conflict()).startsWith("r3 has already finished");
+    assertThat(retry(first, Selection.UNFINISHED).warnings())
+        .contains("this repeats work that other retries have already finished: r3");
   }
 
   @ParameterizedTest

@@ -83,7 +83,7 @@ final class Retries {
     this.later = reads.later();
     this.caller = caller;
     this.role = role;
-    selections = new TaskSelections(runs.replica(), caller);
+    selections = new TaskSelections(runs.replica(), caller, role);
     jobs = runs.replica().jobs();
     Run found = runs.found(caller, role, request.getRetry());
     before = options.getLatest() ? found : runs.withAssets(found);

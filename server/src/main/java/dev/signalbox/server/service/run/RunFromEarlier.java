@@ -45,7 +45,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     Submission whole = convert.apply(withParamsOf(earlier));
     check(earlier, whole);
     PlannedRetry planned =
-        new TaskSelections(runs.replica(), caller)
+        new TaskSelections(runs.replica(), caller, Role.RUNNER)
             .plan(
                 RunMetadata.repeating(earlier, whole, level),
                 new RetryFamily(List.of(earlier), List.of()),

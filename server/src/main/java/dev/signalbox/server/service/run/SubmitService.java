@@ -187,7 +187,7 @@ public final class SubmitService {
     Submission whole = ofJob(caller, request);
     return request.getTasksCount() == 0
         ? whole
-        : new TaskSelections(replica, caller)
+        : new TaskSelections(replica, caller, Role.RUNNER)
             .only(whole, request.getTasksList())
             .withStartedBy(whole.origin().startedBy());
   }

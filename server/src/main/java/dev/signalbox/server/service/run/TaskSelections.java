@@ -30,7 +30,7 @@ import java.util.Collection;
 import java.util.List;
 
 /** Plans a run of some of a job's tasks, and rejects one that cannot work. */
-record TaskSelections(ReplicatedState replica, Caller caller) {
+record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
   private static final int PROBLEMS_MAX = 5;
 
   void requireLevel() {
@@ -82,7 +82,7 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
 
   private Submission dated(Submission next) {
     // The plan names the tasks of nested jobs.
-    Roles.requireSubJobs(caller, Role.VIEWER, next.spec(), replica.jobs()::subJobs);
+    Roles.requireSubJobs(caller, role, next.spec(), replica.jobs()::subJobs);
     return replica.read(state -> ScheduleDecisions.withLatest(state, next));
   }
 
