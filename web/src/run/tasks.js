@@ -40,7 +40,12 @@ function factsOf(id, { needs = [], stateRead = {} }, attempt) {
     ['Exit code', attempt?.exitCode?.toString()],
     ['Signal', attempt?.signal],
     ['Worker', attempt?.worker],
-    ['State read', Object.entries(stateRead).map((each) => each.join('=')).join(', ')],
+    [
+      'State read',
+      Object.entries(stateRead)
+        .map((each) => each.join('='))
+        .join(', '),
+    ],
     [
       'Needs',
       needs.length > 0 && html`${links}${needs.length > links.length && ` and ${needs.length - links.length} more`}`,
