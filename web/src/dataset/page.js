@@ -11,6 +11,8 @@ import { ApiError, requestIds, send, sendWithRetries } from '../core/http.js';
 import { onDatasets, useQuery } from '../core/query.js';
 import { href, navigate } from '../core/router.js';
 import { canOn } from '../core/session.js';
+import { Calendar } from './calendar.js';
+import { Checks, Columns, RowCounts } from './checks.js';
 import { Lineage } from './lineage.js';
 import { maxAgeOf, Names, Updates } from './parts.js';
 
@@ -72,7 +74,7 @@ export function DatasetPage({ name }) {
       <${Card}><${Empty} title=${found.error.message}><a href=${href('datasets')}>Show all datasets</a><//><//>`;
   }
   return loaded(found, (dataset) => {
-    const { state, updates = [], producers, consumers } = dataset;
+    const { state, updates = [], producers, consumers, description, columns, observations = [], calendar } = dataset;
     const [last] = updates;
     const facts = [
       ['Last update', last ? html`<${Time} time=${last.time} />` : 'never'],
@@ -86,10 +88,15 @@ export function DatasetPage({ name }) {
     <//>`;
     return html`<${PageHeader} title=${name} heading=${html`<${FullName} name=${name} />`}
         badges=${html`<${State} pill state=${state} />`} actions=${html`<${Actions} dataset=${dataset} />`}>
+        ${description && html`<p class="description">${description}</p>`}
         <${Facts} items=${facts} />
       <//>
       ${state === 'STALE' && html`<${Notice}>This dataset has had no update within its maximum age of ${maxAgeOf(dataset)}.<//>`}
+      <${Checks} observations=${observations} />
+      ${calendar && html`<${Calendar} days=${calendar} />`}
       ${(producers || consumers) && html`<${Lineage} kind="dataset" name=${name} />`}
+      <${RowCounts} observations=${observations} />
+      ${columns && html`<${Columns} columns=${columns} />`}
       <${Card} title=${html`Updates <span class="count">${listed}</span>`}>
         ${last ? html`<${Updates} updates=${updates} />` : never}
       <//>`;

@@ -32,8 +32,10 @@ export function Names({ kind, names = [] }) {
 }
 
 /** @param {Api.DatasetUpdateInfo} update */
-const producerOf = ({ run, job, task, author }) =>
-  run ? html`<a href=${runHref(run, { task })}>${job} ${run}</a><div class="note">task ${task}</div>` : author || NONE;
+const producerOf = ({ run, job, task, author, backfill }) => {
+  const note = [task && `task ${task}`, backfill && 'backfill'].filter(Boolean).join(', ');
+  return run ? html`<a href=${runHref(run, { task })}>${job} ${run}</a><div class="note">${note}</div>` : author || NONE;
+};
 
 /** @param {Api.DatasetUpdateInfo} update */
 const fieldsOf = ({ fields = {} }) =>

@@ -7,6 +7,7 @@ import { html } from '../core/html.js';
 import { send } from '../core/http.js';
 import { onDatasets, useQuery } from '../core/query.js';
 import { canOn } from '../core/session.js';
+import { Release } from '../job/release.js';
 import { isOverdue } from '../job/triggers.js';
 
 /** @param {string} condition such as `a and (b or c)`, where every other word is a dataset */
@@ -30,7 +31,7 @@ export function Trigger({ job }) {
     const title = html`Trigger <span class="count">${linkedCondition(condition ?? '')}</span>
       ${pending && html`<${Tag} tone="busy">${plural(pending, 'pending update')}<//>`}`;
     const actions = pending && canOn('runner', name) && html`<${Button} onClick=${discard}>Discard…<//>`;
-    return html`<${Card} title=${title} actions=${actions}>
+    return html`<${Card} title=${title} actions=${html`<${Release} job=${name} reasons=${[...all]} />${actions}`}>
       <ul class="reasons">${[...all].map((reason) => html`<li>The job ${linkedReason(reason)}.</li>`)}</ul>
     <//>`;
   });

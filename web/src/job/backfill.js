@@ -28,6 +28,7 @@ const OPTIONS = /** @type {const} */ ([
   ['goOn', 'Continue after a failed run'],
   ['downstream', 'Also backfill downstream jobs'],
   ['beforeStart', "Allow times before the schedule's start"],
+  ['ignoreInputs', 'Do not wait for inputs'],
 ]);
 
 /**
@@ -140,6 +141,7 @@ function BackfillForm({ job }) {
     })}
     <div class="field-row options">${options}</div>
     ${plan?.statefulTasks && html`<${Notice}>The backfill works on a copy of the state of ${plan.statefulTasks.join(', ')}.<//>`}
+    ${plan?.unready && html`<${Notice}>${plural(plan.unready, 'run')} would wait, the first for ${plan.firstUnready}.<//>`}
     ${plan && html`<${Repeats} plan=${plan} onLeaveOut=${leaveOut} /><${Plan} plan=${plan} timeZone=${timeZone} />`}
   <//>`;
 }

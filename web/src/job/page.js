@@ -19,9 +19,10 @@ import { JobTags, tagLinks } from '../pages/jobs.js';
 import { openBackfillForm } from './backfill.js';
 import { History } from './history.js';
 import { JobEditor, Source, Versions } from './load.js';
+import { Release } from './release.js';
 import { Schedule } from './schedule.js';
 import { openStartForm } from './start.js';
-import { hasTimes, hasTrigger, isOverdue, scheduleWords } from './triggers.js';
+import { hasTimes, hasTrigger, hasWindows, isOverdue, scheduleWords } from './triggers.js';
 
 /** @param {{ job: Api.KeptJob }} props */
 function ResumeForm({ job }) {
@@ -51,7 +52,7 @@ function Actions({ job }) {
   const pause = html`<${Button} icon=${paused ? 'play' : 'pause'} onClick=${toggle}>${verb}…<//>`;
   const edit = !job.syncedBy && html`<a class="button" href=${hrefWith({ edit: true })}>Edit</a>`;
   return html`${canOn('editor', name) && [edit, pause]}
-    ${runs && hasTimes(job) && html`<${Button} icon="calendar" onClick=${() => openBackfillForm(name)}>Backfill…<//>`}
+    ${runs && hasWindows(job) && html`<${Button} icon="calendar" onClick=${() => openBackfillForm(name)}>Backfill…<//>`}
     ${runs && html`<${Button} icon="play" kind="primary" onClick=${() => openStartForm(name)}>Start…<//>`}`;
 }
 
@@ -65,14 +66,16 @@ const JobGraph = ({ job }) =>
 
 const UTC_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
-/** @param {{ waitsFor: string }} props such as `r2 of load` */
-function Overdue({ waitsFor }) {
-  const reason = waitsFor.replace(UTC_TIME, (time) => dateTime(time));
+/** @param {{ name: string, waitsFor: string }} props such as `r2 of load` */
+function Overdue({ name, waitsFor }) {
+  // The notice has its own advice for a failed run.
+  const reason = waitsFor.replace(UTC_TIME, (time) => dateTime(time)).replace(/(, but it has failed)?; retry that run.*/, '');
   const [, before, id = '', after] = /^(|.*? )(r\d+)(|[ ,].*)$/.exec(reason) ?? ['', reason];
   const state = useQuery(id ? api.summary(id) : null, onRun(id)).data?.run?.state;
   return html`<${Notice}>
     A scheduled run is due, and is waiting for ${linkedReason(before)}${id && html`<a href=${runHref(id)}>${id}</a>`}${after}.
     ${state === 'FAILED' && ' That run has failed; retry it.'}${state === 'CANCELLED' && ' That run was cancelled.'}
+    <${Release} job=${name} reasons=${[waitsFor]} />
   <//>`;
 }
 
@@ -174,7 +177,7 @@ export function JobPage({ name }) {
         ${job.description && html`<p class="description">${job.description}</p>`}
         <${Facts} items=${facts} />
       <//>
-      ${isOverdue(job) && html`<${Overdue} waitsFor=${job.waitsFor} />`}
+      ${isOverdue(job) && html`<${Overdue} name=${name} waitsFor=${job.waitsFor} />`}
       ${tab !== 'schedule' && html`<${ActiveBackfills} name=${name} />`}
       ${job.skippedTime && skipped}
       ${job.calendarWarning && html`<${Notice}>Warning: ${job.calendarWarning}.<//>`}

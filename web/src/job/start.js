@@ -9,7 +9,7 @@ import { html } from '../core/html.js';
 import { requestIds, sendWithRetries } from '../core/http.js';
 import { onTopic, useQuery } from '../core/query.js';
 import { navigate } from '../core/router.js';
-import { hasTimes } from './triggers.js';
+import { hasWindows } from './triggers.js';
 
 /** Numbers are text inputs, because a number input reformats what it is given. @type {Record<string, object>} */
 const INPUTS = {
@@ -83,7 +83,7 @@ function StartForm({ name, given }) {
     nodes.length > 1 && html`<${Field} label="Tasks to run" value=${task} options=${tasks} onValue=${setTask} />`;
   // Whatever a link has given has a field, so nothing is sent unseen.
   const extra = [
-    ...(hasTimes(query.data ?? {}) ? [TICK] : []),
+    ...(hasWindows(query.data ?? {}) ? [TICK] : []),
     ...Object.keys(given).map((key) => ({ name: key, default: '' })),
   ];
   const fields = [...(query.data?.parameters ?? []), ...extra].filter(

@@ -8,6 +8,12 @@ export const hasTimes = ({ schedule }) => !!schedule && !schedule.startsWith('on
 export const hasTrigger = ({ schedule = '' }) => /(^|, or )on /.test(schedule);
 
 /**
+ * Whether the job can be run for a past time: by its schedule, or by the windows of its datasets.
+ * @param {Api.KeptJob} job
+ */
+export const hasWindows = (job) => hasTimes(job) || !!job.triggeredByWindow;
+
+/**
  * A trigger that has only some of its datasets also waits, but is not due.
  * @param {Api.KeptJob} job
  */

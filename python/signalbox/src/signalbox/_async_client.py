@@ -141,6 +141,16 @@ class AsyncClient(_operations.ClientBase):
             _datasets.update(self._link, name, fields, window, request_id)
         )
 
+    async def release(
+        self, job: str, *, window: Window | None = None, force: bool = False
+    ) -> list[str]:
+        """Starts the job's runs that wait behind a failed run, and returns what they waited for.
+
+        `force` also starts those that wait for missing data, or for a run that has not failed.
+        """
+        job = _requests.full_name(self.namespace, job)
+        return await _steps.run_async(_datasets.release(self._link, job, window, force))
+
     async def lineage(
         self,
         name: str,

@@ -137,6 +137,16 @@ class Client(_operations.ClientBase):
         name = _requests.full_name(self.namespace, name)
         return _steps.run(_datasets.update(self._link, name, fields, window, request_id))
 
+    def release(
+        self, job: str, *, window: Window | None = None, force: bool = False
+    ) -> list[str]:
+        """Starts the job's runs that wait behind a failed run, and returns what they waited for.
+
+        `force` also starts those that wait for missing data, or for a run that has not failed.
+        """
+        job = _requests.full_name(self.namespace, job)
+        return _steps.run(_datasets.release(self._link, job, window, force))
+
     def lineage(
         self,
         name: str,

@@ -1,7 +1,7 @@
 """Converts the API's messages to the public types."""
 
 from collections.abc import Iterable
-from datetime import datetime, timedelta, timezone
+from datetime import date, datetime, timedelta, timezone
 from typing import Any
 
 from signalbox import _values, events, models
@@ -178,16 +178,32 @@ def _iso_time(text: str) -> datetime:
 def _dataset_update(update: Any) -> models.DatasetUpdate:
     start, end = update.window_start, update.window_end
     return models.DatasetUpdate(
-        **_copy(update, "dataset number run job task author"),
+        **_copy(update, "dataset number run job task author backfill"),
         time=_time(update, "time"),
         window=(_iso_time(start), _iso_time(end)) if start else None,
         fields=dict(update.fields),
     )
 
 
+def _observation(message: Any) -> models.DatasetObservation:
+    start, end = message.window_start, message.window_end
+    checks = (models.CheckResult(**_copy(each, "name state message")) for each in message.checks)
+    return models.DatasetObservation(
+        time=_time(message, "time"),
+        run=message.run,
+        window=(_iso_time(start), _iso_time(end)) if start else None,
+        rows=message.rows if message.HasField("rows") else None,
+        rows_written=message.rows_written if message.HasField("rows_written") else None,
+        checks=tuple(checks),
+    )
+
+
 def dataset(message: Any) -> models.Dataset:
     return models.Dataset(
-        **_copy(message, "name state"),
+        **_copy(message, "name state description"),
+        columns=tuple((each.name, each.type) for each in message.columns),
+        observations=tuple(map(_observation, message.observations)),
+        calendar=tuple((date.fromisoformat(day.date), day.state) for day in message.calendar),
         updates=tuple(map(_dataset_update, message.updates)),
         max_age=_duration(message.max_age) if message.HasField("max_age") else None,
         producers=tuple(message.producers),

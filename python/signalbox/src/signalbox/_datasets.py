@@ -45,6 +45,21 @@ def _ends(window: Window) -> list[str]:
     return [end.isoformat() if isinstance(end, date) else str(end) for end in ends]
 
 
+def _window_fields(window: Window | None) -> dict[str, str]:
+    try:
+        start, end = ("", "") if window is None else _ends(window)
+    except (ValueError, OverflowError):
+        raise InvalidRequest(
+            "SB-DATASET-400", f"window must be a date or a pair (start, end), not {window!r}"
+        ) from None
+    return {"window_start": start, "window_end": end}
+
+
+def release(link: Link, job: str, window: Window | None, force: bool) -> Steps[list[str]]:
+    request = {"job": job, "force": force, **_window_fields(window)}
+    return list((yield from link.call("DatasetService/ReleaseWaits", request)).released)
+
+
 def update(
     link: Link,
     name: str,
@@ -52,16 +67,9 @@ def update(
     window: Window | None,
     request_id: str | None,
 ) -> Steps[list[str]]:
-    try:
-        start, end = ("", "") if window is None else _ends(window)
-    except (ValueError, OverflowError):
-        raise InvalidRequest(
-            "SB-DATASET-400", f"window must be a date or a pair (start, end), not {window!r}"
-        ) from None
     request = {
         "dataset": name,
-        "window_start": start,
-        "window_end": end,
+        **_window_fields(window),
         "fields": _requests.texts("fields", fields),
         "request_id": request_id or new_request_id(link),
     }

@@ -37,6 +37,7 @@ class BackfillOptions(TypedDict, total=False):
     go_on: bool
     downstream: bool
     before_start: bool
+    ignore_inputs: bool
     dry_run: bool
     request_id: str
 

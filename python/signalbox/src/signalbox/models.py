@@ -1,7 +1,7 @@
 """What the client's calls return. Times are in UTC."""
 
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 _FINAL_STATES = ("SUCCEEDED", "FAILED", "CANCELLED")
 
@@ -202,18 +202,48 @@ class DatasetUpdate:
     job: str
     task: str
     author: str
+    backfill: bool = False
+    """Its run is part of a backfill, or was triggered by one."""
+
+
+@dataclass(frozen=True)
+class CheckResult:
+    name: str
+    state: str
+    """PASSED, WARNING or FAILED."""
+    message: str
+
+
+@dataclass(frozen=True)
+class DatasetObservation:
+    """What one attempt has found out about a dataset."""
+
+    time: datetime | None
+    run: str
+    window: tuple[datetime, datetime] | None
+    rows: int | None
+    rows_written: int | None
+    checks: tuple[CheckResult, ...]
 
 
 @dataclass(frozen=True)
 class Dataset:
     name: str
     state: str
-    """EMPTY or UPDATED; with a maximum age also FRESH or STALE."""
+    """EMPTY or UPDATED; with a maximum age also FRESH or STALE. FAILING after a failed check."""
     updates: tuple[DatasetUpdate, ...]
     """The newest first."""
     max_age: timedelta | None
     producers: tuple[str, ...]
     consumers: tuple[str, ...]
+    description: str = ""
+    """This and the following fields are empty in a list of datasets."""
+    columns: tuple[tuple[str, str], ...] = ()
+    """Names and types."""
+    observations: tuple[DatasetObservation, ...] = ()
+    """The newest first."""
+    calendar: tuple[tuple[date, str], ...] = ()
+    """Each day is COMPLETE, PARTIAL, MISSING, OFF, ACTIVE or FAILED."""
 
 
 @dataclass(frozen=True)

@@ -26,6 +26,7 @@ __all__ = [
     "info",
     "param",
     "params",
+    "send",
     "set_output",
     "set_outputs",
     "tick",
@@ -159,13 +160,21 @@ def announce(
     fields: Mapping[str, object] | None = None,
     *,
     window: Window | dt.date | tuple[dt.date | str, dt.date | str] | None = None,
+    rows: int | None = None,
+    columns: Mapping[str, object] | None = None,
+    description: str | None = None,
 ) -> None:
     """Announces an update of a dataset, which is recorded if this task succeeds.
 
     `window` is one day, or a start and an exclusive end. The default is the run's window. Dates and
     times without a time zone are in UTC. This needs Signalbox 0.4.0 on the worker.
+
+    The dataset's page shows `rows`, `description` and `columns`, which maps names to types.
     """
+    types = None if columns is None else {str(name): str(kind) for name, kind in columns.items()}
+    details = {"rows": rows, "columns": types, "description": description}
     update: dict[str, object] = {"dataset": dataset, "fields": fields}
+    update.update({key: value for key, value in details.items() if value is not None})
     if isinstance(window, Window):
         window = (window.start, window.end)
     elif isinstance(window, dt.date) and not isinstance(window, dt.datetime):
@@ -175,6 +184,14 @@ def announce(
             raise TaskError(f"{window!r} is not a window; give a date, or a start and an end")
         update["window_start"], update["window_end"] = map(_with_zone, window)
     _append(_line("signalbox_update", update, typed=True))
+
+
+def send(event: str, id: str | int, fields: Mapping[str, object] | None = None) -> None:
+    """Sends an event if this task succeeds, together with its state.
+
+    The task must name the event in `sends`. A job starts one run for each id.
+    """
+    _append(_line("signalbox_event", {"event": event, "id": str(id), "fields": fields}, typed=True))
 
 
 def _with_zone(time: dt.date | str) -> dt.date | str:

@@ -6,9 +6,11 @@ import collections
 import datetime as dt
 import graphlib
 import hashlib
+import itertools
 import json
 import re
 import sys
+import textwrap
 import threading
 import time
 from pathlib import Path
@@ -19,6 +21,9 @@ from . import one_line
 _NAME_CHARS_MAX = 100
 _LINE_CHARS_MAX = 3_000
 _TABLES_PER_LINE = 10
+_COLUMNS_PER_LINE = 20
+_MESSAGE_CHARS_MAX = 200
+_DESCRIPTION_CHARS_MAX = 450
 # Appended to the fingerprint of a node with a warning, so that a retry counts it too.
 _WARNED = "w"
 _OF_ATTEMPT = ("SIGNALBOX_RUN", "SIGNALBOX_ATTEMPT_NUMBER", "SIGNALBOX_ASSETS")
@@ -108,34 +113,67 @@ def _name(node: Any) -> str:
     return re.sub(r"[^A-Za-z0-9_-]", "_", name)[:_NAME_CHARS_MAX]
 
 
-def print_tables(manifest: Any, succeeded: set[str]) -> None:
-    """Lists the tables that these nodes have built and read. The worker makes datasets of them."""
-    nodes = {**manifest.sources, **manifest.nodes}
-    own = {
-        key
-        for key, node in manifest.nodes.items()
-        if node.resource_type in ("model", "seed", "snapshot") and not node.is_ephemeral
-    }
-    tables = own.union(manifest.sources)
-    used, pending = set(succeeded), list(succeeded & nodes.keys())
-    while pending:
-        parents = (nodes.keys() & nodes[pending.pop()].depends_on_nodes) - used
-        used |= parents
-        pending += parents - tables
-    # A SQL task names a database only if it is not that of its connection.
-    databases = sorted(str(nodes[key].database) for key in own or tables)
-    usual = dict(collections.Counter(databases).most_common(1))
+class Tables:
+    """Lists a run's tables in the log. The worker makes datasets of them."""
 
-    def qualified(node: Any) -> str:
-        database = None if node.database in usual else node.database
+    def __init__(self, manifest: Any) -> None:
+        self._nodes = {**manifest.sources, **manifest.nodes}
+        self._own = {
+            key
+            for key, node in manifest.nodes.items()
+            if node.resource_type in ("model", "seed", "snapshot") and not node.is_ephemeral
+        }
+        self._all = self._own.union(manifest.sources)
+        # A SQL task names a database only if it is not that of its connection.
+        databases = sorted(str(self._nodes[key].database) for key in self._own or self._all)
+        self._usual = dict(collections.Counter(databases).most_common(1))
+
+    def _name(self, key: str) -> str:
+        node = self._nodes[key]
+        database = None if node.database in self._usual else node.database
         return ".".join(filter(None, (database, node.schema, node.identifier)))
 
-    built, read = succeeded & own, (used & tables) - succeeded
-    for verb, keys in (("read", read), ("built", built)):
-        names = sorted(qualified(nodes[key]) for key in keys)
-        for at in range(0, len(names), _TABLES_PER_LINE):
-            print(f"[dbt.tables] {verb} {json.dumps(names[at : at + _TABLES_PER_LINE])}")
-    print(f"[dbt.tables] total: {len(read)} read, {len(built)} built")
+    def print_use(self, succeeded: set[str]) -> None:
+        """Lists the tables that these nodes have built and read."""
+        nodes = self._nodes
+        used, pending = set(succeeded), list(succeeded & nodes.keys())
+        while pending:
+            parents = (nodes.keys() & nodes[pending.pop()].depends_on_nodes) - used
+            used |= parents
+            pending += parents - self._all
+        built, read = succeeded & self._own, (used & self._all) - succeeded
+        for verb, keys in (("read", read), ("built", built)):
+            names = sorted(map(self._name, keys))
+            for at in range(0, len(names), _TABLES_PER_LINE):
+                _print(verb, *names[at : at + _TABLES_PER_LINE])
+        print(f"[dbt.tables] total: {len(read)} read, {len(built)} built")
+
+    def print_test(self, key: str, status: str, message: object) -> None:
+        """Lists a test's result for its own table, or else for each table that it reads."""
+        test = self._nodes.get(key)
+        if test and test.resource_type == "test" and status != "skipped":
+            attached = getattr(test, "attached_node", None)
+            text = "" if status == "pass" else one_line(message or "")[:_MESSAGE_CHARS_MAX]
+            for table in sorted(self._all & ({attached} if attached else {*test.depends_on_nodes})):
+                _print("test", self._name(table), test.name[:_NAME_CHARS_MAX], status, text)
+
+    def print_details(self, key: str, rows: object) -> None:
+        """Lists the description, the documented columns and the written rows of a built table."""
+        if key not in self._own:
+            return
+        node, name = self._nodes[key], self._name(key)
+        if isinstance(rows, int) and rows >= 0:
+            _print("rows", name, str(rows))
+        if node.description:
+            text = " ".join(node.description.split())
+            _print("about", name, textwrap.shorten(text, _DESCRIPTION_CHARS_MAX))
+        columns = [(each.name, each.data_type or "") for each in node.columns.values()]
+        for at in range(0, len(columns), _COLUMNS_PER_LINE):
+            _print("columns", name, *itertools.chain(*columns[at : at + _COLUMNS_PER_LINE]))
+
+
+def _print(verb: str, *items: str) -> None:
+    print(f"[dbt.tables] {verb} {json.dumps(items)}")
 
 
 class Log:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from . import Options, Params, call, dbt_profile, one_line
-from .dbt_nodes import Log, Nodes, print_tables, state_of
+from .dbt_nodes import Log, Nodes, Tables, state_of
 
 _RESOURCE_TYPES = {
     "build": ("model", "seed", "snapshot", "test", "unit_test", "function"),
@@ -184,6 +184,11 @@ class _Invocation:
         results = {each.node.unique_id: each for each in outcome.result or ()}
         for key, result in results.items():
             self.log.finish(key, result)
+        tables = Tables(self.manifest)
+        for key in reused:
+            tables.print_test(key, "warn" if key in self.log.warned else "pass", "reused")
+        for key, result in results.items():
+            tables.print_test(key, str(result.status), result.message)
         failed = [key for key, each in results.items() if state_of(each.status) == "FAILED"]
         if failed:
             more = f" and {len(failed) - 1} more" if failed[1:] else ""
@@ -193,5 +198,9 @@ class _Invocation:
         if not results and not reused:
             _fail(f"dbt {self.command} selected no node; check the selection with dbt list")
         built = [key for key, each in results.items() if state_of(each.status) == "SUCCEEDED"]
-        print_tables(self.manifest, {*built, *reused})
+        for key in built:
+            tables.print_details(key, results[key].adapter_response.get("rows_affected"))
+        for key in reused:
+            tables.print_details(key, None)
+        tables.print_use({*built, *reused})
         call.write_outputs({"nodes": len(results) + len(reused), "warnings": len(self.log.warned)})

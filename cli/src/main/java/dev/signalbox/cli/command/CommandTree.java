@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command;
 
+import dev.signalbox.cli.command.job.ReleaseCommand;
 import dev.signalbox.cli.command.admin.AlertsCommand;
 import dev.signalbox.cli.command.admin.ArmadaCommand;
 import dev.signalbox.cli.command.admin.BackupCommand;
@@ -116,7 +117,7 @@ final class CommandTree {
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
     commands.put("ui", UiCommand::new);
-    commands.put("job", JobCommand::new);
+    commands.put("job", context -> new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)));
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);
     commands.put("event", EventCommand::new);

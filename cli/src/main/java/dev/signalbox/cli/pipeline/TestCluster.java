@@ -1,5 +1,9 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.dataset.OffTimes;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.submission.TaskEvent;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.alert.AlertChannel;
@@ -10,7 +14,6 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -188,7 +191,7 @@ final class TestCluster {
       step(next());
     }
     if (testedRun == null) {
-      List<String> reasons = DatasetTriggers.reasons(state, testedJob);
+      List<String> reasons = new TriggerReasons(state, state.jobs().get(testedJob).orElseThrow(), _ -> true).all();
       throw new IllegalArgumentException(
           "the updates did not start "
               + testedJob
@@ -293,6 +296,7 @@ final class TestCluster {
       wanting.forEach(this::findTicks);
       wanting = state.plans().wanting(PLANS_MAX);
     }
+    findOffTimes();
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {
       apply(new ClusterCommand.PassTime());
     }
@@ -305,6 +309,14 @@ final class TestCluster {
     } while (assigned && state.placeable());
     starting.forEach(key -> apply(new AttemptCommand.ReportStarted(key, nowMs)));
     starting.clear();
+  }
+
+  private void findOffTimes() {
+    while (state.datasets().incompleteOffTimes().findAny().isPresent()) {
+      OffTimes known = state.datasets().incompleteOffTimes().findFirst().orElseThrow();
+      RegisteredJob job = state.jobs().get(known.name()).orElseThrow();
+      require(new ChangeDatasets(new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
+    }
   }
 
   private void findTicks(Plan plan) {
@@ -387,7 +399,7 @@ final class TestCluster {
         run.taskSpec(task).isApproval() && result != AttemptState.LOST
             ? new AnswerApproval(
                 run.id(), key.task(), result == AttemptState.SUCCEEDED, end.values(), "test", "")
-            : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0);
+            : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0).sending(TaskEvent.in(end.values()));
     end(key, report, end.afterMs());
   }
 

@@ -1,5 +1,9 @@
 package dev.signalbox.cli.render;
 
+import java.util.ArrayList;
+import java.util.Locale;
+import dev.signalbox.api.v1.DatasetObservation;
+import dev.signalbox.api.v1.DatasetDay;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.RunDatasets;
@@ -44,13 +48,44 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
           fields(update));
     }
     return JobText.detail("dataset", dataset.getName())
+        + JobText.detail("description", Cells.printable(dataset.getDescription()))
         + JobText.detail("state", dataset.getState())
         + JobText.detail(
             "maximum age",
             dataset.hasMaxAge() ? Spans.text(Times.duration(dataset.getMaxAge()).toMillis()) : "")
         + JobText.detail("producers", String.join(", ", dataset.getProducersList()))
         + JobText.detail("consumers", String.join(", ", dataset.getConsumersList()))
+        + JobText.detail("columns", dataset.getColumnsList().stream().map(column -> Cells.printable((column.getName() + " " + column.getType()).strip())).collect(Collectors.joining(", ")))
+        + JobText.detail("rows", dataset.getObservationsList().stream().filter(DatasetObservation::hasRows).findFirst().map(each -> Long.toString(each.getRows())).orElse(""))
+        + JobText.detail("checks", checks(dataset))
+        + JobText.detail("gaps", gaps(dataset.getCalendarList()))
         + (dataset.getUpdatesCount() == 0 ? "" : "\n" + table.text(terminal));
+  }
+
+  /** The latest results, one on each line. */
+  private static String checks(DatasetInfo dataset) {
+    return dataset.getObservationsList().stream()
+        .filter(each -> each.getChecksCount() > 0)
+        .limit(1)
+        .flatMap(each -> each.getChecksList().stream())
+        .map(check -> Cells.printable(check.getState() + " " + check.getName() + prefixed(": ", check.getMessage())))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** The ranges of days that are not complete, the latest first. */
+  private static String gaps(List<DatasetDay> days) {
+    List<String> ranges = new ArrayList<>();
+    int first = 0;
+    for (int at = 0; at < days.size(); at++) {
+      String state = days.get(at).getState();
+      if (at + 1 == days.size() || !days.get(at + 1).getState().equals(state)) {
+        if (!List.of("COMPLETE", "OFF").contains(state)) {
+          ranges.addFirst(days.get(first).getDate() + (at == first ? "" : " to " + days.get(at).getDate()) + " " + state.toLowerCase(Locale.ROOT));
+        }
+        first = at + 1;
+      }
+    }
+    return names(ranges);
   }
 
   /** The latest updates that started a run, and what its failure blocks. May be empty. */
@@ -96,7 +131,7 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
   private static String producer(DatasetUpdateInfo update) {
     return update.getRun().isEmpty()
         ? Cells.printable(update.getAuthor())
-        : update.getJob() + " " + update.getRun() + "/" + update.getTask();
+        : update.getJob() + " " + update.getRun() + prefixed("/", update.getTask()) + (update.getBackfill() ? " (backfill)" : "");
   }
 
   private static String fields(DatasetUpdateInfo update) {

@@ -39,7 +39,7 @@ public record Style(boolean on) {
   public String state(String state, String text) {
     return switch (state) {
       case "SUCCEEDED", "FRESH", "UPDATED" -> green(text);
-      case "FAILED", "LOST", "TIMED_OUT", "STALE" -> red(text);
+      case "FAILED", "LOST", "TIMED_OUT", "STALE", "FAILING" -> red(text);
       case "CANCELLED" -> yellow(text);
       case "RUNNING", "ASSIGNED" -> cyan(text);
       default -> dim(text);

@@ -2,7 +2,6 @@ package dev.signalbox.core.alert;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
@@ -30,16 +29,7 @@ public record AlertChannel(
 
   /** The channel without the events that a feature level cannot store. */
   public AlertChannel at(FeatureLevel level) {
-    return level.has(Feature.APPROVALS)
-        ? this
-        : new AlertChannel(
-            name,
-            on.stream()
-                .filter(event -> event != AlertEvent.APPROVAL && event != AlertEvent.STALE)
-                .toList(),
-            namespaces,
-            everyRun,
-            everyMs);
+    return new AlertChannel(name, on.stream().filter(event -> event.feature().map(level::has).orElse(true)).toList(), namespaces, everyRun, everyMs);
   }
 
   /** Servers belong to no namespace, so only a channel for all namespaces reports them. */

@@ -1,5 +1,8 @@
 package dev.signalbox.core.attempt;
 
+import dev.signalbox.core.codec.Extensions;
+import java.util.Optional;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.dataset.DatasetReport;
@@ -105,28 +108,57 @@ public sealed interface AttemptCommand extends Command {
    * @param random 0 to 1, for the jitter of a retry
    */
   record ReportEnded(
-      AttemptKey key, Outcome outcome, long startedMs, double random, DatasetReport datasets)
+      AttemptKey key, Outcome outcome, long startedMs, double random, DatasetReport datasets, List<TaskEvent> events)
       implements AttemptCommand {
     private static final int TAG = 5;
     private static final int WITH_DATASETS = 46;
 
+    private static final Extensions.Schema FIELDS = new Extensions.Schema();
+    private static final Extensions.Field EVENTS = FIELDS.field(1, Feature.TASK_EVENTS);
+
+    public ReportEnded {
+      events = List.copyOf(events);
+    }
+
     public ReportEnded(AttemptKey key, Outcome outcome, long startedMs, double random) {
-      this(key, outcome, startedMs, random, DatasetReport.NONE);
+      this(key, outcome, startedMs, random, DatasetReport.NONE, List.of());
+    }
+
+    public ReportEnded with(Outcome other, DatasetReport report) {
+      return new ReportEnded(key, other, startedMs, random, report, events);
+    }
+
+    public ReportEnded sending(List<TaskEvent> others) {
+      return new ReportEnded(key, outcome, startedMs, random, datasets, others);
     }
 
     /** A copy without the output size, for a cluster or server below feature level 4. */
     public ReportEnded withoutOutputBytes() {
-      return new ReportEnded(key, outcome.withOutputBytes(0), startedMs, random, datasets);
+      return with(outcome.withOutputBytes(0), datasets);
     }
 
     @Override
     public void write(ByteWriter out) {
-      RunCodec.writeOutcome(
-          outcome, writeKey(key, out.u8(datasets.isNone() ? TAG : WITH_DATASETS)));
+      out.u8(datasets.isNone() ? TAG : WITH_DATASETS);
+      if (!events.isEmpty()) {
+        new Extensions().put(EVENTS, value -> value.list(events, TaskEvent::write)).write(out);
+      }
+      RunCodec.writeOutcome(outcome, writeKey(key, out));
       out.varint(startedMs).f64(random);
       if (!datasets.isNone()) {
         datasets.write(out);
       }
+    }
+
+    private static ReportEnded read(int tag, ByteReader in) {
+      Optional<ByteReader> events = Extensions.read(in, FIELDS).get(EVENTS);
+      return new ReportEnded(
+          readKey(in),
+          RunCodec.readOutcome(in),
+          in.varint(),
+          in.f64(),
+          tag == TAG ? DatasetReport.NONE : DatasetReport.read(in),
+          events.map(value -> value.list(TaskEvent::read)).orElse(List.of()));
     }
   }
 
@@ -161,13 +193,7 @@ public sealed interface AttemptCommand extends Command {
       case ReportWaiting.TAG -> new ReportWaiting(readKey(in), in.string());
       case ReportChildren.TAG -> new ReportChildren(readKey(in), ChildTask.read(in));
       case ReportStarted.TAG -> new ReportStarted(readKey(in), in.varint());
-      case ReportEnded.TAG, ReportEnded.WITH_DATASETS ->
-          new ReportEnded(
-              readKey(in),
-              RunCodec.readOutcome(in),
-              in.varint(),
-              in.f64(),
-              tag == ReportEnded.TAG ? DatasetReport.NONE : DatasetReport.read(in));
+      case ReportEnded.TAG, ReportEnded.WITH_DATASETS -> ReportEnded.read(tag, in);
       case LoseWorker.TAG, LoseWorker.HANDING_OVER ->
           new LoseWorker(new WorkerId(in.string()), in.f64(), tag != LoseWorker.TAG);
       default -> null;

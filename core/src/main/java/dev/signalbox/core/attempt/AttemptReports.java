@@ -1,5 +1,6 @@
 package dev.signalbox.core.attempt;
 
+import dev.signalbox.core.submission.TaskEvents;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Effect;
@@ -106,7 +107,9 @@ public final class AttemptReports {
     }
     Run run = step.state().run(key.run()).orElseThrow();
     Outcome checked = TaskStateDecisions.checked(step.state(), run, task, report.outcome());
-    rules.attemptEnded(
+    checked = TaskEvents.send(step, run, task, report.events(), checked);
+    // The runs of the events may have changed this one, such as by replacing it.
+    step.rulesOf(key.run()).attemptEnded(
         task, checked.withOutputBytes(report.outcome().outputBytes()), report.random());
     return step.accepted(key.run());
   }

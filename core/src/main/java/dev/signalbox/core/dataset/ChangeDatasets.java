@@ -5,7 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Announces an update, deletes a dataset, or discards the pending updates of a job. */
+/** The command for each {@link DatasetRequest}. */
 public record ChangeDatasets(DatasetRequest request) implements Command {
   private static final int TAG = 45;
 

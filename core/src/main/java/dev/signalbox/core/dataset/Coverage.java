@@ -26,16 +26,24 @@ public record Coverage(List<Series> series, long wholeMs) {
   public record Series(DataWindow first, long count) {
     DataWindow.Range range(long unitMs) {
       return new DataWindow.Range(
-          first.range(unitMs).from(), first.shifted(count - 1).range(unitMs).to());
+          first.range(unitMs).from(), last().range(unitMs).to());
     }
 
     boolean isFollowedBy(Series next) {
       return first.shifted(count).equals(next.first);
     }
 
+    DataWindow last() {
+      return first.shifted(count - 1);
+    }
+
     /** Its windows around the start of another one. */
     Stream<DataWindow> near(DataWindow other) {
-      long index = Math.floorDiv(other.tick().fromMs() - first.tick().fromMs(), first.lengthMs());
+      return near(other.tick().fromMs());
+    }
+
+    Stream<DataWindow> near(long timeMs) {
+      long index = Math.floorDiv(timeMs - first.tick().fromMs(), first.lengthMs());
       return (index < -1 || index > count)
           ? Stream.empty()
           : LongStream.rangeClosed(Math.max(0, index - 1), Math.min(count - 1, index + 1))
@@ -49,9 +57,44 @@ public record Coverage(List<Series> series, long wholeMs) {
 
   /** Whether the dataset has all data of the window. */
   public boolean covers(DataWindow window) {
+    return covers(window, List.of());
+  }
+
+  /** The same, if times that all of these schedules leave out are not gaps. */
+  boolean covers(DataWindow window, List<OffTimes> schedules) {
     return (wholeMs > 0 && wholeMs >= window.completeMs())
-        || coveredUntil(window, window.unitMs()) >= window.range(window.unitMs()).to()
-        || firstGapMs(window) >= window.tick().toMs();
+        || coveredUntil(window, window.unitMs(), schedules) >= window.range(window.unitMs()).to()
+        || firstGapMs(window, schedules) >= window.tick().toMs();
+  }
+
+  /** Whether it has a window that ends after this one. */
+  boolean hasLater(DataWindow window) {
+    return series.stream().anyMatch(each -> window.endsBefore(each.last()));
+  }
+
+  /** The same without the series that have not started at this time, such as a mistyped year. */
+  boolean hasLaterBefore(DataWindow window, long nowMs) {
+    return series.stream().anyMatch(each -> each.first().tick().fromMs() <= nowMs && window.endsBefore(each.last()));
+  }
+
+  /** Whether its data reaches the end of the window that follows this one. */
+  boolean reachesNext(DataWindow window) {
+    return series.stream().anyMatch(each -> !each.last().endsBefore(window.shifted(1)));
+  }
+
+  /** The window with its ends moved to those of its neighbors here, so that they are contiguous. */
+  DataWindow align(DataWindow window) {
+    DataWindow aligned = window;
+    for (Series each : series) {
+      for (DataWindow neighbor :
+          Stream.concat(each.near(window), each.near(window.tick().toMs())).toList()) {
+        if (neighbor.matches(window)) {
+          return neighbor;
+        }
+        aligned = aligned.alignedWith(neighbor);
+      }
+    }
+    return aligned;
   }
 
   /**
@@ -71,30 +114,50 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   /** The first time from the window's start that no update has in its window. */
-  long firstGapMs(DataWindow window) {
-    return coveredUntil(window, 1);
+  long firstGapMs(DataWindow window, List<OffTimes> schedules) {
+    return coveredUntil(window, 1, schedules);
   }
 
-  private long coveredUntil(DataWindow window, long unitMs) {
+  private long coveredUntil(DataWindow window, long unitMs, List<OffTimes> schedules) {
     long until = window.range(unitMs).from();
+    long end = window.range(unitMs).to();
     for (Series each : series) {
       DataWindow.Range range = each.range(unitMs);
-      if ((unitMs == 1 || each.first().unitMs() == unitMs) && range.from() <= until) {
-        until = Math.max(until, range.to());
+      if (until < end && (unitMs == 1 || each.first().unitMs() == unitMs) && range.to() > until) {
+        until = range.from() > until ? OffTimes.skip(schedules, until, unitMs) : until;
+        until = range.from() <= until ? Math.max(until, range.to()) : until;
       }
     }
-    return until;
+    return OffTimes.skip(schedules, until, unitMs);
+  }
+
+  /** The shortest of its windows that is or includes this one. */
+  Optional<DataWindow> enclosing(DataWindow window) {
+    return shortest(window, 0);
+  }
+
+  /** The window around this one that continues the nearest series of days, or of parts of days. */
+  Optional<DataWindow> projected(DataWindow window) {
+    long startMs = window.tick().fromMs();
+    return series.stream()
+        .filter(each -> DataWindow.DAY_MS % each.first().lengthMs() == 0)
+        .flatMap(each -> Stream.of(each.first(), each.last()))
+        .min(Comparator.comparingLong(each -> Math.abs(each.tick().fromMs() - startMs)))
+        .map(near -> near.shifted(Math.floorDiv(startMs - near.tick().fromMs(), near.lengthMs())))
+        .filter(each -> each.includes(window));
   }
 
   /** The shortest of its windows that includes this one, if that is longer. Otherwise this one. */
   DataWindow widen(DataWindow window) {
+    return shortest(window, window.lengthMs()).filter(each -> !window.includes(each)).orElse(window);
+  }
+
+  private Optional<DataWindow> shortest(DataWindow window, long lengthMsMin) {
     return series.stream()
-        .filter(each -> each.first().lengthMs() >= window.lengthMs())
+        .filter(each -> each.first().lengthMs() >= lengthMsMin)
         .flatMap(each -> each.near(window))
         .filter(each -> each.includes(window))
-        .min(Comparator.comparingLong(DataWindow::lengthMs))
-        .filter(each -> !window.includes(each))
-        .orElse(window);
+        .min(Comparator.comparingLong(DataWindow::lengthMs));
   }
 
   Coverage with(@Nullable DataWindow window, long timeMs) {
@@ -134,14 +197,6 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   static Coverage read(ByteReader in) {
-    return new Coverage(
-        in.list(
-            from ->
-                new Series(
-                    DataWindow.read(from)
-                        .orElseThrow(
-                            () -> new ByteReader.MalformedException("a series without a window")),
-                    from.varint())),
-        in.varint());
+    return new Coverage(in.list(from -> new Series(DataWindow.readPresent(from), from.varint())), in.varint());
   }
 }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.dataset;
 
+import java.util.Comparator;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.time.LocalDate;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.schedule.Tick;
@@ -22,11 +26,35 @@ import org.jspecify.annotations.Nullable;
  */
 public record DataWindow(Tick tick) {
   private static final long HOUR_MS = 3_600_000;
-  private static final long DAY_MS = 24 * HOUR_MS;
+  static final long DAY_MS = 24 * HOUR_MS;
   private static final int YEAR_MAX = 9_999;
+
+  /** By start and then by all other fields. No window comes first. */
+  static final Comparator<@Nullable DataWindow> ORDER =
+      Comparator.nullsFirst(
+          Comparator.comparing(
+              DataWindow::tick,
+              Comparator.comparingLong(Tick::fromMs)
+                  .thenComparingLong(Tick::toMs)
+                  .thenComparingLong(Tick::timeMs)
+                  .thenComparingInt(Tick::offsetSeconds)
+                  .thenComparingInt(Tick::fromOffset)
+                  .thenComparingInt(Tick::toOffset)));
+
+  /**
+   * Chooses among windows about the same data: the longest, and of those the one that ends earliest
+   * in its day or hour. Only that one is complete when all of them are.
+   */
+  static final Comparator<DataWindow> PREFERRED =
+      Comparator.comparingLong((DataWindow each) -> -each.range(each.unitMs()).length() * each.unitMs())
+          .thenComparingLong(each -> each.tick.toMs() - each.range(each.unitMs()).to() * each.unitMs())
+          .thenComparing(ORDER);
 
   /** A half-open interval in the coordinates of a comparison. */
   record Range(long from, long to) {
+    /** Includes every window, and leaves room for arithmetic. */
+    static final Range ALL = new Range(Long.MIN_VALUE / 4, Long.MAX_VALUE / 4);
+
     long length() {
       return to - from;
     }
@@ -61,6 +89,23 @@ public record DataWindow(Tick tick) {
             at.getOffset().getTotalSeconds(),
             from.getOffset().getTotalSeconds(),
             to.getOffset().getTotalSeconds()));
+  }
+
+  /** The window of a run with these parameters. A {@code window_date} alone means that day. */
+  public static Optional<DataWindow> ofRun(Map<String, String> params, FeatureLevel level) {
+    return of(params)
+        .or(
+            () ->
+                Optional.ofNullable(params.get("window_date"))
+                    .filter(date -> level.has(Feature.READINESS) && Times.isDay(date))
+                    .map(DataWindow::time)
+                    .map(start -> ofDay(start.toLocalDate(), 0)));
+  }
+
+  /** A calendar day at a fixed offset from UTC. */
+  public static DataWindow ofDay(LocalDate day, int offsetSeconds) {
+    long fromMs = day.toEpochDay() * DAY_MS - 1_000L * offsetSeconds;
+    return new DataWindow(new Tick(fromMs + DAY_MS, fromMs, offsetSeconds));
   }
 
   /**
@@ -143,6 +188,37 @@ public record DataWindow(Tick tick) {
         || (part.length() < own.length() && own.from() <= part.from() && part.from() < own.to());
   }
 
+  /** Whether both are about the same days, hours or times. */
+  public boolean matches(DataWindow other) {
+    return range(unitMsWith(other)).equals(other.range(unitMsWith(other)));
+  }
+
+  boolean endsBefore(DataWindow other) {
+    return range(unitMsWith(other)).to() < other.range(unitMsWith(other)).to();
+  }
+
+  /** Moves each end to an end of the neighbor that is on the same date or in the same hour. */
+  DataWindow alignedWith(DataWindow neighbor) {
+    long unitMs = unitMsWith(neighbor);
+    Range own = range(unitMs);
+    Range other = neighbor.range(unitMs);
+    Tick near = neighbor.tick;
+    if (own.equals(other)) {
+      return neighbor;
+    }
+    boolean follows = own.from() == other.to();
+    boolean precedes = own.to() == other.from();
+    return of(new Tick(
+            tick.timeMs(),
+            follows ? near.toMs() : tick.fromMs(),
+            precedes ? near.fromMs() : tick.toMs(),
+            tick.offsetSeconds(),
+            follows ? near.toOffset() : tick.fromOffset(),
+            precedes ? near.fromOffset() : tick.toOffset()))
+        .filter(this::matches)
+        .orElse(this);
+  }
+
   public boolean overlaps(DataWindow other) {
     Range own = range(unitMsWith(other));
     Range part = other.range(unitMsWith(other));
@@ -173,6 +249,10 @@ public record DataWindow(Tick tick) {
           .zigzag(tick.fromOffset())
           .zigzag(tick.toOffset());
     }
+  }
+
+  static DataWindow readPresent(ByteReader in) {
+    return read(in).orElseThrow(() -> new ByteReader.MalformedException("a missing window"));
   }
 
   public static Optional<DataWindow> read(ByteReader in) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import java.util.function.Function;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
@@ -8,9 +9,11 @@ import java.util.List;
  * A dataset that has been updated.
  *
  * @param updates the latest ones, oldest first
+ * @param freshMs the time of the last update that was not for an earlier window than the newest
  */
-public record Dataset(List<DatasetUpdate> updates, Coverage coverage) implements DatasetRecord {
+public record Dataset(List<DatasetUpdate> updates, Coverage coverage, long freshMs) implements DatasetRecord {
   static final int KIND = 1;
+  static final int WITH_FRESH_TIME = 8;
 
   public Dataset {
     updates = List.copyOf(updates);
@@ -36,12 +39,17 @@ public record Dataset(List<DatasetUpdate> updates, Coverage coverage) implements
     return bytes;
   }
 
-  @Override
-  public void write(ByteWriter out) {
-    coverage.write(out.u8(KIND).list(updates, DatasetUpdate::write));
+  void write(ByteWriter out) {
+    boolean plain = freshMs == last().timeMs();
+    coverage.write(out.u8(plain ? KIND : WITH_FRESH_TIME).list(updates, DatasetUpdate::write));
+    if (!plain) {
+      out.varint(freshMs);
+    }
   }
 
-  static Dataset read(ByteReader in) {
-    return new Dataset(in.list(DatasetUpdate::read), Coverage.read(in));
+  static Dataset read(ByteReader in, int kind, Function<ByteReader, DatasetUpdate> update) {
+    List<DatasetUpdate> updates = in.list(update);
+    Coverage coverage = Coverage.read(in);
+    return new Dataset(updates, coverage, kind == KIND && !updates.isEmpty() ? updates.getLast().timeMs() : in.varint());
   }
 }

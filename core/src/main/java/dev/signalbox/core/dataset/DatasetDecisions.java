@@ -1,5 +1,13 @@
 package dev.signalbox.core.dataset;
 
+import java.util.ArrayList;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import java.util.Map;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
@@ -29,12 +37,23 @@ public final class DatasetDecisions {
       case DatasetRequest.Announce announce -> {
         return announce(step, announce);
       }
-      case DatasetRequest.Delete(String name) ->
-          datasets.get(name).ifPresent(old -> DatasetsChanged.remove(step, old));
+      case DatasetRequest.Delete(String name) -> forget(step, name);
       case DatasetRequest.Discard(String job) ->
-          DatasetsChanged.store(step, datasets.inbox(job).without(_ -> true).withNotice(""));
+          DatasetsChanged.store(step, datasets.inbox(job).with(Inbox.Entries.NONE).withNotice(""));
+      case DatasetRequest.Release release -> {
+        return BlockedWaits.release(step, release);
+      }
+      case DatasetRequest.RecordOffTimes found -> OffTimes.found(step, found);
     }
     return step.accepted();
+  }
+
+  private static void forget(Step<? extends DatasetView> step, String name) {
+    Datasets datasets = step.state().datasets();
+    List<DatasetRecord> records = new ArrayList<>(datasets.holds().begunOn(name, null).filter(Hold::hasFailed).toList());
+    datasets.get(name).ifPresent(records::add);
+    datasets.profile(name).ifPresent(records::add);
+    records.forEach(old -> DatasetsChanged.remove(step, old));
   }
 
   /** A duplicate request gets {@link Decision.Existing} with the update's number as the run id. */
@@ -57,20 +76,27 @@ public final class DatasetDecisions {
       return Step.rejected(Decision.Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
     }
     Requests.expire(step);
+    Coverage before = state.datasets().coverage(request.content().dataset());
     DatasetUpdate update =
-        record(
-            step, request.content(), new DatasetUpdate.Producer(0, "", "", request.author(), id));
+        record(step, request.content(), new DatasetUpdate.Producer(0, "", "", request.author(), id, false)).last();
     if (!id.isEmpty()) {
       step.emit(new RequestEvent.RequestRecorded(id, key, update.number(), hash));
     }
-    DatasetTriggers.deliver(step, update, null);
+    Deliveries.deliver(step, update, null, before);
     return step.accepted();
   }
 
   /** Records the datasets that a successful attempt reported, before its task ends. */
   public static void reported(
       Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
-    report.updates().forEach(content -> produce(step, run, task, content));
+    var holds = new HoldDecisions(step, run);
+    for (Announcement content : report.updates()) {
+      produce(step, run, task, content);
+      holds.announced(task, TaskDatasets.fullName(run, task, content.dataset()));
+    }
+    if (!report.updates().isEmpty()) {
+      holds.progressed();
+    }
     String job = TaskDatasets.job(run, task);
     int version = TaskDatasets.version(run, task);
     ReportedUse before =
@@ -87,18 +113,40 @@ public final class DatasetDecisions {
     }
   }
 
-  /** Updates the task's datasets, except those that its last attempt has reported. */
-  public static void taskEnded(
+  /**
+   * Updates the task's datasets, except those that its last attempt has reported.
+   *
+   * @return the names of the updated datasets, without a namespace
+   */
+  public static List<String> taskEnded(
       Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
     if (DatasetUse.of(run.taskSpec(task)).isNone()) {
-      return;
+      return List.of();
     }
-    TaskDatasets.produces(run, task).forEach(name -> DatasetTriggers.recheck(step, name));
-    for (String name : TaskDatasets.producedAtEnd(run, task)) {
-      if (report.updates().stream().noneMatch(update -> update.dataset().equals(name))) {
-        produce(step, run, task, Announcement.of(name));
-      }
+    FeatureLevel level = step.state().level();
+    if (!level.has(Feature.READINESS)) {
+      TaskDatasets.produces(run, task).forEach(name -> Level4Waits.recheck(step, name));
     }
+    List<String> names =
+        TaskDatasets.producedAtEnd(run, task, level).stream()
+            .filter(name -> report.updates().stream().noneMatch(update -> update.dataset().equals(name)))
+            .toList();
+    names.forEach(name -> produce(step, run, task, Announcement.of(name)));
+    if (!names.isEmpty()) {
+      new HoldDecisions(step, run).progressed();
+    }
+    return names;
+  }
+
+  /** Updates the datasets of the task that has started this run without waiting for it. */
+  public static List<String> produceDelegated(Step<? extends DatasetView> step, Run run) {
+    RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
+    if (delegated == null || run.state() != RunState.SUCCEEDED || run.submission().origin().scope() == Origin.Scope.PART) {
+      return List.of();
+    }
+    DataWindow window = DataWindow.ofRun(delegated.params(), step.state().level()).orElse(null);
+    delegated.datasets().forEach(name -> produce(step, run, "", new Announcement(name, window, Map.of())));
+    return delegated.datasets();
   }
 
   public static void runEnded(Step<? extends DatasetView> step, Run run) {
@@ -109,11 +157,9 @@ public final class DatasetDecisions {
     }
     boolean succeeded = run.state() == RunState.SUCCEEDED && origin.countsForJob();
     Inbox inbox = datasets.inbox(run.spec().name());
-    if (!inbox.started().isEmpty()) {
-      DatasetsChanged.store(
-          step,
-          inbox.afterEnd(
-              run.id().value(), DataWindow.of(run.submission().params()).orElse(null), succeeded));
+    if (!inbox.runs().started().isEmpty() || (inbox.size() > 0 && step.state().level().has(Feature.READINESS))) {
+      DataWindow window = DataWindow.of(run.submission().params()).orElse(null);
+      DatasetsChanged.store(step, inbox.with(inbox.runs().afterEnd(run.id().value(), window, succeeded)));
     }
     if (succeeded && origin.reuse() == null) {
       datasets
@@ -128,33 +174,47 @@ public final class DatasetDecisions {
     DataWindow window =
         own.window() != null
             ? own.window()
-            : DataWindow.of(TaskDatasets.params(run, task)).orElse(null);
-    var producer =
-        new DatasetUpdate.Producer(
-            run.id().value(), run.spec().name(), run.taskSpec(task).name(), "", "");
-    DatasetTriggers.deliver(
-        step,
-        record(
-            step,
-            new Announcement(TaskDatasets.fullName(run, task, own.dataset()), window, own.fields()),
-            producer),
-        run);
+            : DataWindow.ofRun(TaskDatasets.params(run, task), step.state().level()).orElse(null);
+    String name = TaskDatasets.fullName(run, task, own.dataset());
+    produce(step, run, run.taskSpec(task).name(), new Announcement(name, window, own.fields()));
   }
 
-  private static DatasetUpdate record(
+  private static void produce(Step<? extends DatasetView> step, Run run, String task, Announcement content) {
+    DatasetView state = step.state();
+    boolean current = state.level().has(Feature.READINESS);
+    Coverage before = state.datasets().coverage(content.dataset());
+    var producer =
+        new DatasetUpdate.Producer(run.id().value(), run.spec().name(), task, "", "", current && RunMetadata.followsBackfill(run));
+    Dataset dataset = record(step, content, producer);
+    if (current && run.submission().origin().version() > 0) {
+      state.jobs().get(run.spec().name()).ifPresent(job -> OffTimes.updated(step, job, dataset));
+    }
+    Deliveries.deliver(step, dataset.last(), run, before);
+  }
+
+  private static Dataset record(
       Step<? extends DatasetView> step, Announcement content, DatasetUpdate.Producer producer) {
     DatasetView state = step.state();
     if (state.datasets().get(content.dataset()).isEmpty()) {
       state
           .datasets()
           .surplus(state.jobs().datasets())
-          .ifPresent(old -> DatasetsChanged.remove(step, old));
+          .ifPresent(old -> forget(step, old.name()));
     }
-    Dataset dataset = state.datasets().updated(content, state.clockMs(), producer);
+    boolean current = state.level().has(Feature.READINESS);
+    DataWindow window = content.window();
+    boolean fresh = !current || window == null || !state.datasets().coverage(content.dataset()).hasLaterBefore(window, state.clockMs());
+    Dataset dataset = state.datasets().updated(content, state.clockMs(), producer, fresh);
     DatasetsChanged.store(step, dataset);
-    FreshnessAlerts.updated(step, dataset.name());
-    state.waitingFor(dataset.name()).forEach(step::checkWait);
-    return dataset.last();
+    if (fresh) {
+      FreshnessAlerts.updated(step, dataset.name());
+    }
+    if (current) {
+      HoldDecisions.updated(step, dataset.last());
+    } else {
+      state.waitingFor(dataset.name()).forEach(step::checkWait);
+    }
+    return dataset;
   }
 
   /** Updates the dataset state of a job that was changed, paused or deleted. */
@@ -184,7 +244,15 @@ public final class DatasetDecisions {
     }
     if (job == null) {
       datasets.reportedBy(name).ifPresent(old -> DatasetsChanged.remove(step, old));
+      if (!datasets.inbox(name).isEmpty() && step.state().level().has(Feature.READINESS)) {
+        DatasetsChanged.remove(step, datasets.inbox(name));
+      }
     }
+    Schedule schedule = job == null ? Schedule.NONE : job.schedule();
+    datasets
+        .offTimes(name)
+        .filter(_ -> !schedule.equals(before.get(name).orElseThrow().schedule()))
+        .ifPresent(old -> old.rescheduled(step, schedule));
     FreshnessAlerts.configure(step, name, earlier.freshness(), keys.freshness());
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.codec.Extensions;
+import java.util.Map;
+import java.util.TreeMap;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
@@ -10,15 +13,19 @@ import java.util.stream.Stream;
 
 /**
  * What an attempt has read and updated, as it reports at run time. The names have no namespace:
- * they get that of the task's job.
+ * they get that of the task's job. Only the observations count if the attempt has failed.
  */
-public record DatasetReport(List<String> reads, List<Announcement> updates) {
+public record DatasetReport(List<String> reads, List<Announcement> updates, List<Observation> observations) {
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field OBSERVATIONS = FIELDS.field(1, Feature.CHECKS);
+
   public static final DatasetReport NONE = new DatasetReport(List.of(), List.of());
 
   /** Throws an {@link IllegalArgumentException} with a message for users. */
   public DatasetReport {
     reads = List.copyOf(reads);
     updates = List.copyOf(updates);
+    observations = List.copyOf(observations);
     if (Math.max(reads.size(), updates.size()) > DatasetUse.NAMES_MAX) {
       throw new IllegalArgumentException(
           "a task reads and updates at most " + DatasetUse.NAMES_MAX + " datasets");
@@ -30,8 +37,24 @@ public record DatasetReport(List<String> reads, List<Announcement> updates) {
     }
   }
 
+  public DatasetReport(List<String> reads, List<Announcement> updates) {
+    this(reads, updates, List.of());
+  }
+
   public boolean isNone() {
-    return reads.isEmpty() && updates.isEmpty();
+    return !hasUse() && observations.isEmpty();
+  }
+
+  /** Whether the attempt has read or updated anything. */
+  public boolean hasUse() {
+    return !reads.isEmpty() || !updates.isEmpty();
+  }
+
+  /** With these observations in place of its own. Those of one dataset are merged. */
+  public DatasetReport with(List<Observation> others) {
+    Map<String, Observation> merged = new TreeMap<>();
+    others.forEach(each -> merged.merge(each.dataset(), each, Observation::and));
+    return new DatasetReport(reads, updates, List.copyOf(merged.values()));
   }
 
   public DatasetUse use() {
@@ -39,10 +62,14 @@ public record DatasetReport(List<String> reads, List<Announcement> updates) {
   }
 
   public void write(ByteWriter out) {
+    if (!observations.isEmpty()) {
+      new Extensions().put(OBSERVATIONS, value -> value.list(observations, Observation::write)).write(out);
+    }
     out.uses(Feature.DATASETS).strings(reads, reads.size()).list(updates, Announcement::write);
   }
 
   public static DatasetReport read(ByteReader in) {
-    return new DatasetReport(in.strings(), in.list(Announcement::read));
+    List<Observation> observations = Extensions.read(in, FIELDS).get(OBSERVATIONS).map(value -> value.list(Observation::read)).orElse(List.of());
+    return new DatasetReport(in.strings(), in.list(Announcement::read), observations);
   }
 }

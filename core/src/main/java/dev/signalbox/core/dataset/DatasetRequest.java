@@ -1,11 +1,13 @@
 package dev.signalbox.core.dataset;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 
-/** A change of datasets that a caller asks for. */
+/** A change of datasets that a caller or the leader asks for. */
 public sealed interface DatasetRequest {
   /**
    * Records an update.
@@ -24,6 +26,27 @@ public sealed interface DatasetRequest {
   /** Discards the updates that a job has not consumed. */
   record Discard(String job) implements DatasetRequest {}
 
+  /**
+   * Starts the job's runs that wait behind a failed run.
+   *
+   * @param window null for all windows
+   * @param force also those that wait for missing data or for other runs
+   */
+  record Release(String job, @Nullable DataWindow window, boolean force) implements DatasetRequest {}
+
+  /**
+   * The leader has continued the search for a job's {@link OffTimes}.
+   *
+   * @param afterMs where the search stood
+   * @param untilMs where it stands now
+   */
+  record RecordOffTimes(String job, int version, long afterMs, long untilMs, List<DataWindow> spans)
+      implements DatasetRequest {
+    public RecordOffTimes {
+      spans = List.copyOf(spans);
+    }
+  }
+
   default void write(ByteWriter out) {
     out.uses(Feature.DATASETS);
     switch (this) {
@@ -33,6 +56,12 @@ public sealed interface DatasetRequest {
       }
       case Delete c -> out.u8(2).string(c.dataset());
       case Discard c -> out.u8(3).string(c.job());
+      case Release c -> {
+        DataWindow.write(c.window(), out.uses(Feature.READINESS).u8(4).string(c.job()));
+        out.bool(c.force());
+      }
+      case RecordOffTimes c ->
+          out.uses(Feature.READINESS).u8(5).string(c.job()).varint(c.version()).zigzag(c.afterMs()).zigzag(c.untilMs()).list(c.spans(), DataWindow::write);
     }
   }
 
@@ -42,6 +71,8 @@ public sealed interface DatasetRequest {
       case 1 -> new Announce(Announcement.read(in), in.string(), in.string());
       case 2 -> new Delete(in.string());
       case 3 -> new Discard(in.string());
+      case 4 -> new Release(in.string(), DataWindow.read(in).orElse(null), in.bool());
+      case 5 -> new RecordOffTimes(in.string(), in.count(Integer.MAX_VALUE), in.zigzag(), in.zigzag(), in.list(DataWindow::readPresent));
       default -> throw new ByteReader.MalformedException("a dataset request of kind " + kind);
     };
   }

@@ -1,135 +1,134 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.machine.StateView;
-import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.registry.DatasetCondition;
-import dev.signalbox.core.registry.DatasetEdge;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.run.Cause;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunDetails;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.value.TimeZoneRules;
 import java.util.ArrayList;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.run.Cause;
 import java.util.Collection;
+import dev.signalbox.core.level.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Step;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.value.TimeZoneRules;
+import java.util.Iterator;
 /**
  * Starts the runs of jobs with datasets in {@code on}. One command both starts a run and removes
  * its updates from the inbox.
  */
 public final class DatasetTriggers {
-  private static final int REASONS_MAX = 10;
-
   private DatasetTriggers() {}
-
-  /** Adds an update to the inboxes of the jobs it triggers. The run is null if it is external. */
-  static void deliver(Step<? extends DatasetView> step, DatasetUpdate update, @Nullable Run run) {
-    DatasetView state = step.state();
-    List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
-    for (String name : state.lineage().jobsOf(update.dataset(), DatasetEdge.Kind.ON)) {
-      RegisteredJob job = state.jobs().get(name).orElseThrow();
-      // Even an update that starts no run can complete a window that other updates wait for.
-      Inbox inbox = state.datasets().inbox(name).withDue(true);
-      boolean own =
-          run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
-      if (!own && causes.contains(name)) {
-        inbox =
-            inbox.withNotice(
-                "ignored update "
-                    + update.number()
-                    + " of dataset "
-                    + update.dataset()
-                    + ", because this job's own run led to it");
-      } else if (!own && (run == null || RunMetadata.triggers(run))) {
-        DataWindow window = job.schedule().datasets().byWindow() ? update.content().window() : null;
-        inbox =
-            bounded(
-                step,
-                inbox.with(new Pending(update.dataset(), window, List.of(update), 1, causes)));
-      }
-      DatasetsChanged.store(step, inbox);
-    }
-  }
-
-  private static Inbox bounded(Step<? extends DatasetView> step, Inbox inbox) {
-    if (inbox.pending().size() <= Inbox.PENDING_MAX) {
-      return inbox;
-    }
-    String notice =
-        "has more than " + Inbox.PENDING_MAX + " pending windows, so the oldest are dropped";
-    if (!inbox.notice().equals(notice)) {
-      FreshnessAlerts.alert(step, AlertEvent.STALE, inbox.name(), notice);
-    }
-    return inbox.without(inbox.pending().getFirst()::equals).withNotice(notice);
-  }
 
   /**
    * Starts the job's next run, and returns whether it did. If the cluster has no capacity, the
    * inbox stays due.
    */
-  public static boolean startNext(Step<? extends DatasetView> step, String name) {
+  static boolean startNext(Step<? extends DatasetView> step, String name) {
     DatasetView state = step.state();
     RegisteredJob job = state.jobs().get(name).orElseThrow();
-    Inbox inbox = state.datasets().inbox(name);
-    Match match =
-        (job.paused() || isFull(job, inbox))
-            ? null
-            : Match.all(inbox, job.schedule().datasets().trigger(), state.datasets())
-                .filter(
-                    each ->
-                        each.missing().isEmpty()
-                            && !repeatsLiveRun(each, inbox)
-                            && !isBeingRewritten(state, each, inbox))
-                .findFirst()
-                .orElse(null);
-    if (match == null) {
-      DatasetsChanged.store(step, inbox.withDue(false));
+    Optional<Match> match = job.paused() || isFull(job, state.datasets().inbox(name)) ? Optional.empty() : nextReady(step, job);
+    if (match.isEmpty()) {
+      DatasetsChanged.store(step, state.datasets().inbox(name).withDue(false));
       return false;
     }
-    JobSpec spec = job.spec();
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX
-        || !state.hasQueue(spec.queue())
+        || !state.hasQueue(job.spec().queue())
         || state.lines().quotas().lacksForRun(name).isPresent()) {
       return false;
     }
-    DataWindow window = match.window();
-    RunDetails.Updates updates = match.updates(inbox);
-    var submission =
-        new Submission(
-            spec,
-            window == null ? Map.of() : window.tick().params(),
-            job.priority(),
-            0,
-            Cause.DATASET,
-            "",
-            Origin.ofVersion(job.latest().number()));
-    step.submit(
-        RunMetadata.inZone(
-            RunMetadata.startedByUpdates(submission, updates),
-            zoneOf(state, name, match, inbox),
-            state.level()),
-        run -> DatasetsChanged.store(step, inbox.afterStart(match, run.value())));
+    start(step, job, match.get());
     return true;
   }
 
+  /** Finds the first run that can start, and sets the entries before it aside. */
+  private static Optional<Match> nextReady(Step<? extends DatasetView> step, RegisteredJob job) {
+    DatasetView state = step.state();
+    Inbox inbox = state.datasets().inbox(job.name());
+    // The merged run comes first, because a run for one window would consume its updates.
+    Optional<Match> ready = Match.withoutWindow(job, inbox).filter(match -> isReleased(inbox, match) || isReady(step, job, match));
+    List<Inbox.Entry> setAside = new ArrayList<>();
+    for (Iterator<Inbox.Entry> open = inbox.open().iterator(); ready.isEmpty() && open.hasNext(); ) {
+      Inbox.Entry entry = open.next();
+      Match match = Match.of(state, job, entry);
+      if (liveRunFor(state, inbox, match).isPresent()) {
+        continue;
+      }
+      if (entry.status() == Inbox.Status.RELEASED || isReady(step, job, match)) {
+        ready = Optional.of(match);
+      } else if (state.level().has(Feature.READINESS)) {
+        setAside.add(
+            match.isComplete()
+                ? new Inbox.Entry(entry.order(), entry.pending(), Inbox.Status.HELD, match.window())
+                : entry.in(Inbox.Status.INCOMPLETE));
+      }
+    }
+    if (!setAside.isEmpty()) {
+      DatasetsChanged.store(step, state.datasets().inbox(job.name()).changed(setAside.stream()));
+    }
+    return ready;
+  }
+
+  private static boolean isReleased(Inbox inbox, Match match) {
+    return inbox.consumedBy(match).stream().anyMatch(entry -> entry.status() == Inbox.Status.RELEASED);
+  }
+
+  private static boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
+    DatasetView state = step.state();
+    if (!state.level().has(Feature.READINESS)) {
+      return match.isComplete() && !Level4Waits.isBeingRewritten(state, match, state.datasets().inbox(job.name()));
+    }
+    List<Blocker> blockers = Readiness.ofMatch(state, job, match);
+    BlockedWaits.alert(step, job.name(), blockers);
+    return blockers.isEmpty();
+  }
+
+  private static void start(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
+    DatasetView state = step.state();
+    Inbox inbox = state.datasets().inbox(job.name());
+    DataWindow window = match.window();
+    List<Inbox.Entry> entries = inbox.consumedBy(match);
+    List<Pending> consumed = entries.stream().map(Inbox.Entry::pending).toList();
+    Submission run =
+        RunMetadata.startedByUpdates(
+            new Submission(
+                job.spec(),
+                window == null ? Map.of() : window.tick().params(),
+                job.priority(),
+                0,
+                Cause.DATASET,
+                "",
+                Origin.ofVersion(job.latest().number())),
+            Match.updates(job.name(), consumed));
+    if (consumed.stream().allMatch(Pending::backfill)) {
+      run = RunMetadata.triggeredByBackfill(run);
+    } else if (window != null && state.level().has(Feature.READINESS) && isOutdated(state, inbox, match, window)) {
+      run = RunMetadata.outdated(run);
+    }
+    if (isReleased(inbox, match)) {
+      run = RunMetadata.released(run, BlockedWaits.describe(state, job.name(), Readiness.ofMatch(state, job, match)));
+    }
+    step.submit(
+        RunMetadata.inZone(run, zoneOf(state, job.name(), match, consumed), state.level()),
+        id -> DatasetsChanged.store(step, inbox.without(entries).with(inbox.runs().afterStart(id.value(), window, state.level()))));
+  }
+
+  /** Whether the job has run a later window, or has the data for one. */
+  private static boolean isOutdated(DatasetView state, Inbox inbox, Match match, DataWindow window) {
+    return inbox.runs().windows().hasLater(window)
+        || match.required().stream().allMatch(name -> state.datasets().coverage(name).reachesNext(window));
+  }
+
   /** The time zone of the job's schedule, or else of the scheduled job that set its window. */
-  private static Optional<TimeZoneRules> zoneOf(
-      DatasetView state, String job, Match match, Inbox inbox) {
+  private static Optional<TimeZoneRules> zoneOf(DatasetView state, String job, Match match, List<Pending> consumed) {
     List<String> producers =
-        inbox.pending().stream()
-            .filter(match::consumes)
-            .map(each -> each.updates().getLast().producer().job())
+        consumed.stream()
+            .flatMap(each -> each.updates().reversed().stream().limit(1))
+            .map(update -> update.producer().job())
             .toList();
     return Stream.of(List.of(job), producers, state.lineage().sourcesOf(match.required()))
         .flatMap(Collection::stream)
@@ -148,128 +147,30 @@ public final class DatasetTriggers {
     return job.isPresent();
   }
 
-  private static boolean isFull(RegisteredJob job, Inbox inbox) {
-    return inbox.live().size() >= Math.max(1, job.limits().atMost());
+  static boolean isFull(RegisteredJob job, Inbox inbox) {
+    return inbox.runs().live().size() >= Math.max(1, job.limits().atMost());
   }
 
-  /** Whether a run that has updated one input of a window has yet to update another. */
-  private static boolean isBeingRewritten(DatasetView state, Match match, Inbox inbox) {
-    if (match.window() == null || match.required().size() == 1) {
-      return false;
-    }
-    List<Pending> consumed = inbox.pending().stream().filter(match::consumes).toList();
-    List<String> unchanged = new ArrayList<>(match.required());
-    consumed.forEach(each -> unchanged.remove(each.dataset()));
-    return consumed.stream()
-        .flatMap(
-            each -> Stream.ofNullable(state.runs().get(each.updates().getLast().producer().run())))
-        .anyMatch(
-            run ->
-                IntStream.range(0, run.tasks().size())
-                    .anyMatch(
-                        task ->
-                            !run.task(task).state().terminal()
-                                && TaskDatasets.produces(run, task).anyMatch(unchanged::contains)));
-  }
-
-  /** Marks inboxes as due when a producer ends: a run may have waited for it, update or not. */
-  static void recheck(Step<? extends DatasetView> step, String dataset) {
-    step.state().lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
-        .map(step.state().datasets()::inbox)
-        .filter(inbox -> !inbox.due() && !inbox.pending().isEmpty())
-        .forEach(inbox -> DatasetsChanged.store(step, inbox.withDue(true)));
-  }
-
-  /** Whether a live run is in the match's window. Two such runs would write the same data. */
-  private static boolean repeatsLiveRun(Match match, Inbox inbox) {
+  /** A triggered or backfill run in the match's window. Two such runs would write the same data. */
+  static Optional<Long> liveRunFor(DatasetView state, Inbox inbox, Match match) {
     DataWindow window = match.window();
-    return window != null
-        && inbox.started().stream()
-            .anyMatch(
-                run -> !run.failed() && run.window() != null && window.includes(run.window()));
-  }
-
-  /** Why the job's trigger has not started a run. Only for the thread that applies commands. */
-  public static List<String> reasons(DatasetView state, String name) {
-    RegisteredJob job = state.jobs().get(name).orElseThrow();
-    return reasons(job, state.datasets(), state.lineage(), lackingRoom(state, job));
-  }
-
-  /**
-   * Explains why the job's trigger has not started another run. Empty if the job has no trigger.
-   * Any thread may call this.
-   *
-   * @param room the result of {@link #lackingRoom}
-   */
-  public static List<String> reasons(
-      RegisteredJob job, Datasets datasets, Lineage lineage, String room) {
-    DatasetCondition trigger = job.schedule().datasets().trigger();
-    Inbox inbox = datasets.inbox(job.name());
-    List<Match> matches = Match.all(inbox, trigger, datasets).distinct().toList();
-    if (matches.isEmpty() && !trigger.isNone()) {
-      matches = List.of(new Match(null, trigger.datasets(), trigger.datasets()));
-    }
-    List<String> reasons = new ArrayList<>();
-    if (matches.stream().anyMatch(match -> match.missing().isEmpty())) {
-      reasons.add("has pending updates, which wait for " + obstacle(job, inbox, room));
-    }
-    List<Match> incomplete = matches.stream().filter(match -> !match.missing().isEmpty()).toList();
-    incomplete.subList(Math.max(0, incomplete.size() - REASONS_MAX), incomplete.size()).stream()
-        .flatMap(
-            match ->
-                match.missing().stream()
-                    .map(
-                        name ->
-                            "waits for "
-                                + datasets.describe(name, match.window())
-                                + lineage.producedBy(name)))
-        .distinct()
-        .forEach(reasons::add);
-    if (incomplete.size() > REASONS_MAX) {
-      reasons.add(
-          "also waits for data of " + (incomplete.size() - REASONS_MAX) + " earlier windows");
-    }
-    if (!inbox.notice().isEmpty()) {
-      reasons.add(inbox.notice());
-    }
-    return reasons;
-  }
-
-  /** Describes the capacity that a due run of the job waits for. Requires the state's lock. */
-  public static String lackingRoom(DatasetView state, RegisteredJob job) {
-    return state.liveRuns() >= StateView.LIVE_RUNS_MAX
-        ? "room below the cluster's limit of live runs"
-        : state
-            .lines()
-            .quotas()
-            .lacksForRun(job.name())
-            .orElse("room in its queue " + job.spec().queue());
-  }
-
-  /** The first dataset that the job's pending updates wait for. Any thread may call this. */
-  public static Optional<String> waitsFor(RegisteredJob job, Datasets datasets, Lineage lineage) {
-    Inbox inbox = datasets.inbox(job.name());
-    return inbox.pending().isEmpty()
+    return window == null
         ? Optional.empty()
-        : Match.all(inbox, job.schedule().datasets().trigger(), datasets)
-            .flatMap(
-                match ->
-                    match.missing().stream()
-                        .map(
-                            name ->
-                                datasets.describe(name, match.window()) + lineage.producedBy(name)))
-            .findFirst();
+        : triggeredRunFor(inbox, window)
+            .or(
+                () ->
+                    state.backfills().live().stream()
+                        .filter(each -> each.job().equals(inbox.name()) && state.level().has(Feature.READINESS))
+                        .flatMap(each -> each.live().stream())
+                        .filter(ran -> DataWindow.of(ran.tick()).filter(window::includes).isPresent())
+                        .map(Backfill.Ran::run)
+                        .findFirst());
   }
 
-  private static String obstacle(RegisteredJob job, Inbox inbox, String room) {
-    if (job.paused()) {
-      return "the job to be resumed";
-    }
-    if (inbox.due()) {
-      return room;
-    }
-    return inbox.live().isEmpty()
-        ? "the other updates of the run that made them"
-        : "r" + inbox.live().getFirst().run() + " to end";
+  static Optional<Long> triggeredRunFor(Inbox inbox, DataWindow window) {
+    return inbox.runs().live().stream()
+        .filter(run -> run.window() != null && window.includes(run.window()))
+        .map(TriggeredRuns.Started::run)
+        .findFirst();
   }
 }

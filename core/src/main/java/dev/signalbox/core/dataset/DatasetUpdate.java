@@ -1,5 +1,7 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.text.JsonString;
@@ -14,6 +16,8 @@ import java.util.Map;
  * @param timeMs by the wall clock
  */
 public record DatasetUpdate(Announcement content, long number, long timeMs, Producer producer) {
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field BACKFILL = FIELDS.field(1, Feature.READINESS);
   private static final int OBJECT_BYTES = 250;
   private static final int FIELD_BYTES = 130;
 
@@ -21,8 +25,9 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
    * A task of a run, or else an outside caller with its request id.
    *
    * @param run 0 for an outside caller
+   * @param backfill whether the run is part of a backfill, or was triggered by one
    */
-  public record Producer(long run, String job, String task, String author, String requestId) {}
+  public record Producer(long run, String job, String task, String author, String requestId, boolean backfill) {}
 
   public String dataset() {
     return content.dataset();
@@ -52,6 +57,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
         + members(texts)
         + ",\"number\":"
         + number
+        + (producer.backfill() ? ",\"backfill\":true" : "")
         + ",\"fields\":{"
         + members(content.fields())
         + "}}";
@@ -68,6 +74,9 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
   }
 
   void write(ByteWriter out) {
+    if (producer.backfill()) {
+      new Extensions().put(BACKFILL, _ -> {}).write(out);
+    }
     content.write(out);
     out.varint(number)
         .varint(timeMs)
@@ -79,10 +88,11 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
   }
 
   static DatasetUpdate read(ByteReader in) {
+    boolean backfill = Extensions.read(in, FIELDS).get(BACKFILL).isPresent();
     return new DatasetUpdate(
         Announcement.read(in),
         in.varint(),
         in.varint(),
-        new Producer(in.varint(), in.word(), in.word(), in.word(), in.string()));
+        new Producer(in.varint(), in.word(), in.word(), in.word(), in.string(), backfill));
   }
 }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.schedule.Plan;
+import java.util.function.Predicate;
 import dev.signalbox.core.alert.AlertView;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.TaskRef;
@@ -26,8 +30,33 @@ public interface DatasetView extends ScheduleView, AlertView {
   }
 
   @Override
-  default Optional<String> datasetWork(RegisteredJob job, Tick tick) {
-    return DatasetWaits.inProgress(this, job, tick);
+  default Optional<String> waitOf(Plan plan, Predicate<String> visible, boolean advice) {
+    if (!level().has(Feature.READINESS)) {
+      return plans().lacks(plan);
+    }
+    boolean free = plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty();
+    return free ? Optional.empty() : waitOf(jobs().get(plan.job()).orElseThrow(), plan.ticks().getFirst(), false, visible, advice);
+  }
+
+  @Override
+  default Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice) {
+    RegisteredJob job = jobs().get(backfill.job()).orElseThrow();
+    if (!level().has(Feature.READINESS)) {
+      return Level4Waits.ofBackfill(this, job, backfill);
+    }
+    Tick tick = backfill.next().orElseThrow();
+    return waitOf(job, tick, true, visible, advice);
+  }
+
+  @Override
+  default Optional<Long> triggeredRunFor(String job, Tick tick) {
+    return DataWindow.of(tick).flatMap(window -> DatasetTriggers.triggeredRunFor(datasets().inbox(job), window));
+  }
+
+  /** Describes what a scheduled time or a time of a backfill waits for. */
+  default Optional<String> waitOf(RegisteredJob job, Tick tick, boolean backfill, Predicate<String> visible, boolean advice) {
+    return BlockedWaits.mostUrgent(Readiness.ofTick(this, job, tick, backfill))
+        .map(each -> advice ? each.advise(job.name(), lineage(), visible) : each.describe(lineage(), visible));
   }
 
   @Override

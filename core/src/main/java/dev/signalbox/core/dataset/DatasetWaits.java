@@ -1,23 +1,20 @@
 package dev.signalbox.core.dataset;
 
+import java.util.List;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.machine.Step;
-import dev.signalbox.core.registry.DatasetCondition;
-import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskRef;
-import dev.signalbox.core.schedule.Dependency;
 import dev.signalbox.core.schedule.Tick;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The tasks and backfills that wait for a dataset. */
+/** The tasks that wait for a dataset. */
 public final class DatasetWaits {
   private DatasetWaits() {}
 
@@ -33,23 +30,30 @@ public final class DatasetWaits {
    * Ends the wait if its dataset is ready. The fields of the latest update for the run's window
    * become the task outputs.
    */
-  public static void check(Step<? extends DatasetView> step, TaskRef ref) {
-    Run run = step.state().run(new RunId(ref.run())).orElse(null);
-    if (run == null) {
+  static void check(Step<? extends DatasetView> step, TaskRef ref) {
+    DatasetView state = step.state();
+    Run run = state.run(new RunId(ref.run())).orElse(null);
+    String name = run == null ? null : awaited(run, ref.task()).orElse(null);
+    if (run == null || name == null) {
       return;
     }
-    Datasets datasets = step.state().datasets();
-    DataWindow window = DataWindow.of(TaskDatasets.params(run, ref.task())).orElse(null);
-    Dataset dataset =
-        awaited(run, ref.task())
-            .filter(name -> datasets.has(name, window, RunMetadata.firstCreatedMs(run)))
-            .flatMap(datasets::get)
-            .orElse(null);
-    if (dataset == null) {
+    Optional<Blocker> blocker = Readiness.ofTask(state, run, ref.task(), name);
+    if (blocker.isPresent()) {
+      if (run.submission().origin().version() > 0 && state.jobs().get(run.spec().name()).isPresent()) {
+        BlockedWaits.alert(step, run.spec().name(), List.of(blocker.get()));
+      }
       return;
     }
+    end(step, run, ref.task(), "");
+  }
+
+  /** Ends a task's wait, with a note if its dataset is not ready. */
+  static void end(Step<? extends DatasetView> step, Run run, int task, String note) {
+    DatasetView state = step.state();
+    DataWindow window = DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
     Map<String, String> fields =
-        dataset.updates().reversed().stream()
+        awaited(run, task).flatMap(state.datasets()::get).stream()
+            .flatMap(dataset -> dataset.updates().reversed().stream())
             .map(DatasetUpdate::content)
             .filter(
                 each ->
@@ -61,19 +65,19 @@ public final class DatasetWaits {
             .map(Announcement::fields)
             .orElse(Map.of());
     RunRules rules = step.rulesOf(run.id());
-    rules.attemptStarted(ref.task(), step.state().clockMs());
-    rules.attemptEnded(ref.task(), Outcome.exited(0).with(fields).silently(), 0);
+    rules.attemptStarted(task, state.clockMs());
+    rules.attemptEnded(task, Outcome.exited(0).with(fields).withMessage(note).silently(), 0);
   }
 
-  public static Optional<String> describe(DatasetView state, Run run, int task) {
+  public static Optional<String> describe(DatasetView state, Run run, int task, Predicate<String> visible) {
     return awaited(run, task)
+        .flatMap(name -> Readiness.ofTask(state, run, task, name))
         .map(
-            name ->
+            blocker ->
                 "waits for "
-                    + state
-                        .datasets()
-                        .describe(name, DataWindow.of(TaskDatasets.params(run, task)).orElse(null))
-                    + state.lineage().producedBy(name));
+                    + (run.submission().origin().version() > 0
+                        ? blocker.advise(run.spec().name(), state.lineage(), visible)
+                        : blocker.describe(state.lineage(), visible)));
   }
 
   /**
@@ -81,8 +85,18 @@ public final class DatasetWaits {
    * before the dataset's first window.
    */
   static Optional<String> tooEarly(DatasetView state, String dataset, Tick tick) {
-    return DataWindow.of(tick)
-        .flatMap(state.datasets().coverage(dataset)::startsAfter)
+    DataWindow window = DataWindow.of(tick).orElse(null);
+    if (window == null) {
+      return Optional.empty();
+    }
+    return state
+        .datasets()
+        .coverage(dataset)
+        .startsAfter(window)
+        .filter(
+            _ ->
+                !Readiness.has(state, dataset, window, 0)
+                    && Readiness.offTimes(state, dataset).stream().noneMatch(OffTimes::isIncomplete))
         .map(
             first ->
                 "dataset "
@@ -90,52 +104,5 @@ public final class DatasetWaits {
                     + " has no data before "
                     + first.start()
                     + "; backfill its producer, and retry this run");
-  }
-
-  /** Describes what a dataset lacks for a scheduled time. */
-  public static Optional<String> lacks(DatasetView state, String dataset, Tick tick) {
-    return state
-        .datasets()
-        .lacks(dataset, tick)
-        .filter(_ -> tooEarly(state, dataset, tick).isEmpty())
-        .map(text -> text + state.lineage().producedBy(dataset));
-  }
-
-  /**
-   * Describes the upstream work that has yet to update a job's datasets for a tick of its backfill.
-   * A backfill does not wait for past data that no job is producing.
-   */
-  static Optional<String> inProgress(DatasetView state, RegisteredJob job, Tick tick) {
-    Dependency overlap = new Dependency(tick, true);
-    for (String source : state.lineage().sourcesOf(job.schedule().datasets().after())) {
-      Inbox inbox = state.datasets().inbox(source);
-      DatasetCondition trigger =
-          state.jobs().get(source).orElseThrow().schedule().datasets().trigger();
-      Predicate<Optional<DataWindow>> needed =
-          window -> window.filter(each -> overlap.needs(each.tick())).isPresent();
-      Optional<String> work =
-          state
-              .backfills()
-              .lacks(source, overlap, 0)
-              .or(
-                  () ->
-                      inbox.started().stream()
-                          .filter(run -> needed.test(Optional.ofNullable(run.window())))
-                          .findFirst()
-                          .map(run -> "r" + run.run() + " of " + source))
-              .or(
-                  () ->
-                      Match.all(inbox, trigger, state.datasets())
-                          .filter(
-                              each ->
-                                  each.missing().isEmpty()
-                                      && needed.test(Optional.ofNullable(each.window())))
-                          .findFirst()
-                          .map(each -> "the run of " + source + " for " + each.window()));
-      if (work.isPresent() && !source.equals(job.name())) {
-        return work;
-      }
-    }
-    return Optional.empty();
   }
 }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.job.FullName;
+import java.util.Set;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
@@ -45,7 +48,59 @@ public final class Datasets {
   private final NavigableSet<Freshness> fresh =
       new TreeSet<>(Comparator.comparingLong(Freshness::dueMs).thenComparing(Datasets::key));
   private final NavigableSet<String> due = new TreeSet<>();
+  private final Holds holds = new Holds();
+  private final PendingBudget budget = new PendingBudget();
+  private final NavigableMap<String, OffTimes> offTimes = new TreeMap<>();
+  private final NavigableSet<String> incompleteOffTimes = new TreeSet<>();
+  private final NavigableMap<String, Profile> profiles = new ConcurrentSkipListMap<>();
+  private final Map<String, Long> profileBytes = new TreeMap<>();
   private long bytes;
+
+  /** For any thread. */
+  public Optional<Profile> profile(String name) {
+    return Optional.ofNullable(profiles.get(name));
+  }
+
+  /** The names of the datasets with a profile that follow this one. For any thread. */
+  public Stream<String> profilesAfter(String name) {
+    return profiles.tailMap(name, false).keySet().stream();
+  }
+
+  /** The size of all profiles in the dataset's namespace. */
+  long profileBytes(String name) {
+    return profileBytes.getOrDefault(FullName.namespace(name), 0L);
+  }
+
+  Holds holds() {
+    return holds;
+  }
+
+  /** The datasets whose consumers wait for this run. */
+  public List<String> heldBy(RunId run) {
+    return holds.ofRun(run.value()).stream().map(Hold::dataset).toList();
+  }
+
+  PendingBudget budget() {
+    return budget;
+  }
+
+  public Optional<OffTimes> offTimes(String job) {
+    return Optional.ofNullable(offTimes.get(job));
+  }
+
+  boolean hasOffTimes() {
+    return !offTimes.isEmpty();
+  }
+
+  /** Those whose search the leader has to continue. */
+  public Stream<OffTimes> incompleteOffTimes() {
+    return incompleteOffTimes.stream().flatMap(job -> offTimes(job).stream());
+  }
+
+  /** The number of the dataset's last update, or 0. */
+  long lastNumber(String name) {
+    return get(name).map(dataset -> dataset.last().number()).orElse(0L);
+  }
 
   /** For any thread. */
   public Optional<Dataset> get(String name) {
@@ -111,7 +166,7 @@ public final class Datasets {
     DataWindow window = DataWindow.of(tick).orElse(null);
     return has(name, window, tick.timeMs())
         ? Optional.empty()
-        : Optional.of(describe(name, window));
+        : Optional.of(describe(name, window, List.of()));
   }
 
   /** Whether the dataset covers the window or, without one, has been updated since this time. */
@@ -126,11 +181,11 @@ public final class Datasets {
   }
 
   /** Names a missing update. Runs store this text, so rewording it needs a feature level. */
-  public String describe(String name, @Nullable DataWindow window) {
+  String describe(String name, @Nullable DataWindow window, List<OffTimes> schedules) {
     if (window == null) {
       return "an update of dataset " + name;
     }
-    long gapMs = coverage(name).firstGapMs(window);
+    long gapMs = coverage(name).firstGapMs(window, schedules);
     return "dataset "
         + name
         + " for "
@@ -141,7 +196,7 @@ public final class Datasets {
   }
 
   /** The dataset as it is after the update. Nothing is stored yet. */
-  public Dataset updated(Announcement content, long timeMs, DatasetUpdate.Producer producer) {
+  Dataset updated(Announcement content, long timeMs, DatasetUpdate.Producer producer, boolean fresh) {
     List<DatasetUpdate> earlier = get(content.dataset()).map(Dataset::updates).orElse(List.of());
     int retained = Math.clamp(earlier.size() - (bytes > BYTES_MAX ? 2L : 0), 0, UPDATES_MAX - 1);
     List<DatasetUpdate> updates =
@@ -149,7 +204,7 @@ public final class Datasets {
     updates.add(
         new DatasetUpdate(
             content, earlier.isEmpty() ? 1 : earlier.getLast().number() + 1, timeMs, producer));
-    return new Dataset(updates, coverage(content.dataset()).with(content.window(), timeMs));
+    return new Dataset(updates, coverage(content.dataset()).with(content.window(), timeMs), fresh ? timeMs : get(content.dataset()).orElseThrow().freshMs());
   }
 
   /** The dataset to forget before another one is added. */
@@ -174,11 +229,15 @@ public final class Datasets {
         }
       }
       case Inbox inbox -> {
-        replace(inboxes, inbox.name(), inbox, removed || inbox.equals(Inbox.empty(inbox.name())));
-        due.remove(inbox.name());
-        if (!removed && inbox.due()) {
-          due.add(inbox.name());
-        }
+        budget.change(inbox(inbox.name()), removed ? Inbox.empty(inbox.name()) : inbox);
+        replace(inboxes, inbox.name(), inbox, removed || inbox.isEmpty());
+        include(due, inbox.name(), !removed && inbox.due());
+      }
+      case Profile profile -> change(profile, removed);
+      case Hold hold -> holds.change(hold, removed);
+      case OffTimes times -> {
+        replace(offTimes, times.name(), times, removed);
+        include(incompleteOffTimes, times.name(), !removed && times.isIncomplete());
       }
       case Freshness limit -> {
         Freshness before = replace(limits, key(limit), limit, removed);
@@ -199,8 +258,22 @@ public final class Datasets {
     }
   }
 
+  private void change(Profile profile, boolean removed) {
+    Profile before = replace(profiles, profile.name(), profile, removed);
+    long added = (removed ? 0 : profile.bytes()) - (before == null ? 0 : before.bytes());
+    profileBytes.merge(FullName.namespace(profile.name()), added, Long::sum);
+  }
+
   private static <T> @Nullable T replace(Map<String, T> all, String key, T value, boolean removed) {
     return removed ? all.remove(key) : all.put(key, value);
+  }
+
+  private static void include(Set<String> names, String name, boolean included) {
+    if (included) {
+      names.add(name);
+    } else {
+      names.remove(name);
+    }
   }
 
   private static String key(Freshness limit) {
@@ -208,7 +281,7 @@ public final class Datasets {
   }
 
   public boolean isEmpty() {
-    return datasets.isEmpty() && inboxes.isEmpty() && limits.isEmpty() && reported.isEmpty();
+    return datasets.isEmpty() && inboxes.isEmpty() && limits.isEmpty() && reported.isEmpty() && holds.isEmpty() && offTimes.isEmpty() && profiles.isEmpty();
   }
 
   /** Everything that a snapshot needs. */
@@ -217,6 +290,9 @@ public final class Datasets {
     all.addAll(inboxes.values());
     all.addAll(limits.values());
     all.addAll(reported.values());
+    all.addAll(offTimes.values());
+    all.addAll(profiles.values());
+    holds.all().forEach(all::add);
     return all;
   }
 }

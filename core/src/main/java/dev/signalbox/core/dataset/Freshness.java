@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 
@@ -13,12 +14,16 @@ public record Freshness(String name, String job, long maxAgeMs, long sinceMs, bo
     implements DatasetRecord {
   static final int KIND = 3;
 
+  /** Whether a job of the dataset's own namespace has set it. */
+  public boolean isOwners() {
+    return FullName.sameNamespace(name).test(job);
+  }
+
   public long dueMs() {
     return sinceMs + maxAgeMs;
   }
 
-  @Override
-  public void write(ByteWriter out) {
+  void write(ByteWriter out) {
     out.u8(KIND).string(name).string(job).varint(maxAgeMs).varint(sinceMs).bool(stale);
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.machine.Step;
@@ -32,7 +34,7 @@ public final class FreshnessAlerts {
       Optional<Freshness> old = datasets.limit(limit.dataset(), job);
       long sinceMs =
           old.map(Freshness::sinceMs)
-              .or(() -> datasets.get(limit.dataset()).map(dataset -> dataset.last().timeMs()))
+              .or(() -> datasets.get(limit.dataset()).map(Dataset::freshMs))
               .orElse(nowMs);
       DatasetsChanged.store(
           step,
@@ -71,7 +73,7 @@ public final class FreshnessAlerts {
           limit.job(),
           "dataset "
               + limit.name()
-              + state.lineage().producedBy(limit.name())
+              + state.lineage().producedBy(limit.name(), state.level().has(Feature.READINESS) ? FullName.sameNamespace(limit.job()) : _ -> true)
               + ", has not been updated for "
               + Spans.text(limit.maxAgeMs()));
     }

@@ -1,148 +1,209 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.schedule.BackfillOrder;
-import java.util.ArrayList;
+import java.util.Comparator;
+import dev.signalbox.core.registry.JobDatasets;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
+import dev.signalbox.core.collect.SortedTree;
+import java.util.stream.Stream;
 /**
- * The state of a job's dataset trigger.
+ * The state of a job's dataset trigger. Immutable.
+ *
+ * <p>An entry that cannot start its run is set aside until something changes near its window. So
+ * the cost of an update does not depend on how many windows are pending.
  *
  * @param name the job's
- * @param pending in the order of arrival
- * @param started its live runs, and the latest unsuccessful ones whose windows have not succeeded
- *     since
  * @param due whether it may be able to start a run
  * @param notice why an update was last ignored or dropped; may be empty
+ * @param alerted the latest failed runs that a wait of the job has sent an alert about
  */
 public record Inbox(
-    String name, List<Pending> pending, List<Started> started, boolean due, String notice)
+    String name, Entries entries, TriggeredRuns runs, boolean due, String notice, List<Long> alerted)
     implements DatasetRecord {
-  static final int KIND = 2;
-
   /** Beyond it the oldest is dropped, with an alert. It holds two backfills of the largest size. */
   public static final int PENDING_MAX = 2 * BackfillOrder.TICKS_MAX;
 
-  private static final int FAILED_MAX = 100;
+  private static final int ALERTED_MAX = 100;
 
-  /** A run that the trigger has started. */
-  public record Started(long run, @Nullable DataWindow window, boolean failed) {}
+  /** Ordinals are part of the disk format. */
+  enum Status {
+    /** It has to be checked. An entry without a window stays so until it is released. */
+    OPEN,
+    /** A user has let its run start, ready or not. */
+    RELEASED,
+    /** It waits for data. */
+    INCOMPLETE,
+    /** It waits for a run. */
+    HELD
+  }
+
+  /**
+   * @param order of arrival
+   * @param heldWindow the window of its run, while it is {@link Status#HELD}
+   */
+  record Entry(long order, Pending pending, Status status, @Nullable DataWindow heldWindow) {
+    Entry in(Status next) {
+      return new Entry(order, pending, next, null);
+    }
+
+    @Nullable DataWindow window() {
+      return pending.window();
+    }
+
+    boolean isSetAside() {
+      return status == Status.INCOMPLETE || status == Status.HELD;
+    }
+  }
+
+  /** The entries with their indexes. Those without a window are only in {@code all}. */
+  record Entries(WindowIndex<Entry> all, SortedTree<Entry> open, WindowIndex<Entry> held, long nextOrder) {
+    private static final Comparator<Entry> ARRIVAL = Comparator.comparingLong(Entry::order);
+    static final Entries NONE =
+        new Entries(
+            WindowIndex.empty(Entry::window, Comparator.comparing(entry -> entry.pending().dataset())),
+            SortedTree.empty(ARRIVAL),
+            WindowIndex.empty(Entry::heldWindow, ARRIVAL),
+            0);
+
+    Entries without(Entry entry) {
+      return all.items()
+          .find(entry)
+          .map(old -> new Entries(all.without(old), open.without(old), held.without(old), nextOrder))
+          .orElse(this);
+    }
+
+    /** Adds the entry, or replaces the one for the same dataset and window. */
+    Entries with(Entry entry) {
+      Entry old = all.items().find(entry).orElse(entry);
+      return new Entries(
+          all.with(entry),
+          entry.window() == null || entry.isSetAside() ? open.without(old) : open.with(entry),
+          entry.status() == Status.HELD ? held.without(old).with(entry) : held.without(old),
+          Math.max(nextOrder, entry.order() + 1));
+    }
+
+    Entries add(Pending next) {
+      var added = new Entry(nextOrder, next, Status.OPEN, null);
+      return with(
+          all.items()
+              .find(added)
+              .map(old -> new Entry(old.order(), old.pending().merge(next), Status.OPEN, null))
+              .orElse(added));
+    }
+  }
 
   public Inbox {
-    pending = List.copyOf(pending);
-    started = List.copyOf(started);
+    alerted = List.copyOf(alerted.subList(Math.max(0, alerted.size() - ALERTED_MAX), alerted.size()));
   }
 
   static Inbox empty(String job) {
-    return new Inbox(job, List.of(), List.of(), false, "");
+    return new Inbox(job, Entries.NONE, TriggeredRuns.NONE, false, "", List.of());
   }
 
-  public List<Started> live() {
-    return started.stream().filter(run -> !run.failed()).toList();
+  boolean isEmpty() {
+    return size() == 0 && runs.equals(TriggeredRuns.NONE) && notice.isEmpty() && alerted.isEmpty();
+  }
+
+  /** The number of entries. Each has the updates of one dataset and window. */
+  public int size() {
+    return entries.all().items().size();
+  }
+
+  /** The number of updates in all entries. */
+  public long updateCount() {
+    return entries.all().items().stream().mapToLong(entry -> entry.pending().count()).sum();
+  }
+
+  /** Whether an update for this window may complete a run that other updates have asked for. */
+  public boolean awaits(DataWindow window) {
+    return withoutWindow().findAny().isPresent() || overlapping(window).findAny().isPresent();
+  }
+
+  List<Entry> byArrival() {
+    return entries.all().items().stream().sorted(Entries.ARRIVAL).toList();
+  }
+
+  Stream<Entry> withoutWindow() {
+    return entries.all().withoutWindow();
+  }
+
+  /** The entries with a window that are not set aside, in the order of arrival. */
+  Stream<Entry> open() {
+    return entries.open().stream();
+  }
+
+  Stream<Entry> overlapping(DataWindow window) {
+    return entries.all().overlapping(window);
+  }
+
+  /** In the order of arrival. */
+  List<Entry> consumedBy(Match match) {
+    return Stream.concat(withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))
+        .filter(entry -> match.consumes(entry.pending()))
+        .sorted(Entries.ARRIVAL)
+        .toList();
   }
 
   Inbox named(String job) {
-    return new Inbox(job, pending, started, due, notice);
+    return new Inbox(job, entries, runs, due, notice, alerted);
   }
 
-  public Inbox withDue(boolean now) {
-    return new Inbox(name, pending, started, now && !pending.isEmpty(), notice);
+  Inbox withDue(boolean now) {
+    boolean any = now && (entries.open().size() > 0 || withoutWindow().findAny().isPresent());
+    return new Inbox(name, entries, runs, any, notice, alerted);
   }
 
-  public Inbox withNotice(String text) {
-    return new Inbox(name, pending, started, due, text);
+  Inbox withNotice(String text) {
+    return new Inbox(name, entries, runs, due, text, alerted);
   }
 
-  public Inbox without(Predicate<Pending> removed) {
-    return new Inbox(name, pending.stream().filter(removed.negate()).toList(), started, due, notice)
-        .withDue(true);
+  Inbox withAlerted(long run) {
+    return new Inbox(name, entries, runs, due, notice, Stream.concat(alerted.stream(), Stream.of(run)).toList());
   }
 
-  public Inbox with(Pending next) {
-    List<Pending> all = new ArrayList<>(pending);
-    add(all, next);
-    return new Inbox(name, all, started, true, notice);
+  Inbox with(TriggeredRuns others) {
+    return new Inbox(name, entries, others, due, notice, alerted).withDue(true);
   }
 
-  private static void add(List<Pending> all, Pending next) {
-    for (int i = 0; i < all.size(); i++) {
-      if (all.get(i).mergesWith(next)) {
-        all.set(i, all.get(i).merge(next));
-        return;
-      }
+  Inbox with(Entries others) {
+    return new Inbox(name, others, runs, due, notice, alerted).withDue(true);
+  }
+
+  Inbox without(List<Entry> removed) {
+    Entries rest = entries;
+    for (Entry entry : removed) {
+      rest = rest.without(entry);
     }
-    all.add(next);
+    return with(rest);
+  }
+
+  /** With these entries in place of their earlier forms. */
+  Inbox changed(Stream<Entry> changed) {
+    Entries all = entries;
+    for (Entry entry : changed.toList()) {
+      all = all.with(entry);
+    }
+    return with(all);
+  }
+
+  /** Makes these entries be checked again. */
+  Inbox reopened(Stream<Entry> affected) {
+    return changed(affected.filter(Entry::isSetAside).map(entry -> entry.in(Status.OPEN)));
   }
 
   /** After a change of the job: without the datasets and windows that it no longer uses. */
-  public Inbox fittedTo(JobDatasets keys) {
+  Inbox fittedTo(JobDatasets keys) {
     List<String> datasets = keys.trigger().datasets();
-    Inbox used = without(each -> !datasets.contains(each.dataset()));
-    if (keys.byWindow()) {
-      return used;
+    Entries fitted = Entries.NONE;
+    for (Entry entry : byArrival()) {
+      if (datasets.contains(entry.pending().dataset())) {
+        fitted =
+            keys.byWindow()
+                ? fitted.with(entry.isSetAside() ? entry.in(Status.OPEN) : entry)
+                : fitted.add(entry.pending().withoutWindow());
+      }
     }
-    List<Pending> merged = new ArrayList<>();
-    used.pending.forEach(
-        each ->
-            add(
-                merged,
-                new Pending(each.dataset(), null, each.updates(), each.count(), each.causes())));
-    return new Inbox(name, merged, started, used.due, notice);
-  }
-
-  public Inbox afterStart(Match match, long run) {
-    return new Inbox(
-            name,
-            pending,
-            Stream.concat(started.stream(), Stream.of(new Started(run, match.window(), false)))
-                .toList(),
-            due,
-            notice)
-        .without(match::consumes);
-  }
-
-  /** Any run of the job has ended, with this window. */
-  public Inbox afterEnd(long run, @Nullable DataWindow window, boolean succeeded) {
-    List<Started> rest = new ArrayList<>(started);
-    boolean own = rest.removeIf(each -> each.run() == run);
-    if (own || succeeded) {
-      rest.removeIf(each -> each.failed() && Objects.equals(each.window(), window));
-    }
-    if (own && !succeeded) {
-      rest.add(new Started(run, window, true));
-    }
-    List<Started> failed = rest.stream().filter(Started::failed).toList();
-    if (failed.size() > FAILED_MAX) {
-      rest.remove(failed.getFirst());
-    }
-    return new Inbox(name, pending, rest, due, notice).withDue(true);
-  }
-
-  @Override
-  public void write(ByteWriter out) {
-    out.u8(KIND).string(name).list(pending, Pending::write);
-    out.list(
-        started,
-        (each, to) -> {
-          DataWindow.write(each.window(), to.varint(each.run()));
-          to.bool(each.failed());
-        });
-    out.bool(due).string(notice);
-  }
-
-  static Inbox read(ByteReader in) {
-    return new Inbox(
-        in.string(),
-        in.list(Pending::read),
-        in.list(
-            from -> new Started(from.varint(), DataWindow.read(from).orElse(null), from.bool())),
-        in.bool(),
-        in.string());
+    return with(fitted);
   }
 }

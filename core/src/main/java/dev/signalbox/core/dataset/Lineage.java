@@ -1,5 +1,9 @@
 package dev.signalbox.core.dataset;
 
+import java.util.Collections;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.TreeSet;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
@@ -54,6 +58,72 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return sources;
   }
 
+  /** The jobs that produce the dataset, and those that run one of them as a task. */
+  Set<String> producersOf(String dataset) {
+    Set<String> producers = new LinkedHashSet<>(jobsOf(dataset, DatasetEdge.Kind.PRODUCES));
+    boolean added = !producers.isEmpty();
+    while (added) {
+      added = producers.addAll(jobs.callers().stream().filter(caller -> !Collections.disjoint(producers, jobs.subJobs(caller))).toList());
+    }
+    return producers;
+  }
+
+  /** The datasets that the job produces, also in the jobs that it runs. */
+  Set<String> outputsOf(String job) {
+    return outputs(job, this::ofJob);
+  }
+
+  /** The same without those that were only reported at run time. */
+  Set<String> declaredOutputsOf(String job) {
+    return outputs(job, name -> jobs.datasets().ofJob(name).stream());
+  }
+
+  private Set<String> outputs(String job, Function<String, Stream<DatasetEdge>> edges) {
+    Set<String> outputs = new TreeSet<>();
+    Set<String> seen = new TreeSet<>(List.of(job));
+    Deque<String> open = new ArrayDeque<>(seen);
+    while (!open.isEmpty()) {
+      String next = open.remove();
+      edges.apply(next).filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES).forEach(edge -> outputs.add(edge.dataset()));
+      jobs.subJobs(next).stream().filter(seen::add).forEach(open::add);
+    }
+    return outputs;
+  }
+
+  /** Like {@link #sourcesOf}, with the callers of producers, and on paths that avoid one job. */
+  public Set<String> upstreamOf(List<String> datasets, String avoided) {
+    Set<String> upstream = new LinkedHashSet<>();
+    Deque<String> open = new ArrayDeque<>(datasets);
+    while (!open.isEmpty()) {
+      for (String job : producersOf(open.remove())) {
+        if (!job.equals(avoided) && upstream.add(job)) {
+          open.addAll(triggersOf(job));
+        }
+      }
+    }
+    return upstream;
+  }
+
+  /** The datasets, and the jobs and datasets upstream of them, as keys that can be compared. */
+  Set<String> originsOf(List<String> datasets, String avoided) {
+    Set<String> jobNames = upstreamOf(datasets, avoided);
+    Set<String> origins = new TreeSet<>(jobNames);
+    Stream.concat(datasets.stream(), jobNames.stream().flatMap(job -> triggersOf(job).stream()))
+        .forEach(name -> origins.add(DatasetGraph.DATASET + name));
+    return origins;
+  }
+
+  /** The datasets in the job's {@code on}. */
+  List<String> triggersOf(String job) {
+    return ofJob(job).filter(edge -> edge.kind() == DatasetEdge.Kind.ON).map(DatasetEdge::dataset).toList();
+  }
+
+  public Set<String> triggeredDirectlyBy(String job) {
+    Set<String> triggered = new LinkedHashSet<>();
+    outputsOf(job).forEach(dataset -> triggered.addAll(jobsOf(dataset, DatasetEdge.Kind.ON)));
+    return triggered;
+  }
+
   /** The jobs that the updates of these jobs start, directly or through others. */
   public Set<String> triggeredBy(List<String> producers) {
     Set<String> triggered = new LinkedHashSet<>();
@@ -73,10 +143,11 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
   /**
    * A clause that follows the dataset's name. Runs store it, so rewording it needs a feature level.
    */
-  public String producedBy(String dataset) {
-    List<String> producers = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);
+  public String producedBy(String dataset, Predicate<String> visible) {
+    List<String> all = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);
+    List<String> producers = all.stream().filter(visible).toList();
     if (producers.isEmpty()) {
-      return ", which no registered job produces";
+      return all.isEmpty() ? ", which no registered job produces" : ", produced in another namespace";
     }
     return ", produced by job "
         + String.join(

@@ -1,85 +1,101 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.registry.DatasetCondition;
-import dev.signalbox.core.run.RunDetails;
 import java.util.ArrayList;
+import dev.signalbox.core.job.Bounds;
 import java.util.Comparator;
+import dev.signalbox.core.registry.DatasetCondition;
+import dev.signalbox.core.level.Feature;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
+import java.util.Objects;
+import java.util.Optional;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.RunDetails;
+import java.util.stream.Stream;
 /**
  * A run that pending updates ask for.
  *
  * @param window null if the updates have none
- * @param required the datasets that take part in it
- * @param missing those that it still waits for; empty if it can start
+ * @param need the part of the job's trigger that applies
+ * @param absent the datasets in it that have no data for the run
  */
-public record Match(@Nullable DataWindow window, List<String> required, List<String> missing) {
+public record Match(@Nullable DataWindow window, DatasetCondition need, List<String> absent) {
   /** Leaves room below the limit of one value. */
   private static final int JSON_BYTES_MAX = Bounds.VALUE_BYTES_MAX - 4_096;
 
-  /**
-   * The run for each pending entry, computed lazily. Several entries can ask for the same window.
-   */
-  public static Stream<Match> all(Inbox inbox, DatasetCondition trigger, Datasets datasets) {
-    List<String> withoutWindow =
-        inbox.pending().stream()
-            .filter(each -> each.window() == null)
-            .map(Pending::dataset)
-            .toList();
-    Match merged = new Match(null, trigger.datasets(), trigger.missing(withoutWindow::contains));
-    Map<String, DatasetCondition> needs = new TreeMap<>();
-    // The merged run comes first, because a run for one window would consume its updates.
-    return Stream.concat(
-        Stream.ofNullable(withoutWindow.isEmpty() ? null : merged),
-        inbox.pending().stream()
-            .flatMap(
-                each ->
-                    Optional.ofNullable(each.window())
-                        .map(
-                            window ->
-                                of(
-                                    each.dataset(),
-                                    window,
-                                    needs.computeIfAbsent(each.dataset(), trigger::through),
-                                    datasets))
-                        .stream()));
+  /** The run that merges all updates without a window, if there are any. */
+  static Optional<Match> withoutWindow(RegisteredJob job, Inbox inbox) {
+    List<String> updated = inbox.withoutWindow().map(entry -> entry.pending().dataset()).toList();
+    DatasetCondition trigger = job.schedule().datasets().trigger();
+    return updated.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Match(null, trigger, trigger.datasets().stream().filter(name -> !updated.contains(name)).toList()));
   }
 
-  /** The run has the longest window of its datasets, so hourly updates add up to a daily one. */
-  private static Match of(
-      String updated, DataWindow own, DatasetCondition need, Datasets datasets) {
-    List<String> required = need.datasets();
+  /** The run for an entry with a window. Several entries can ask for the same run. */
+  static Match of(DatasetView state, RegisteredJob job, Inbox.Entry entry) {
+    String updated = entry.pending().dataset();
+    DataWindow own = Objects.requireNonNull(entry.pending().window());
+    DatasetCondition trigger = job.schedule().datasets().trigger();
+    DatasetCondition need = trigger.through(updated);
+    Datasets datasets = state.datasets();
+    boolean contiguous = state.level().has(Feature.READINESS) && trigger.datasets().size() > 1;
     DataWindow window =
-        required.stream()
-            .map(name -> name.equals(updated) ? own : datasets.coverage(name).widen(own))
-            .max(Comparator.comparingLong(DataWindow::lengthMs))
-            .orElse(own);
+        contiguous
+            ? contiguous(state, need, entry.pending(), datasets.inbox(job.name()))
+            : Level4Waits.longest(datasets, need, updated, own);
+    boolean isOwn = contiguous ? window.matches(own) : window.equals(own);
     return new Match(
         window,
-        required,
-        need.missing(
-            name ->
-                (name.equals(updated) && window.equals(own))
-                    || datasets.coverage(name).covers(window)));
+        need,
+        need.datasets().stream()
+            .filter(name -> !(name.equals(updated) && isOwn) && !Readiness.has(state, name, window, 0))
+            .toList());
   }
 
-  public boolean consumes(Pending pending) {
+  /**
+   * The longest window of the datasets, so that hourly updates add up to a daily one. It does not
+   * depend on which update came last, and it joins the windows that the job has already run.
+   */
+  private static DataWindow contiguous(DatasetView state, DatasetCondition need, Pending pending, Inbox inbox) {
+    DataWindow own = Objects.requireNonNull(pending.window());
+    DataWindow window =
+        need.datasets().stream()
+            .map(name -> name.equals(pending.dataset()) ? own : enclosing(state, name, own))
+            .min(DataWindow.PREFERRED)
+            .orElse(own);
+    DataWindow aligned = inbox.runs().windows().align(window);
+    return aligned.includes(own) ? aligned : window;
+  }
+
+  /** The dataset's window around this one. On a day off, it is the window that it would have. */
+  private static DataWindow enclosing(DatasetView state, String dataset, DataWindow window) {
+    Coverage coverage = state.datasets().coverage(dataset);
+    return coverage
+        .enclosing(window)
+        .or(() -> coverage.projected(window).filter(_ -> !coverage.covers(window) && Readiness.has(state, dataset, window, 0)))
+        .orElse(window);
+  }
+
+  List<String> required() {
+    return need.datasets();
+  }
+
+  boolean isComplete() {
+    return need.holds(name -> !absent.contains(name));
+  }
+
+  boolean consumes(Pending pending) {
     DataWindow other = pending.window();
     return other == null
-        ? required.contains(pending.dataset())
+        ? required().contains(pending.dataset())
         : (window != null
             && window.includes(other)
-            && (required.contains(pending.dataset()) || other.includes(window)));
+            && (required().contains(pending.dataset()) || other.includes(window)));
   }
 
-  public RunDetails.Updates updates(Inbox inbox) {
-    List<Pending> consumed = inbox.pending().stream().filter(this::consumes).toList();
+  /** What the job's run records about the updates that it consumes. */
+  static RunDetails.Updates updates(String job, List<Pending> consumed) {
     List<DatasetUpdate> updates =
         consumed.stream()
             .flatMap(each -> each.updates().stream())
@@ -98,8 +114,7 @@ public record Match(@Nullable DataWindow window, List<String> required, List<Str
     return new RunDetails.Updates(
         "[" + String.join(",", items.reversed()) + "]",
         consumed.stream().mapToLong(Pending::count).sum() - items.size(),
-        Stream.concat(
-                Stream.of(inbox.name()), consumed.stream().flatMap(each -> each.causes().stream()))
+        Stream.concat(Stream.of(job), consumed.stream().flatMap(each -> each.causes().stream()))
             .distinct()
             .toList());
   }

@@ -12,8 +12,7 @@ import dev.signalbox.core.job.DatasetUse;
 public record ReportedUse(String name, int version, DatasetUse use) implements DatasetRecord {
   static final int KIND = 4;
 
-  @Override
-  public void write(ByteWriter out) {
+  void write(ByteWriter out) {
     use.write(out.u8(KIND).string(name).varint(version));
   }
 

@@ -294,6 +294,8 @@ public enum ErrorCode {
   TASK_JOB_FAILED("SB-TASK-414", Status.NONE, Retry.NO, "a task cannot run another `job`", "the message says why: the job is not registered, its parameters are invalid, or the run would have too many tasks"),
   TASK_WAIT_INVALID("SB-TASK-415", Status.NONE, Retry.NO, "the target of a wait is neither an absolute path nor a URL after parameters are substituted, or a worker's waits exceed 16 MiB", "correct the parameter, or `wait-for`"),
   TASK_STATE_IN_USE("SB-TASK-416", Status.CONFLICT, Retry.YES, "a task's [state](../guides/state.md) cannot be changed while the task runs", "wait for the task, or cancel its run"),
+  TASK_CHECK_FAILED("SB-TASK-418", Status.NONE, Retry.NO, "a [check](../guides/checks.md) has failed", "correct the data or its source, and retry the task that writes it"),
+  TASK_EVENT_FAILED("SB-TASK-419", Status.NONE, Retry.NO, "a task's [event](../guides/polling.md) cannot start its run", "the message says why; the task's state is unchanged, so its next run sends the event again"),
   TASK_STATE_FULL("SB-TASK-417", Status.EXHAUSTED, Retry.NO, "the state of a task exceeds 16 KiB, or that of all tasks 16 MiB", "store less, or delete unused state with `signalbox state clear`"),
   TEMPLATE_INVALID("SB-TEMPLATE-400", Status.INVALID, Retry.NO, "a [template](../guides/assets.md#templates) has a syntax error or exceeds a [limit](../guides/assets.md#template-limits)", "correct the line that the message names"),
   TEMPLATE_RENDER_FAILED("SB-TEMPLATE-422", Status.NONE, Retry.NO, "a template uses a name without a value in this run, or exceeds a [limit](../guides/assets.md#template-limits)", "pass the parameter, set the variable, or add a `default`"),

@@ -206,6 +206,33 @@ public sealed interface Action {
     }
   }
 
+  /** Counts the rows that violate its checks. The state machine judges the counts. */
+  record Checks(String datasource, String setup, List<Check> checks) implements Database {
+    public Checks {
+      checks = List.copyOf(checks);
+    }
+
+    @Override
+    public Sql sql() {
+      return new Sql(Check.program(checks), datasource, setup);
+    }
+
+    @Override
+    public CopySpec target() {
+      return CopySpec.NONE;
+    }
+
+    @Override
+    public Database withDatasource(String other) {
+      return new Checks(other, setup, checks);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+  }
+
   /** Writes the last result of its statements, or the rows of a file, to a table or an artifact. */
   record Copy(Sql sql, CopySpec target) implements Database {
     @Override

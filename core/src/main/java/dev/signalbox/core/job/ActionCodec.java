@@ -32,6 +32,7 @@ public final class ActionCodec {
   private static final int JOB_WITH_ASSETS = 9;
   private static final int TIMER_OR_APPROVAL = 10;
   private static final int DATASET_WAIT = 11;
+  private static final int CHECKS = 12;
 
   private static final List<TaskOption<?>> KIND_OPTIONS =
       List.of(TaskOption.DETACHED, TaskOption.APPROVAL, TaskOption.PYTHON, TaskOption.COPY);
@@ -47,6 +48,8 @@ public final class ActionCodec {
       case Action.Script(String text) -> out.u8(SCRIPT).string(text);
       case Action.Sql sql -> writeSql(sql, out);
       case Action.Copy copy -> writeSql(copy.sql(), out);
+      case Action.Checks own ->
+          out.uses(Feature.CHECKS).u8(CHECKS).string(own.datasource()).string(own.setup()).list(own.checks(), Check::write);
       case Action.Fake(String script) -> out.u8(FAKE).string(script);
       case Action.NestedJob job -> writeJob(job, out);
       case Action.DetachedJob job -> writeJob(new Action.NestedJob(job.name(), job.params()), out);
@@ -136,6 +139,7 @@ public final class ActionCodec {
       case SQL_WITH_SETUP ->
           new Action.Sql(in.string(), in.string(), in.string(), in.bool(), in.bool())
               .into(TaskOption.COPY.valueIn(options));
+      case CHECKS -> new Action.Checks(in.string(), in.string(), in.list(Check::read));
       case FAKE -> new Action.Fake(in.string());
       case JOB, JOB_WITH_ASSETS -> {
         var job =

@@ -1,5 +1,6 @@
 package dev.signalbox.core.job;
 
+import java.util.function.Predicate;
 /**
  * The name by which all of the cluster knows a job or a queue: {@code team-a/nightly}, and {@code
  * nightly} alone if it belongs to the namespace {@code default}. So each has one name only, and
@@ -81,5 +82,10 @@ public final class FullName {
         || (filter.endsWith("/")
             ? filter.equals(namespace(fullName) + "/")
             : filter.equals(fullName));
+  }
+
+  /** Tests whether a name is in the namespace of this one. */
+  public static Predicate<String> sameNamespace(String name) {
+    return other -> namespace(other).equals(namespace(name));
   }
 }

@@ -125,6 +125,13 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> RENAMED_FROM =
       of(27, Feature.RENAMES, "", ByteReader::string, (name, out) -> out.string(name));
 
+  /** The descriptions of datasets that it produces. */
+  public static final TaskOption<Map<String, String>> DESCRIPTIONS =
+      of(28, Feature.CHECKS, Map.of(), ByteReader::map, (texts, out) -> out.map(texts));
+
+  /** The events that it may send. */
+  public static final TaskOption<List<String>> SENDS = texts(29, Feature.TASK_EVENTS);
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

@@ -97,7 +97,11 @@ public enum Feature {
    */
   RECOVERY(FeatureLevel.L5, "retries that restore task state, and runs from an earlier run"),
   STATE_KEYS(FeatureLevel.L5, "state-key"),
-  RENAMES(FeatureLevel.L5, "renamed-from");
+  RENAMES(FeatureLevel.L5, "renamed-from"),
+  /** Before, each form of waiting for other work had its own rule. */
+  READINESS(FeatureLevel.L5, "releasing waits, and backfills that wait for their inputs"),
+  CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
+  TASK_EVENTS(FeatureLevel.L5, "events that tasks send");
 
   private final FeatureLevel since;
   private final String description;

@@ -44,6 +44,9 @@ public interface Step<S extends StateView> {
   /** Checks a task that waits for a dataset, once the command's own rules are done. */
   void checkWait(TaskRef task);
 
+  /** Notes that a newer run replaces this one, so that other jobs do not wait for its retry. */
+  void replaced(RunId run);
+
   Decision accepted();
 
   /** Accepts the command, and includes its run in the current or final state. */

@@ -1,5 +1,6 @@
 package dev.signalbox.core.openlineage;
 
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
@@ -76,6 +77,15 @@ public final class LineageDecisions {
     }
   }
 
+  /** Records the datasets that the run has updated without reporting them, by their full names. */
+  public static void updated(Step<? extends LineageView> step, Run run, List<String> datasets) {
+    if (!datasets.isEmpty()
+        && step.state().level().has(Feature.READINESS)
+        && step.state().lineageOutbox().reportedBy(run.id()).isPresent()) {
+      change(step, new OutboxChange.Reported(run.id(), new DatasetUse(List.of(), datasets)));
+    }
+  }
+
   private static void add(
       Step<? extends LineageView> step, Run run, RunState state, long timeMs, DatasetUse reported) {
     List<String> reads = new ArrayList<>(reported.reads());
@@ -89,7 +99,10 @@ public final class LineageDecisions {
             new DatasetUse(DatasetUse.awaitedBy(spec).stream().toList(), List.of());
         DatasetUse use = withFullNames(run, task, DatasetUse.of(spec).and(awaited));
         reads.addAll(use.reads());
-        produces.addAll(use.produces());
+        // Consumers add up a run's events, so none may name an output that is not written.
+        if (!step.state().level().has(Feature.READINESS)) {
+          produces.addAll(use.produces());
+        }
       }
     }
     String name = run.spec().name();

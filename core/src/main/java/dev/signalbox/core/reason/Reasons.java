@@ -64,11 +64,11 @@ public final class Reasons {
   }
 
   /** Describes the upstream run that a backfill's next run waits for. */
-  public static Optional<String> of(State state, Backfill backfill) {
+  public static Optional<String> of(State state, Backfill backfill, Predicate<String> visible) {
     if (state.jobs().isPaused(backfill.job()) && backfill.next().isPresent()) {
       return Optional.of("the paused job " + backfill.job() + " to be resumed");
     }
-    return BackfillDecisions.waitsFor(state, backfill);
+    return BackfillDecisions.waitsFor(state, backfill, visible);
   }
 
   private void add(String task, String text) {
@@ -256,7 +256,7 @@ public final class Reasons {
       case Action.Probe probe ->
           "waits for %s; %s checks every %s and writes the results to the task's log"
               .formatted(wait.subject(), worker, Spans.text(probe.everyMs()));
-      default -> DatasetWaits.describe(state, run, task).orElse("waits for " + wait.subject());
+      default -> DatasetWaits.describe(state, run, task, visible).orElse("waits for " + wait.subject());
     };
   }
 

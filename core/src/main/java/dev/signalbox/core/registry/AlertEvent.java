@@ -1,5 +1,6 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.level.Feature;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,11 @@ public enum AlertEvent {
   /** A task waits for a person to approve or reject it. */
   APPROVAL,
   /** A dataset is older than the job allows. */
-  STALE;
+  STALE,
+  /** A run of the job cannot start, because a run that it depends on has failed. */
+  BLOCKED,
+  /** A check of a dataset has failed. */
+  CHECK;
 
   /** What is told unless something else is said. */
   public static final List<AlertEvent> USUAL = List.of(FAILURE, RECOVERY);
@@ -25,7 +30,18 @@ public enum AlertEvent {
   /** Whether a subscription includes this event. Failures imply the others that need a person. */
   public boolean isIn(List<AlertEvent> subscribed) {
     return subscribed.contains(this)
-        || ((this == APPROVAL || this == STALE) && subscribed.contains(FAILURE));
+        || (List.of(APPROVAL, STALE, BLOCKED, CHECK).contains(this) && subscribed.contains(FAILURE));
+  }
+
+  /** The feature that has added the event, if level 2 did not have it. */
+  public Optional<Feature> feature() {
+    return switch (this) {
+      case FAILURE, RECOVERY, SUCCESS, LATE -> Optional.empty();
+      case APPROVAL -> Optional.of(Feature.APPROVALS);
+      case STALE -> Optional.of(Feature.DATASETS);
+      case BLOCKED -> Optional.of(Feature.READINESS);
+      case CHECK -> Optional.of(Feature.CHECKS);
+    };
   }
 
   /** How people write it. */

@@ -243,12 +243,7 @@ public final class JobCodec {
   }
 
   public static void writeEvents(List<AlertEvent> events, ByteWriter out) {
-    if (events.contains(AlertEvent.APPROVAL)) {
-      out.uses(Feature.APPROVALS);
-    }
-    if (events.contains(AlertEvent.STALE)) {
-      out.uses(Feature.DATASETS);
-    }
+    events.forEach(event -> event.feature().ifPresent(out::uses));
     out.varint(events.size());
     events.forEach(event -> out.u8(event.ordinal()));
   }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.registry;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
@@ -29,6 +33,17 @@ public record OnEvent(String event, String condition, @Nullable Webhook webhook)
   /** Whether there is no event. There may still be a webhook. */
   public boolean isNone() {
     return event.isEmpty();
+  }
+
+  /** The parameters of a run for these fields. A job that declares parameters gets only those. */
+  public static Map<String, String> paramsFor(JobSpec job, Map<String, String> fields) {
+    Set<String> declared = new TreeSet<>(job.params().keySet());
+    job.parameters().forEach(parameter -> declared.add(parameter.name()));
+    Map<String, String> params = new TreeMap<>(fields);
+    if (!declared.isEmpty()) {
+      params.keySet().retainAll(declared);
+    }
+    return params;
   }
 
   /** The namespace variables that the condition reads. */

@@ -78,7 +78,7 @@ public record Repair(
     // Each time is scheduled once, and a job's scheduled runs are by far the most.
     if (run.purpose().kind() != Work.Kind.SYNC
         && (run.cause() == Cause.SCHEDULE || run.purpose().tickMs() < 0)) {
-      causes.remove(Cause.SCHEDULE);
+      causes.removeAll(List.of(Cause.SCHEDULE, Cause.EMPTY_POLL));
     }
     return causes;
   }

@@ -83,7 +83,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     int exitCode = outcome.state() == AttemptState.FAILED ? outcome.exitCode() : 0;
     if (outcome.state() == AttemptState.SUCCEEDED) {
       return spec.get(TaskOption.REPEAT).isNone()
-          ? new Next.End(TaskState.SUCCEEDED, spec.isApproval() ? outcome.message() : "")
+          ? new Next.End(TaskState.SUCCEEDED, explainsSuccess(spec) ? outcome.message() : "")
           : repeat(spec.get(TaskOption.REPEAT));
     }
     if (run.stopped(task)) {
@@ -96,7 +96,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     int tries = Adoption.tries(run.task(task));
     boolean retries =
-        tries < spec.attemptsMax() && hasRoom() && !codes.noRetry().contains(exitCode);
+        tries < spec.attemptsMax() && hasRoom() && !codes.noRetry().contains(exitCode) && !hasFailedCheck(spec, outcome);
     if (retries
         && context.level().has(Feature.COMMITTED_SQL)
         && CommittedSql.lostItsRows(spec, outcome)) {
@@ -115,6 +115,15 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         (spec.isApproval() && spec.get(TaskOption.OPTIONAL))
             || (hasTimedOut(outcome) && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP);
     return new Next.End(skips ? TaskState.SKIPPED : TaskState.FAILED, describe(outcome));
+  }
+
+  private static boolean explainsSuccess(TaskSpec spec) {
+    return spec.isApproval() || spec.action() instanceof Action.Checks || spec.action() instanceof Action.DatasetWait;
+  }
+
+  /** The queries have run without an error, so another attempt would find the same rows. */
+  private static boolean hasFailedCheck(TaskSpec spec, Outcome outcome) {
+    return spec.action() instanceof Action.Checks && outcome.exitCode() == 0;
   }
 
   private boolean hasRoom() {

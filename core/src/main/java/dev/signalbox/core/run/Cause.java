@@ -9,5 +9,7 @@ public enum Cause {
   /** Somebody types what it does: its input is a program. */
   SESSION,
   /** Dataset updates have started it. */
-  DATASET
+  DATASET,
+  /** No submission has it. It replaces {@link #SCHEDULE} in lists: see {@link Polls}. */
+  EMPTY_POLL
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param time {@code run.time} of the retried run, or of the run whose task started this one
  * @param commit the git commit of the job's version; empty if the version is not from git
  * @param startsDownstream for a backfill, whether its dataset updates start other jobs
+ * @param afterBackfill whether the updates of a backfill have triggered it
  * @param appends by task, identifies an append that may have committed; see {@link CopyIds}
  */
 public record RunDetails(
@@ -29,12 +30,15 @@ public record RunDetails(
     String commit,
     @Nullable Updates updates,
     boolean startsDownstream,
+    boolean afterBackfill,
+    @Nullable Delegated delegated,
     Map<String, String> appends,
     @Nullable TimeZoneRules zone,
     Carryover carryover) {
   public static final RunDetails NONE = new Builder().build();
 
   private static final String APPEND = "copy:";
+  private static final String DELEGATED_PARAM = "dataset.param:";
 
   /**
    * The dataset updates that started a run.
@@ -44,6 +48,13 @@ public record RunDetails(
    * @param causes the jobs whose dataset triggers led to the run, including its own job
    */
   public record Updates(String json, long omitted, List<String> causes) {}
+
+  /**
+   * The datasets that the run's success updates for a task that has started it without waiting.
+   *
+   * @param params those that hold the task's window
+   */
+  public record Delegated(List<String> datasets, Map<String, String> params) {}
 
   public RunDetails {
     appends = Bounds.copy(appends);
@@ -59,6 +70,8 @@ public record RunDetails(
     copy.commit = commit;
     copy.updates = updates;
     copy.startsDownstream = startsDownstream;
+    copy.afterBackfill = afterBackfill;
+    copy.delegated = delegated;
     copy.appends = appends;
     copy.zone = zone;
     copy.carryover = carryover;
@@ -84,6 +97,13 @@ public record RunDetails(
     if (startsDownstream) {
       map.put("dataset.triggers", "true");
     }
+    if (afterBackfill) {
+      map.put("dataset.backfill", "true");
+    }
+    if (delegated != null) {
+      map.put("dataset.produces", String.join(" ", delegated.datasets()));
+      delegated.params().forEach((name, value) -> map.put(DELEGATED_PARAM + name, value));
+    }
     appends.forEach((task, run) -> map.put(APPEND + task, run));
     return map;
   }
@@ -92,13 +112,7 @@ public record RunDetails(
     if (map.isEmpty() && zone == null) {
       return NONE;
     }
-    Map<String, String> appends = new TreeMap<>();
-    map.forEach(
-        (key, run) -> {
-          if (key.startsWith(APPEND)) {
-            appends.put(key.substring(APPEND.length()), run);
-          }
-        });
+    String produces = map.get("dataset.produces");
     String json = map.get("run.updates");
     return new RunDetails(
         kindOf(map.get("run.kind")),
@@ -113,9 +127,22 @@ public record RunDetails(
                 Long.parseLong(map.getOrDefault("run.updates_omitted", "0")),
                 List.of(map.getOrDefault("dataset.causes", "").split(" ", -1))),
         map.containsKey("dataset.triggers"),
-        appends,
+        map.containsKey("dataset.backfill"),
+        produces == null ? null : new Delegated(List.of(produces.split(" ", -1)), withPrefix(DELEGATED_PARAM, map)),
+        withPrefix(APPEND, map),
         zone,
         Carryover.NONE);
+  }
+
+  private static Map<String, String> withPrefix(String prefix, Map<String, String> map) {
+    Map<String, String> found = new TreeMap<>();
+    map.forEach(
+        (key, value) -> {
+          if (key.startsWith(prefix)) {
+            found.put(key.substring(prefix.length()), value);
+          }
+        });
+    return found;
   }
 
   private static @Nullable RunKind kindOf(@Nullable String word) {
@@ -130,13 +157,15 @@ public record RunDetails(
     String commit = "";
     @Nullable Updates updates;
     boolean startsDownstream;
+    boolean afterBackfill;
+    @Nullable Delegated delegated;
     Map<String, String> appends = Map.of();
     @Nullable TimeZoneRules zone;
     Carryover carryover = Carryover.NONE;
 
     private RunDetails build() {
       return new RunDetails(
-          kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone, carryover);
+          kind, trigger, latest, time, commit, updates, startsDownstream, afterBackfill, delegated, appends, zone, carryover);
     }
   }
 }

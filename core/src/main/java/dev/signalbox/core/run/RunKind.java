@@ -20,7 +20,7 @@ public enum RunKind {
   static RunKind of(Cause cause) {
     return switch (cause) {
       case MANUAL, SESSION -> MANUAL;
-      case SCHEDULE -> SCHEDULED;
+      case SCHEDULE, EMPTY_POLL -> SCHEDULED;
       case BACKFILL -> BACKFILL;
       case RETRY -> RETRY;
       case DATASET -> DATASET;

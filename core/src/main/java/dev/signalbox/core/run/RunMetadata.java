@@ -1,5 +1,7 @@
 package dev.signalbox.core.run;
 
+import java.util.TreeMap;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
@@ -47,6 +49,30 @@ public final class RunMetadata {
     return with(run, details -> details.updates = updates);
   }
 
+  public static Submission triggeredByBackfill(Submission run) {
+    return with(outdated(run), details -> details.afterBackfill = true);
+  }
+
+  /** Warns in a run that starts although it still waits for this. */
+  public static Submission released(Submission run, Optional<String> wait) {
+    return wait.map(text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text))))).orElse(run);
+  }
+
+  public static String releaseWarning(String wait) {
+    return "started without waiting for " + wait;
+  }
+
+  /** Makes the run's success update the datasets of the task that starts it. */
+  public static Submission producingFor(Run parent, int task, Submission run, FeatureLevel level) {
+    List<String> datasets = TaskDatasets.produces(parent, task).toList();
+    if (datasets.isEmpty() || !level.has(Feature.READINESS)) {
+      return run;
+    }
+    Map<String, String> window = new TreeMap<>(TaskDatasets.params(parent, task));
+    window.keySet().retainAll(ValueNames.OF_SCHEDULE);
+    return with(run, details -> details.delegated = new RunDetails.Delegated(datasets, window));
+  }
+
   /** A run that a task starts inherits the metadata of the task's run, as a nested job does. */
   public static Submission startedBy(Run parent, Submission run, FeatureLevel level) {
     return with(
@@ -54,6 +80,7 @@ public final class RunMetadata {
         details -> {
           details.kind = trigger(parent);
           details.latest = isLatest(parent);
+          details.delegated = null;
         });
   }
 
@@ -64,6 +91,11 @@ public final class RunMetadata {
         details -> {
           details.updates = of(earlier).updates();
           details.startsDownstream = of(earlier).startsDownstream();
+          details.afterBackfill = of(earlier).afterBackfill();
+          details.delegated = of(earlier).delegated();
+          if (level.has(Feature.READINESS) && of(earlier).updates() != null) {
+            details.latest = of(earlier).latest();
+          }
           details.zone = of(earlier).zone();
           details.time = time(earlier, level);
           details.trigger = trigger(earlier);
@@ -117,6 +149,11 @@ public final class RunMetadata {
   /** Whether the run is part of a backfill, retries such a run, or was started by one. */
   public static boolean isOfBackfill(Run run) {
     return trigger(run) == RunKind.BACKFILL;
+  }
+
+  /** The same, or whether such a run has triggered it, directly or through others. */
+  public static boolean followsBackfill(Run run) {
+    return isOfBackfill(run) || of(run).afterBackfill();
   }
 
   private static Submission with(Submission run, Consumer<RunDetails.Builder> change) {

@@ -1,5 +1,8 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.stream.IntStream;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
@@ -46,7 +49,7 @@ public final class TaskDatasets {
    * when all items have succeeded or were skipped, and a result that a retry reuses does not update
    * them again.
    */
-  public static List<String> producedAtEnd(Run run, int task) {
+  public static List<String> producedAtEnd(Run run, int task, FeatureLevel level) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names = DatasetUse.of(spec).produces();
     // The items decide, because a loop over a plain list has no task of its own. They are
@@ -54,6 +57,7 @@ public final class TaskDatasets {
     boolean isLoop = spec.fanOut().standsForOthers(spec.name());
     if (names.isEmpty()
         || !isComplete(run, task)
+        || (level.has(Feature.READINESS) && hasLeftWorkUndone(run, task))
         || (spec.isRound() ? !isLoop : (isLoop && !spec.needs().isEmpty()))) {
       return List.of();
     }
@@ -61,7 +65,30 @@ public final class TaskDatasets {
         .filter(
             name ->
                 Bounds.isName(name) && (isLoop ? hasWorked(run, task) : completes(run, task, name)))
+        .filter(name -> !awaitsCheck(run, task, name))
         .toList();
+  }
+
+  /** Whether the update is left to a task that has yet to check the dataset. */
+  private static boolean awaitsCheck(Run run, int task, String name) {
+    return IntStream.range(0, run.tasks().size())
+        .filter(other -> run.taskSpec(other).action() instanceof Action.Checks)
+        .filter(other -> run.task(other).state() != TaskState.SUCCEEDED)
+        .anyMatch(other -> produces(run, other).anyMatch(fullName(run, task, name)::equals));
+  }
+
+  /** Whether the task has only started a job, or is a nested job whose tasks were all skipped. */
+  private static boolean hasLeftWorkUndone(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    return spec.startsRun()
+        ? run.task(task).last().filter(last -> last.state() == AttemptState.SUCCEEDED).isPresent()
+        : (spec.action() instanceof Action.NestedJob
+            && !spec.fanOut().isOfItem()
+            && run.task(task).state() == TaskState.SUCCEEDED
+            && spec.standsForOthers()
+            && IntStream.range(0, run.tasks().size())
+                .filter(part -> run.taskSpec(part).parent().equals(spec.name()))
+                .allMatch(part -> run.task(part).state() == TaskState.SKIPPED));
   }
 
   /**

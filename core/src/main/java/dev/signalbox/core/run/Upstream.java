@@ -59,6 +59,11 @@ public final class Upstream {
     };
   }
 
+  /** Whether the task was skipped because of a failure. */
+  public static boolean isBlocked(Run run, int task) {
+    return result(run, task) == Result.BLOCKED;
+  }
+
   /** Whether the task stands for the items of a loop. */
   static boolean isLoop(TaskSpec task) {
     return task.fanOut().standsForOthers(task.name()) && !task.isRound();

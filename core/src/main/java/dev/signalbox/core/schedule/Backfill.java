@@ -99,6 +99,11 @@ public record Backfill(
         : Optional.empty();
   }
 
+  /** The times whose runs it has yet to start. */
+  public List<Tick> notStarted() {
+    return order.ticks().subList(Math.min(begun, order.ticks().size()), order.ticks().size());
+  }
+
   /** A time that the downstream time needs, and that has still to run, runs now, or has failed. */
   Optional<Tick> owedTo(Dependency downstream) {
     return Stream.concat(

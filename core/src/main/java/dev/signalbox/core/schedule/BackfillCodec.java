@@ -19,6 +19,8 @@ public final class BackfillCodec {
 
   private static final Extensions.Field TRIGGERS = FIELDS.field(3, Feature.DATASETS);
 
+  private static final Extensions.Field IGNORES_INPUTS = FIELDS.field(4, Feature.READINESS);
+
   private BackfillCodec() {}
 
   public static void write(BackfillOrder order, ByteWriter out) {
@@ -31,6 +33,9 @@ public final class BackfillCodec {
     }
     if (order.triggers()) {
       fields.put(TRIGGERS, _ -> {});
+    }
+    if (order.ignoresInputs()) {
+      fields.put(IGNORES_INPUTS, _ -> {});
     }
     fields.write(out);
     out.string(order.requestId()).string(order.job()).string(order.queue());
@@ -48,7 +53,8 @@ public final class BackfillCodec {
         TickCodec.read(in),
         fields.get(STARTED_BY).map(ByteReader::string).orElse(""),
         fields.get(PARAMS).map(ByteReader::map).orElse(Map.of()),
-        fields.get(TRIGGERS).isPresent());
+        fields.get(TRIGGERS).isPresent(),
+        fields.get(IGNORES_INPUTS).isPresent());
   }
 
   public static void write(Backfill backfill, ByteWriter out) {

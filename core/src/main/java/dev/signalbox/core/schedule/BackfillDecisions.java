@@ -1,5 +1,7 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.job.FullName;
+import java.util.function.Predicate;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
@@ -100,7 +102,8 @@ public final class BackfillDecisions {
           step.state()
               .jobs()
               .get(other.job())
-              .map(job -> job.schedule().datasets().after())
+              .map(RegisteredJob::schedule)
+              .map(own -> own.isNone() && step.state().level().has(Feature.READINESS) ? own.datasets().trigger().datasets() : own.datasets().after())
               .orElse(List.of());
       if (step.state().jobs().needs(other.job()).contains(cancelled.job())
           || step.state().sourcesOf(datasets).contains(cancelled.job())) {
@@ -113,15 +116,20 @@ public final class BackfillDecisions {
   public static void passTicks(Step<? extends ScheduleView> step) {
     int runs = 0;
     for (Backfill backfill : step.state().backfills().live()) {
-      while (runs < RUNS_MAX && beginNext(step, backfill.number())) {
+      while (runs < RUNS_MAX && beginNext(step, backfill.number(), false)) {
         runs++;
       }
     }
   }
 
-  private static boolean beginNext(Step<? extends ScheduleView> step, long number) {
+  /** Starts the backfill's next run, although its inputs are not ready. */
+  public static void release(Step<? extends ScheduleView> step, long number) {
+    beginNext(step, number, true);
+  }
+
+  private static boolean beginNext(Step<? extends ScheduleView> step, long number, boolean released) {
     ScheduleView state = step.state();
-    Optional<Backfill> found = state.backfills().get(number).filter(each -> mayGoOn(state, each));
+    Optional<Backfill> found = state.backfills().get(number).filter(each -> released ? each.next().isPresent() : mayGoOn(state, each));
     if (found.isEmpty() || state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
       return false;
     }
@@ -144,6 +152,9 @@ public final class BackfillDecisions {
             "",
             new Origin(job.latest().number(), null, number)
                 .withStartedBy(backfill.order().startedBy()));
+    if (released || backfill.order().ignoresInputs()) {
+      submission = RunMetadata.released(submission, state.waitOf(backfill, FullName.sameNamespace(job.name()), false));
+    }
     step.submit(
         backfill.order().triggers() ? RunMetadata.triggering(submission) : submission,
         id -> step.emit(new ScheduleEvent.BackfillRan(number, id.value())));
@@ -158,31 +169,22 @@ public final class BackfillDecisions {
   public static boolean mayGoOn(ScheduleView state, Backfill backfill) {
     return !state.jobs().isPaused(backfill.job())
         && backfill.next().isPresent()
-        && waitsFor(state, backfill).isEmpty();
+        && waitsFor(state, backfill, _ -> true).isEmpty();
   }
 
-  /** Describes the upstream run or the quota that the backfill's next run waits for. */
-  public static Optional<String> waitsFor(ScheduleView state, Backfill backfill) {
-    List<String> upstream = state.jobs().needs(backfill.job());
-    Optional<Tick> next = backfill.next();
-    if (next.isEmpty()) {
+  /** Describes what the backfill's next run waits for. The text names only the visible jobs. */
+  public static Optional<String> waitsFor(ScheduleView state, Backfill backfill, Predicate<String> visible) {
+    Tick tick = backfill.next().orElse(null);
+    if (tick == null) {
       return Optional.empty();
     }
-    RegisteredJob own = state.jobs().get(backfill.job()).orElseThrow();
-    Dependency dependency = Dependency.of(next.get(), own.schedule(), state.level());
-    boolean scheduledToo = state.level().has(Feature.WINDOW_DEPENDENCIES);
-    return upstream.stream()
-        .flatMap(
-            job ->
+    return (backfill.order().ignoresInputs() ? Optional.<String>empty() : state.waitOf(backfill, visible, true))
+        .or(
+            () ->
                 state
-                    .backfills()
-                    .lacks(job, dependency, scheduledToo ? 0 : backfill.beganMs())
-                    .or(
-                        () ->
-                            scheduledToo ? state.plans().lacks(job, dependency) : Optional.empty())
-                    .stream())
-        .findFirst()
-        .or(() -> state.datasetWork(own, next.get()))
+                    .triggeredRunFor(backfill.job(), tick)
+                    .filter(_ -> state.level().has(Feature.READINESS))
+                    .map(run -> "r" + run + ", which has the same window"))
         .or(() -> state.lines().quotas().lacksForRun(backfill.job()));
   }
 }

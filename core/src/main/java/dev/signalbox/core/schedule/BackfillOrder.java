@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param startedBy the authenticated caller that asked for it; empty if there was none
  * @param params for each of its runs
  * @param triggers whether its dataset updates start other jobs
+ * @param ignoresInputs whether its runs start without waiting for other jobs and datasets
  */
 public record BackfillOrder(
     String requestId,
@@ -28,7 +29,8 @@ public record BackfillOrder(
     List<Tick> ticks,
     String startedBy,
     Map<String, String> params,
-    boolean triggers) {
+    boolean triggers,
+    boolean ignoresInputs) {
 
   /** An hourly job's year has fewer. */
   public static final int TICKS_MAX = 10_000;
@@ -62,11 +64,15 @@ public record BackfillOrder(
       List<Tick> ticks,
       String startedBy,
       Map<String, String> params) {
-    this(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, false);
+    this(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, false, false);
   }
 
   public BackfillOrder withTriggers() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, true);
+    return new BackfillOrder(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, true, ignoresInputs);
+  }
+
+  public BackfillOrder ignoringInputs() {
+    return new BackfillOrder(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true);
   }
 
   BackfillOrder withoutTicks() {

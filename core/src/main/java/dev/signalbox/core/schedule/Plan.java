@@ -57,9 +57,14 @@ public record Plan(
    * Of a tick for other jobs.
    *
    * @param deadlineMs when people are told that it is late, wall time; {@link #NEVER} once they are
+   * @param held the tick is not checked again until one of its inputs changes
    */
-  public record Wait(boolean begun, long deadlineMs) {
-    static final Wait NONE = new Wait(false, NEVER);
+  public record Wait(boolean begun, long deadlineMs, boolean held) {
+    static final Wait NONE = new Wait(false, NEVER, false);
+
+    Wait held(boolean now) {
+      return new Wait(begun, deadlineMs, now);
+    }
   }
 
   /** A tick and the number of its run. The window is empty if it was recorded below level 4. */
@@ -176,7 +181,7 @@ public record Plan(
         fromMs,
         lastRun,
         ran,
-        other.hasRulesOf(schedule) ? waiting : Wait.NONE,
+        other.hasRulesOf(schedule) ? waiting.held(false) : Wait.NONE,
         undone,
         skippedMs,
         resumedMs);
@@ -228,7 +233,10 @@ public record Plan(
 
   /** The next tick waits for other jobs, however late it is then. */
   Plan waiting(long deadlineMs) {
-    Wait begun = new Wait(true, deadlineMs);
+    return waiting(new Wait(true, deadlineMs, waiting.held()));
+  }
+
+  Plan waiting(Wait begun) {
     return new Plan(
         job, schedule, paused, ticks, knownMs, lastRun, ran, begun, undone, skippedMs, resumedMs);
   }
@@ -244,7 +252,7 @@ public record Plan(
   }
 
   /** Describes the previous run, if it has not succeeded. */
-  Optional<String> lacksLast(FeatureLevel level) {
+  public Optional<String> lacksLast(FeatureLevel level) {
     if (undone.isEmpty()) {
       return Optional.empty();
     }
@@ -301,7 +309,7 @@ public record Plan(
     }
     List<Tick> due = ticks.stream().filter(tick -> tick.timeMs() <= fromMs).toList();
     boolean sameNext = skippedMs <= fromMs && ran.stream().allMatch(timeMs -> timeMs <= fromMs);
-    Wait goesOn = !due.isEmpty() || sameNext ? waiting : Wait.NONE;
+    Wait goesOn = !due.isEmpty() || sameNext ? waiting.held(false) : Wait.NONE;
     return new Plan(
         job,
         schedule,

@@ -1,5 +1,7 @@
 package dev.signalbox.core.schedule;
 
+import java.util.function.Function;
+import java.util.Set;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -122,19 +124,28 @@ public final class Plans {
     return plan.lastRun() > 0 && lives.test(plan.lastRun());
   }
 
+  /** The scheduled jobs that name this one in {@code after}. */
+  public Set<String> followersOf(String job) {
+    return Collections.unmodifiableSet(followers.getOrDefault(job, NOBODY));
+  }
+
   public Delay delay(String job, long clockMs) {
+    return delay(job, clockMs, this::lacks);
+  }
+
+  Delay delay(String job, long clockMs, Function<Plan, Optional<String>> inputs) {
     Plan plan = plans.get(job);
     if (plan == null) {
       return Delay.NONE;
     }
     boolean due = !plan.paused() && !plan.ticks().isEmpty() && plan.dueMs() <= clockMs;
-    return new Delay(due ? waitsFor(plan) : "", plan.skippedMs());
+    return new Delay(due ? waitsFor(plan, inputs) : "", plan.skippedMs());
   }
 
-  private String waitsFor(Plan plan) {
+  private String waitsFor(Plan plan, Function<Plan, Optional<String>> inputs) {
     return plan.schedule().overlap() == Schedule.Overlap.QUEUE && lastLives(plan)
         ? "r" + plan.lastRun() + ", which is still running"
-        : lacks(plan).orElse("");
+        : inputs.apply(plan).orElse("");
   }
 
   /** What the next tick of a plan waits for of other jobs, for people; empty if it can run. */
@@ -232,6 +243,10 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.waiting(deadlineMs)));
   }
 
+  public void hold(String job, boolean held) {
+    get(job).ifPresent(plan -> put(plan.waiting(plan.waiting().held(held))));
+  }
+
   /** A run of the job has ended: the next tick may have waited for it. */
   public void ended(String job) {
     get(job).ifPresent(this::put);
@@ -290,7 +305,7 @@ public final class Plans {
     if (plan.paused() || plan.ticks().isEmpty() || waits) {
       return Optional.empty();
     }
-    if (!plan.waits() || lacks(plan).isEmpty()) {
+    if (!plan.waits() || (!plan.waiting().held() && lacks(plan).isEmpty())) {
       return Optional.of(new Due(plan.dueMs(), plan.job()));
     }
     long untilMs = waitsUntilMs(plan);

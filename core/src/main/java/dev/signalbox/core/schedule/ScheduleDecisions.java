@@ -1,5 +1,7 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.job.FullName;
+import java.util.function.Predicate;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
@@ -88,8 +90,8 @@ public final class ScheduleDecisions {
   }
 
   /** What keeps a job's schedule from starting runs on time, including a quota. */
-  public static Delay delay(ScheduleView state, String job, long clockMs) {
-    Delay delay = state.plans().delay(job, clockMs);
+  public static Delay delay(ScheduleView state, String job, long clockMs, Predicate<String> visible) {
+    Delay delay = state.plans().delay(job, clockMs, plan -> state.waitOf(plan, visible, true));
     boolean waits =
         state.plans().get(job).filter(plan -> plan.waits() && !plan.paused()).isPresent();
     return (waits && delay.waitsFor().isEmpty())
@@ -101,7 +103,7 @@ public final class ScheduleDecisions {
   private static boolean decideNext(Step<? extends ScheduleView> step, Plan plan) {
     ScheduleView state = step.state();
     return switch (plan.next(state.clockMs(), state.plans().lastLives(plan))) {
-      case RUN -> run(step, plan, state.jobs().get(plan.job()).orElseThrow());
+      case RUN -> run(step, plan, state.jobs().get(plan.job()).orElseThrow(), false);
       case SKIP -> {
         step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
         yield true;
@@ -110,16 +112,25 @@ public final class ScheduleDecisions {
     };
   }
 
+  /** Starts the run of the tick that waits, although its inputs are not ready. */
+  public static void release(Step<? extends ScheduleView> step, RegisteredJob job) {
+    run(step, step.state().plans().get(job.name()).orElseThrow(), job, true);
+  }
+
   /** Starts the next tick's run. If there is no capacity for the run, the tick stays due. */
-  private static boolean run(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job) {
+  private static boolean run(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
     ScheduleView state = step.state();
     if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().lastLives(plan)) {
       return false;
     }
-    Optional<String> lack = state.plans().lacks(plan);
+    Optional<String> lack = state.waitOf(plan, FullName.sameNamespace(plan.job()), false);
     long timeoutMs = plan.schedule().after().timeoutMs();
-    if (lack.isPresent() && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
+    if (lack.isPresent() && !released && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
       markWaiting(step, plan, job, lack.get());
+      // Plans itself notices when upstream schedules move on. Other inputs report their changes.
+      if (!plan.waiting().held() && state.plans().lacks(plan).isEmpty()) {
+        step.emit(new ScheduleEvent.TickHeld(plan.job(), true));
+      }
       return false;
     }
     Optional<String> quota = lacksQuota(state, plan);
@@ -146,10 +157,10 @@ public final class ScheduleDecisions {
     }
     RunId id =
         step.submit(
-            submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
+            released ? RunMetadata.released(submission, lack) : submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
     lack.map(what -> timedOut(state, timeoutMs) + what)
         .or(() -> tooEarly(state, plan))
-        .filter(_ -> state.run(id).isPresent())
+        .filter(_ -> !released && state.run(id).isPresent())
         .ifPresent(why -> step.rulesOf(id).stop(StopCause.TIMEOUT, why));
     return true;
   }

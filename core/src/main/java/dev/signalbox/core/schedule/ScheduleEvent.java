@@ -15,6 +15,9 @@ public sealed interface ScheduleEvent extends Event {
   /** The job's next tick is due, and waits for data or a quota. */
   record TickWaits(String job, long deadlineMs) implements ScheduleEvent {}
 
+  /** The waiting tick is set aside until its inputs change, or has to be checked again. */
+  record TickHeld(String job, boolean held) implements ScheduleEvent {}
+
   /** The waiting tick has passed the deadline that its run would have. */
   record TickLate(String job, String why) implements ScheduleEvent {}
 

@@ -1,6 +1,6 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.registry.RegisteredJob;
+import java.util.function.Predicate;
 import dev.signalbox.core.submission.SubmissionView;
 import java.util.Collection;
 import java.util.List;
@@ -18,8 +18,19 @@ public interface ScheduleView extends SubmissionView {
   /** The jobs whose runs lead to updates of these datasets. */
   Collection<String> sourcesOf(List<String> datasets);
 
-  /** Describes the work that is still to change a job's datasets for a time of its backfill. */
-  Optional<String> datasetWork(RegisteredJob job, Tick tick);
+  /**
+   * Describes the input that the plan's next time waits for.
+   *
+   * @param visible the jobs that the text may name
+   * @param advice whether the text says how to end a wait behind a failed run
+   */
+  Optional<String> waitOf(Plan plan, Predicate<String> visible, boolean advice);
+
+  /** The same for the backfill's next time. */
+  Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice);
+
+  /** A live run that the job's trigger has started for the tick's window. */
+  Optional<Long> triggeredRunFor(String job, Tick tick);
 
   /** The failure of a time whose window starts before the dataset's first. */
   Optional<String> tooEarly(String dataset, Tick tick);

@@ -23,6 +23,8 @@ public final class TickCodec {
   /** The window of each tick whose run has not succeeded. */
   private static final Extensions.Field WINDOWS = FIELDS.field(2, Feature.WINDOW_DEPENDENCIES);
 
+  private static final Extensions.Field HELD = FIELDS.field(3, Feature.READINESS);
+
   private TickCodec() {}
 
   public static void write(List<Tick> ticks, ByteWriter out) {
@@ -81,6 +83,9 @@ public final class TickCodec {
           WINDOWS,
           value -> plan.undone().forEach(tick -> value.zigzag(tick.fromMs()).zigzag(tick.toMs())));
     }
+    if (plan.waiting().held()) {
+      fields.put(HELD, _ -> {});
+    }
     fields.write(out);
     write(plan.ticks(), out.varint(plan.knownMs()).varint(plan.lastRun()));
     out.varint(plan.ran().size());
@@ -131,7 +136,7 @@ public final class TickCodec {
         knownMs,
         lastRun,
         ran,
-        waits,
+        waits.held(fields.get(HELD).isPresent()),
         undone,
         skippedMs,
         resumedMs);
@@ -149,6 +154,6 @@ public final class TickCodec {
     int kind = in.u8();
     return kind == 0
         ? Plan.Wait.NONE
-        : new Plan.Wait(true, kind == WAITS_UNTIL ? in.varint() : Plan.NEVER);
+        : new Plan.Wait(true, kind == WAITS_UNTIL ? in.varint() : Plan.NEVER, false);
   }
 }

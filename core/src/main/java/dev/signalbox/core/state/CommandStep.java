@@ -1,12 +1,17 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.dataset.Inspection;
+import dev.signalbox.core.dataset.Profile;
+import java.util.stream.Stream;
+import dev.signalbox.core.machine.ClusterEvent;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.dataset.HoldDecisions;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.dataset.Wakeups;
 import dev.signalbox.core.access.Bindings;
 import dev.signalbox.core.dataset.DatasetDecisions;
 import dev.signalbox.core.dataset.DatasetReport;
-import dev.signalbox.core.dataset.DatasetTriggers;
-import dev.signalbox.core.dataset.DatasetWaits;
-import dev.signalbox.core.dataset.DatasetsChanged;
-import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
@@ -42,21 +47,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the events of one command, and lets each feature react to those of the others. */
 final class CommandStep implements Step<State> {
-  /** The most dataset-triggered runs that one command starts. The rest start when time passes. */
-  private static final int TRIGGERED_RUNS_MAX = 1_000;
-
   private final State state;
   private final List<Event> events = new ArrayList<>(4);
   private final List<Effect> effects = new ArrayList<>(2);
   private final List<Run> ended = new ArrayList<>(1);
 
-  private final List<TaskRef> waits = new ArrayList<>(0);
-  private boolean triggersDue;
+  private final Wakeups wakeups;
   private @Nullable AttemptKey reporter;
   private DatasetReport report = DatasetReport.NONE;
 
   CommandStep(State state) {
     this.state = state;
+    this.wakeups = new Wakeups(this);
   }
 
   @Override
@@ -68,6 +70,7 @@ final class CommandStep implements Step<State> {
   public void emit(Event event) {
     JobRegistry before = state.jobs();
     events.add(event);
+    wakeups.before(event);
     state.evolve(event);
     if (event instanceof RegistryEvent.JobsChanged(List<RegisteredJob> jobs, List<String> gone)) {
       jobs.forEach(job -> DatasetDecisions.jobChanged(this, job.name(), before));
@@ -87,38 +90,68 @@ final class CommandStep implements Step<State> {
           .get(changed.backfill())
           .map(Backfill::job)
           .ifPresent(this::discardWorkingCopies);
-    } else if (event instanceof DatasetsChanged(Inbox _, boolean removed) && !removed) {
-      triggersDue = true;
+    } else if (event instanceof ClusterEvent.LevelRaised && state.level().has(Feature.READINESS)) {
+      List.copyOf(state.runs().values()).forEach(run -> new HoldDecisions(this, run).submitted());
     }
   }
 
   @Override
   public Run emit(RunEvent event) {
     events.add(new Event.OfRun(event));
+    int tasksBefore = event instanceof RunEvent.TasksMade ? state.run(event.run()).orElseThrow().tasks().size() : 0;
     Run run = state.evolve(event);
     Effect.of(event, run)
         .filter(_ -> !run.taskSpec(RunEvolution.taskOf(event)).startsRun())
         .ifPresent(effects::add);
     if (event instanceof RunEvent.AttemptEnded end) {
-      TaskStateDecisions.after(state, run, end.task(), end.outcome())
-          .forEach(next -> emit(new TaskStateStored(next)));
-    }
-    if (event instanceof RunEvent.AttemptEnded end
-        && end.outcome().state() == AttemptState.SUCCEEDED
-        && !reportOf(run, end.task()).isNone()) {
-      DatasetDecisions.reported(this, run, end.task(), report);
-      LineageDecisions.reported(this, run, end.task(), report);
+      attemptEnded(run, end);
     }
     if (event instanceof RunEvent.TaskEnded end) {
-      DatasetDecisions.taskEnded(this, run, end.task(), reportOf(run, end.task()));
+      List<String> updated = DatasetDecisions.taskEnded(this, run, end.task(), reportOf(run, end.task()));
+      LineageDecisions.updated(this, run, updated.stream().map(name -> TaskDatasets.fullName(run, end.task(), name)).toList());
+    }
+    if (run.state().terminal()) {
+      LineageDecisions.updated(this, run, DatasetDecisions.produceDelegated(this, run));
+    }
+    if (state.level().has(Feature.READINESS)) {
+      updateHolds(event, run, tasksBefore);
     }
     LineageDecisions.after(this, event, run);
     if (run.state().terminal()) {
       ended.add(run);
       DatasetDecisions.runEnded(this, run);
+      wakeups.runEnded(run);
       discardWorkingCopies(run.spec().name());
     }
     return run;
+  }
+
+  private void attemptEnded(Run run, RunEvent.AttemptEnded end) {
+    TaskStateDecisions.after(state, run, end.task(), end.outcome()).forEach(next -> emit(new TaskStateStored(next)));
+    DatasetReport own = reportOf(run, end.task());
+    if (!own.observations().isEmpty()) {
+      Profile.record(this, run, end.task(), own.observations());
+    }
+    if (end.outcome().state() == AttemptState.SUCCEEDED && own.hasUse()) {
+      DatasetDecisions.reported(this, run, end.task(), own);
+      LineageDecisions.reported(this, run, end.task(), own);
+    }
+  }
+
+  private void updateHolds(RunEvent event, Run run, int tasksBefore) {
+    switch (event) {
+      case RunEvent.RunSubmitted _ -> new HoldDecisions(this, run).submitted();
+      case RunEvent.TasksMade _ -> new HoldDecisions(this, run).expanded(tasksBefore);
+      case RunEvent.RunStarted _ -> new HoldDecisions(this, run).progressed();
+      case RunEvent.TaskEnded end -> new HoldDecisions(this, run).taskEnded(end.task());
+      case RunEvent.RunEnded _ -> new HoldDecisions(this, run).ended();
+      default -> {}
+    }
+  }
+
+  @Override
+  public void replaced(RunId run) {
+    new HoldDecisions(this, state.run(run).orElseThrow()).replaced();
   }
 
   private void discardWorkingCopies(String job) {
@@ -129,12 +162,22 @@ final class CommandStep implements Step<State> {
   }
 
   /**
-   * Sets the dataset report of the attempt that is about to end. It counts only if the recorded
-   * outcome is a success.
+   * Judges the checks of the attempt that is about to end, and notes its dataset report. The report's
+   * updates count only if the recorded outcome is a success.
    */
-  void report(AttemptKey attempt, DatasetReport datasets) {
-    reporter = attempt;
-    report = datasets;
+  AttemptCommand.ReportEnded report(AttemptCommand.ReportEnded end) {
+    reporter = end.key();
+    report = end.datasets();
+    Run run = state.run(end.key().run()).orElse(null);
+    int task = run == null ? -1 : run.spec().indexOf(end.key().task());
+    if (run == null || task < 0 || !state.level().has(Feature.CHECKS)) {
+      return end;
+    }
+    Inspection inspected = Inspection.of(run.taskSpec(task), end.outcome());
+    if (!inspected.observations().isEmpty()) {
+      report = report.with(Stream.concat(report.observations().stream(), inspected.observations().stream()).toList());
+    }
+    return end.with(inspected.outcome(), report);
   }
 
   private DatasetReport reportOf(Run run, int task) {
@@ -147,40 +190,21 @@ final class CommandStep implements Step<State> {
 
   @Override
   public void checkWait(TaskRef task) {
-    waits.add(task);
+    wakeups.checkTask(task);
   }
 
   /** Makes {@link #settle} check the dataset triggers that are due. */
   void checkTriggers() {
-    triggersDue = true;
+    wakeups.checkTriggers();
   }
 
-  /**
-   * Adds the consequences of dataset updates to the command's decision, which shares this step's
-   * lists. It runs last, so that a run's rules are not re-entered, and one task's updates start one
-   * run.
-   */
+  /** Adds the consequences of the command to its decision, which shares this step's lists. */
   Decision settle(Decision decision) {
     // A scheduled run that waits for a quota gets the freed capacity before any submission can.
     if (!ended.isEmpty() && ended.stream().anyMatch(state.lines().quotas()::limitsRunsOf)) {
       ScheduleDecisions.passTicks(this);
     }
-    int runs = 0;
-    String job = "";
-    while (!waits.isEmpty() || triggersDue) {
-      if (!waits.isEmpty()) {
-        DatasetWaits.check(this, waits.removeLast());
-        continue;
-      }
-      String next = state.datasets().dueAfter(job).orElse(null);
-      if (next == null || runs == TRIGGERED_RUNS_MAX) {
-        triggersDue = false;
-      } else if (DatasetTriggers.startNext(this, next)) {
-        runs++;
-      } else {
-        job = next;
-      }
-    }
+    wakeups.settle();
     return decision;
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.dataset.Level4Waits;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
@@ -9,7 +10,6 @@ import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.attempt.AttemptView;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.dataset.DatasetView;
-import dev.signalbox.core.dataset.DatasetWaits;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.job.JobSpec;
@@ -82,7 +82,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
       new Plans(
           runs.all()::containsKey,
           this::level,
-          (name, tick) -> DatasetWaits.lacks(this, name, tick));
+          (name, tick) -> Level4Waits.lacks(this, name, tick));
   private final TimeZones zones = new TimeZones();
   private final Datasets datasets = new Datasets();
   private final LineageOutbox lineageOutbox = new LineageOutbox();
@@ -186,7 +186,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
 
   /** What keeps a job's schedule from starting runs on time. */
   public Delay delay(String job) {
-    return ScheduleDecisions.delay(this, job, clockMs());
+    return ScheduleDecisions.delay(this, job, clockMs(), _ -> true);
   }
 
   @Override
@@ -306,6 +306,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
       case ScheduleEvent.TicksFound e -> plans.learn(e.job(), e.ticks(), e.untilMs());
       case ScheduleEvent.TickDecided(String job, long run) -> plans.decided(job, run);
       case ScheduleEvent.TickWaits(String job, long deadlineMs) -> plans.waits(job, deadlineMs);
+      case ScheduleEvent.TickHeld(String job, boolean held) -> plans.hold(job, held);
       case ScheduleEvent.TickLate(String job, String why) -> {
         plans.waits(job, Plan.NEVER);
         alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());

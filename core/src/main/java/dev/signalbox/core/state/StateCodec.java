@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.dataset.DatasetCodec;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
@@ -88,6 +89,7 @@ public final class StateCodec {
    */
   public static final class Copy {
     private final int version;
+    private final FeatureLevel level;
     private final byte[] small;
     private final JobRegistry jobs;
     private final List<Plan> plans;
@@ -99,6 +101,7 @@ public final class StateCodec {
     private final List<RequestRing> requests;
 
     private Copy(State state) {
+      level = state.level();
       datasets = state.datasets().records();
       version =
           state.level() == FeatureLevel.L2
@@ -197,9 +200,10 @@ public final class StateCodec {
     }
 
     private void writeDatasets(ByteWriter writer, DataOutputStream out) throws IOException {
+      var codec = new DatasetCodec();
       for (DatasetRecord record : datasets) {
         writer.clear();
-        record.write(writer);
+        codec.write(record, level, writer);
         block(writer.array(), writer.size(), out);
       }
       if (version > VERSION_WITHOUT_DATASETS) {
@@ -279,8 +283,9 @@ public final class StateCodec {
       state.evolve(new AlertsChanged(alerts.withServersDown(state.alerts().serversDown())));
     }
     if (version > VERSION_WITHOUT_DATASETS) {
-      for (byte[] bytes : blocks(in)) {
-        state.evolve(new DatasetsChanged(DatasetRecord.read(new ByteReader(bytes)), false));
+      var codec = new DatasetCodec();
+      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
+        state.evolve(new DatasetsChanged(codec.read(new ByteReader(bytes)), false));
       }
     }
     // After the runs: a queue that is to go stays while there are runs in it.

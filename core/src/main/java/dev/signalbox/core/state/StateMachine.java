@@ -48,7 +48,7 @@ final class StateMachine {
   static Decision decide(State state, Command command) {
     CommandStep step = new CommandStep(state);
     if (command instanceof AttemptCommand.ReportEnded end) {
-      step.report(end.key(), end.datasets());
+      return step.settle(decide(step, step.report(end)));
     }
     return step.settle(decide(step, command));
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.submission;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
@@ -61,16 +62,21 @@ public final class DetachedJobs {
             .withImpliedWindow(next.params().size() > params.size())
             .withStartedBy(run.submission().origin().startedBy());
     RunId id = new RunId(step.state().nextRun());
-    if (RunDecisions.submit(
-            step, RunMetadata.startedBy(run, next.withOrigin(origin), step.state().level()))
-        instanceof Decision.Rejected(Decision.Reason reason, String detail)) {
-      String kind =
-          reason == Decision.Reason.CODED
-              ? ""
-              : " (" + reason.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
-      return failed("job " + call.name() + " was refused" + kind + ": " + detail);
+    FeatureLevel level = step.state().level();
+    next = RunMetadata.startedBy(run, next.withOrigin(origin), level);
+    if (RunDecisions.submit(step, RunMetadata.producingFor(run, task, next, level))
+        instanceof Decision.Rejected rejected) {
+      return failed(refusal(call.name(), rejected));
     }
     return Outcome.exited(0).with(Map.of("run", id.toString()));
+  }
+
+  static String refusal(String job, Decision.Rejected rejected) {
+    String kind =
+        rejected.reason() == Decision.Reason.CODED
+            ? ""
+            : " (" + rejected.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
+    return "job " + job + " was refused" + kind + ": " + rejected.detail();
   }
 
   private static Outcome failed(String why) {

@@ -96,6 +96,7 @@ public final class JobLimits {
       old.tickMs()
           .ifPresent(ms -> step.emit(new RegistryEvent.TickReplaced(old.spec().name(), ms)));
     }
+    step.replaced(id);
     step.rulesOf(id).stop(StopCause.CANCEL, why);
   }
 }

@@ -132,7 +132,7 @@ class BackfillsTest {
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.runs()).isEmpty();
     assertThat(story.state.nextDueMs()).isEmpty();
-    assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow()))
+    assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow(), _ -> true))
         .hasValue("the paused job job to be resumed");
     story.accept(new RegistryCommand.PauseJob("job", false));
     story.pass(0);

@@ -134,7 +134,7 @@ class WindowDependenciesTest {
         new ScheduleCommand.BeginBackfill(
             new BackfillOrder("a", "report", "", 1, false, List.of(tick(1, 1)))));
     assertThat(live()).isEmpty();
-    assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow()))
+    assertThat(Reasons.of(story.state, story.state.backfills().get(1).orElseThrow(), _ -> true))
         .hasValue("r1 of orders for 1970-01-02T03:00:00Z");
 
     story.accept(

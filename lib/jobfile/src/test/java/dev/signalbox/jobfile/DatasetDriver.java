@@ -1,10 +1,16 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.AlertCommand;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunDetails;
@@ -47,6 +53,25 @@ record DatasetDriver(JobDriver driver) {
     announce(content(dataset, start, end), "");
   }
 
+  /** Starts a registered job for a day of February, or for no window with 0. */
+  RunId run(String job, int day) {
+    return driver.submit(
+        Submission.of(driver.state.jobs().get(job).orElseThrow().spec()).withParams(day == 0 ? Map.of() : day(day).params()).withOrigin(Origin.ofVersion(1)));
+  }
+
+  void subscribe() {
+    driver.apply(new AlertCommand.ConfigureAlerts(List.of(new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 0))));
+  }
+
+  List<String> alerts(AlertEvent event) {
+    return driver.state.alerts().outboxes().stream()
+        .flatMap(box -> Stream.of(box.owed(), box.gathering()))
+        .flatMap(digest -> digest.incidents().stream())
+        .filter(incident -> incident.event() == event)
+        .map(incident -> incident.job() + ": " + incident.detail())
+        .toList();
+  }
+
   long count(String dataset) {
     return driver.state.datasets().get(dataset).map(each -> each.last().number()).orElse(0L);
   }
@@ -72,7 +97,7 @@ record DatasetDriver(JobDriver driver) {
   }
 
   List<String> reasons(String job) {
-    return DatasetTriggers.reasons(driver.state, job);
+    return new TriggerReasons(driver.state, driver.state.jobs().get(job).orElseThrow(), _ -> true).all();
   }
 
   /** The job, the date of its window, and each update's dataset and number. */

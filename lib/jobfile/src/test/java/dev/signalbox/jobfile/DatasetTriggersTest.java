@@ -176,7 +176,7 @@ class DatasetTriggersTest {
             Outcome.exited(0),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("b")))));
+            new DatasetReport(List.of(), List.of(Announcement.of("b"))), List.of()));
     assertThat(data.drain()).containsExactly("q b1");
     assertThat(data.reasons("p")).last().asString().startsWith("ignored update 2 of dataset a");
     assertThat(data.reasons("q"))
@@ -260,7 +260,7 @@ class DatasetTriggersTest {
     assertThat(data.live()).containsExactly("job 2026-02-01");
     driver.exit("b", exitCode);
     assertThat(data.drain())
-        .containsExactly(exitCode == 0 ? "c 2026-02-01 a2 b2" : "c 2026-02-01 a2");
+        .isEqualTo(exitCode == 0 ? List.of("c 2026-02-01 a2 b2") : List.of());
   }
 
   @Test
@@ -286,11 +286,15 @@ class DatasetTriggersTest {
   }
 
   @Test
-  void aBackfillDoesNotWaitForAWindowThatNobodyCompletes() {
+  void aBackfillWaitsForAWindowUntilItIsComplete() {
     job("c", "on: {all: [a, x]}, produces: b");
     job("last", "schedule: '0 0 * * *', after: {datasets: b}");
     data.update("a", 1);
     driver.apply(new ScheduleCommand.BeginBackfill(backfill("last", 1)));
+    assertThat(data.live()).isEmpty();
+    data.update("x", 1);
+    data.drain();
+    driver.pass(0);
     assertThat(data.live()).containsExactly("last 2026-02-01");
   }
 

@@ -49,7 +49,7 @@ class DatasetUpdatesTest {
             Outcome.exited(0),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("a"))));
+            new DatasetReport(List.of(), List.of(Announcement.of("a"))), List.of());
     driver.apply(end);
     driver.apply(end);
     assertThat(data.drain()).containsExactly("c a1 b1");
@@ -64,7 +64,7 @@ class DatasetUpdatesTest {
             Outcome.exited(1),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("b")))));
+            new DatasetReport(List.of(), List.of(Announcement.of("b"))), List.of()));
     assertThat(driver.state.datasets().isEmpty()).isTrue();
   }
 

@@ -135,7 +135,7 @@ final class JobDriver {
     current = new RunId(state.nextRun());
     apply(
         new ScheduleCommand.BeginBackfill(
-            new BackfillOrder("", job, "", 1, false, ticks, "", Map.of(), false)));
+            new BackfillOrder("", job, "", 1, false, ticks, "", Map.of())));
   }
 
   void set(String variable, String value) {

@@ -53,6 +53,9 @@ class TaskKindTest {
           "renamed-from: old",
           "produces: d",
           "reads: d",
+          "checks: {u: [{unique: id}]}",
+          "descriptions: {d: text}",
+          "sends: e",
           "pool: p",
           "priority: 1",
           "grace: 1s",
@@ -68,6 +71,7 @@ class TaskKindTest {
       case DBT -> "dbt: {select: m}";
       case SQL -> "sql: select 1";
       case LOAD -> "load: a.csv, into: {table: t, mode: replace}";
+      case CHECKS -> "checks: {u: [{rows: {min: 1}}]}";
       case FAKE -> "fake: succeed";
       case DETACHED_JOB -> "job: j, wait: false";
       case NESTED_JOB -> "job: j";

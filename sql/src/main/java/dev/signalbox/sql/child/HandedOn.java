@@ -1,5 +1,10 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Check;
+import dev.signalbox.core.text.JsonArray;
+import java.util.Locale;
+import java.util.stream.Stream;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.database.RefusedException;
@@ -17,7 +22,10 @@ import java.util.TreeMap;
  */
 final class HandedOn {
   private static final String PREFIX = "values.";
-  private static final String ANNOUNCEMENT = "signalbox_update";
+  private static final List<String> ANNOUNCEMENTS = List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
+
+  /** The columns of checked tables are listed only if they fit beside the counts, also in a pod. */
+  private static final int COLUMNS_BYTES_MAX = 2_500;
 
   private final String file;
   private final Map<String, String> values = new TreeMap<>();
@@ -33,7 +41,13 @@ final class HandedOn {
   List<OutputColumn> columns(List<Column> columns, String statement) {
     List<OutputColumn> gathered = new ArrayList<>(0);
     for (int i = 0; i < columns.size(); i++) {
-      if (columns.get(i).name().startsWith(PREFIX)) {
+      // These have no quotes, which differ between databases, so their case can change.
+      String plain = columns.get(i).name().toLowerCase(Locale.ROOT);
+      if (plain.startsWith(Check.COUNT_OUTPUT)) {
+        gathered.add(new OutputColumn(i, plain, statement));
+      } else if (plain.startsWith(Check.COLUMNS_OUTPUT)) {
+        describe(plain, columns.subList(0, i));
+      } else if (columns.get(i).name().startsWith(PREFIX)) {
         String name = columns.get(i).name().substring(PREFIX.length());
         gathered.add(new OutputColumn(i, name, statement));
       }
@@ -41,17 +55,23 @@ final class HandedOn {
     return gathered;
   }
 
+  private void describe(String output, List<Column> columns) {
+    String json = JsonArray.of(columns.stream().flatMap(each -> Stream.of(each.name(), each.type())).toList());
+    if (Bounds.bytes(json) + values.values().stream().mapToInt(Bounds::bytes).sum() <= COLUMNS_BYTES_MAX) {
+      values.put(output, json);
+    }
+  }
+
   /** Records the columns of a complete result. */
   void put(List<OutputColumn> columns) {
     for (OutputColumn column : columns) {
       column.putInto(values);
-      // Dataset announcements add up, also across the pods of one program, so each gets its own
-      // name.
-      for (String typed : List.of("", ":")) {
-        String text = values.remove(ANNOUNCEMENT + typed);
+      // Announcements add up, also across the pods of one program, so each gets its own name.
+      for (String name : ANNOUNCEMENTS) {
+        String text = values.remove(name);
         if (text != null) {
-          values.put(
-              "%s_%04x%x%s".formatted(ANNOUNCEMENT, values.size(), text.hashCode(), typed), text);
+          String typed = name.endsWith(":") ? ":" : "";
+          values.put("%s_%04x%x%s".formatted(name.replace(":", ""), values.size(), text.hashCode(), typed), text);
         }
       }
     }

@@ -1,5 +1,6 @@
 package dev.signalbox.bench;
 
+import java.time.LocalDate;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.Job;
@@ -32,8 +33,9 @@ final class DatasetLatency {
       apply(server, List.of(document("consumer", "on: {all: [measured]}")));
       var _ = trigger(server, "warm-up");
       Figure alone = trigger(server, "dataset_trigger_p50");
+      Figure pending = besidePendingWindows(server);
       addJobs(server);
-      return List.of(alone, trigger(server, "dataset_trigger_10k_jobs_p50"), lineage(server));
+      return List.of(alone, pending, trigger(server, "dataset_trigger_10k_jobs_p50"), lineage(server));
     }
   }
 
@@ -75,6 +77,31 @@ final class DatasetLatency {
         "from the producer's submission to its start",
         "<= 2x",
         ms <= 2 * baselineMs);
+  }
+
+  /** Each consumer lacks its second input. The two datasets are updated in turns. */
+  private static Figure besidePendingWindows(BenchServer server) {
+    apply(server, List.of(document("few", "on: {all: [few, late]}"), document("many", "on: {all: [many, late]}")));
+    var datasets = DatasetServiceGrpc.newBlockingStub(server.channel());
+    var _ =
+        Stream.concat(IntStream.range(0, 100).mapToObj(day -> update("few", day)), IntStream.range(0, 10_000).mapToObj(day -> update("many", day)))
+            .gather(Gatherers.mapConcurrent(32, datasets::update))
+            .toList();
+    double[][] ms = new double[2][SAMPLES];
+    for (int i = 0; i < SAMPLES; i++) {
+      // These windows are pending already, so their numbers stay the same.
+      List<UpdateDatasetRequest> both = List.of(update("few", i % 100), update("many", 33 * i));
+      for (int side = 0; side < both.size(); side++) {
+        long beganNs = System.nanoTime();
+        var _ = datasets.update(both.get(side));
+        ms[side][i] = (System.nanoTime() - beganNs) / 1e6;
+      }
+    }
+    return new Figure("dataset_update_10k_pending_p50", median(ms[1]), "ms", median(ms[0]), "beside 100 pending windows", "<= 1.5x", median(ms[1]) <= 1.5 * median(ms[0]));
+  }
+
+  private static UpdateDatasetRequest update(String dataset, int day) {
+    return UpdateDatasetRequest.newBuilder().setDataset(dataset).setWindowStart(LocalDate.ofEpochDay(day).toString()).setWindowEnd(LocalDate.ofEpochDay(day + 1L).toString()).build();
   }
 
   /** Each job needs two earlier datasets. All datasets are updated first, so that none starts. */

@@ -41,7 +41,7 @@ final class DatasetJobs {
             end.outcome(),
             end.startedMs(),
             end.random(),
-            new DatasetReport(List.of(), List.of(Announcement.of(ANNOUNCED))))
+            new DatasetReport(List.of(), List.of(Announcement.of(ANNOUNCED))), List.of())
         : command;
   }
 

@@ -1,6 +1,5 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -175,7 +174,7 @@ final class DatasetTriggerRules {
     subscribers.forEach(
         (job, subscriber) -> {
           long stored =
-              state.datasets().inbox(job).pending().stream().mapToLong(Pending::count).sum();
+              state.datasets().inbox(job).updateCount();
           Violation.unless(
               stored == subscriber.pending.size(),
               "I14",

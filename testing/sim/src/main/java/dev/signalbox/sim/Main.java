@@ -1,7 +1,9 @@
 package dev.signalbox.sim;
 
+import java.util.function.Consumer;
+import dev.signalbox.sim.readiness.ReadinessSimulation;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.sim.recovery.Mismatch;
+import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.sim.recovery.RecoverySimulation;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -32,7 +34,9 @@ public final class Main {
   private Bug bug = Bug.NONE;
   private boolean verbose;
   private boolean cluster;
-  private boolean recovery;
+
+  /** The option that selects a simulation of the state machine alone, or empty. */
+  private String model = "";
   private Workload workload = Workload.RUNS;
 
   private Main() {}
@@ -45,7 +49,7 @@ public final class Main {
       System.err.println(problem.get());
       System.exit(2);
     }
-    System.exit((main.recovery ? main.recover() : main.run()) ? 0 : 1);
+    System.exit((main.model.isEmpty() ? main.run() : main.compareWithModel()) ? 0 : 1);
   }
 
   private Optional<String> parse(String[] args) {
@@ -54,9 +58,9 @@ public final class Main {
     try {
       for (int i = 0; i < args.length; i++) {
         String option = args[i];
-        if (List.of("--trace", "--cluster", "--flow", "--quotas", "--datasets", "--recovery")
+        if (List.of("--trace", "--cluster", "--flow", "--quotas", "--datasets", "--recovery", "--readiness")
             .contains(option)) {
-          recovery |= option.equals("--recovery");
+          model = List.of("--recovery", "--readiness").contains(option) ? option : model;
           verbose |= option.equals("--trace");
           cluster |= option.equals("--cluster");
           workload = WORKLOADS.getOrDefault(option, workload);
@@ -102,7 +106,7 @@ public final class Main {
     return problem
         + "\n"
         + "usage: ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster]"
-        + " [--flow | --datasets | --quotas | --recovery] [--trace]\n"
+        + " [--flow | --datasets | --quotas | --recovery | --readiness] [--trace]\n"
         + "bugs: "
         + bugs;
   }
@@ -134,18 +138,17 @@ public final class Main {
     return true;
   }
 
-  private boolean recover() throws IOException {
+  private boolean compareWithModel() throws IOException {
     for (long each = seed; each < seed + seeds; each++) {
       List<String> lines = new ArrayList<>();
       try {
-        new RecoverySimulation(
-                each, FeatureLevel.CURRENT, verbose ? System.out::println : lines::add)
-            .run();
+        Consumer<String> trace = verbose ? System.out::println : lines::add;
+        var _ = model.equals("--recovery") ? new RecoverySimulation(each, FeatureLevel.CURRENT, trace).run() : new ReadinessSimulation(each, FeatureLevel.CURRENT, trace).run();
       } catch (Mismatch e) {
         lines.forEach(System.out::println);
         System.out.printf(
-            "%s%nSEED=%d COMMIT=%s ./dev sim --recovery --seed %2$d%n",
-            e.getMessage(), each, commit());
+            "%s%nSEED=%d COMMIT=%s ./dev sim %s --seed %2$d%n",
+            e.getMessage(), each, commit(), model);
         return false;
       }
     }

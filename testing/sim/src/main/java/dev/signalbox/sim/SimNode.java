@@ -1,12 +1,10 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
@@ -221,14 +219,8 @@ final class SimNode implements Served {
       return switch (command) {
         case AttemptCommand.ReportStarted(AttemptKey key, long startedMs) ->
             new AttemptCommand.ReportStarted(checker.liveKey(key), startedMs);
-        case AttemptCommand.ReportEnded(
-                AttemptKey key,
-                Outcome outcome,
-                long startedMs,
-                double random,
-                DatasetReport datasets) ->
-            new AttemptCommand.ReportEnded(
-                checker.liveKey(key), outcome, startedMs, random, datasets);
+        case AttemptCommand.ReportEnded end ->
+ new AttemptCommand.ReportEnded(checker.liveKey(end.key()), end.outcome(), end.startedMs(), end.random(), end.datasets(), end.events());
         default -> command;
       };
     }

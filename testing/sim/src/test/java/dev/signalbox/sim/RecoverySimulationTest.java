@@ -3,7 +3,7 @@ package dev.signalbox.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.sim.recovery.Mismatch;
+import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.sim.recovery.RecoverySimulation;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,8 @@
 package dev.signalbox.worker.engine;
 
+import java.util.ArrayList;
+import dev.signalbox.core.dataset.Observation;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
@@ -13,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads the dataset updates that a task announces in its outputs. */
+/** Reads the dataset updates and the events that a task announces in its outputs. */
 public final class Announcements {
   /**
    * The output's name. A task may write it many times, so each value is kept under this name with a
@@ -22,12 +25,23 @@ public final class Announcements {
   public static final String OUTPUT = "signalbox_update";
 
   private static final List<String> KEYS =
-      List.of("dataset", "fields", "window_start", "window_end");
+      List.of("dataset", "fields", "window_start", "window_end", "rows", "columns", "description");
   private static final int DEPTH_MAX = 8;
 
   private Announcements() {}
 
+  private record Item(Announcement update, Observation observed) {
+    static Item of(String dataset) {
+      return new Item(Announcement.of(dataset), Observation.of(dataset.substring(dataset.indexOf('/') + 1)));
+    }
+  }
+
+  /** Whether the output has dataset updates or events. */
   public static boolean isOutput(String name) {
+    return isUpdate(name) || TaskEvent.isOutput(name);
+  }
+
+  private static boolean isUpdate(String name) {
     return name.equals(OUTPUT) || name.startsWith(OUTPUT + "_");
   }
 
@@ -40,11 +54,17 @@ public final class Announcements {
       Map<String, String> values, String name, String text, List<String> secrets) {
     // In brackets, a dataset's name is not taken for a file to pass on.
     String json = isJson(text.strip()) ? text : JsonArray.of(List.of(text));
-    if (hasSecret(json, secrets, 0)) {
-      throw new IllegalArgumentException("it contains the value of a secret");
+    try {
+      if (hasSecret(json, secrets, 0)) {
+        throw new IllegalArgumentException("it contains the value of a secret");
+      }
+      var _ = in(Map.of(name, json));
+      var _ = TaskEvent.in(Map.of(name, json));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException((isUpdate(name) ? OUTPUT : TaskEvent.OUTPUT) + ": " + e.getMessage(), e);
     }
-    var _ = in(Map.of(OUTPUT, json));
-    values.put(name.equals(OUTPUT) ? "%s_%04x".formatted(OUTPUT, values.size()) : name, json);
+    boolean plain = name.equals(OUTPUT) || name.equals(TaskEvent.OUTPUT);
+    values.put(plain ? "%s_%04x".formatted(name, values.size()) : name, json);
   }
 
   /** JSON escapes can hide a secret, also in JSON inside a string. */
@@ -68,14 +88,14 @@ public final class Announcements {
    * users.
    */
   public static DatasetReport in(Map<String, String> values) {
-    return new DatasetReport(
-        List.of(),
+    List<Item> items =
         values.entrySet().stream()
-            .filter(value -> isOutput(value.getKey()))
+            .filter(value -> isUpdate(value.getKey()))
             .sorted(Map.Entry.comparingByKey())
             .flatMap(value -> parse(value.getValue().strip(), 0))
-            .distinct()
-            .toList());
+            .toList();
+    return new DatasetReport(List.of(), items.stream().map(Item::update).distinct().toList())
+        .with(items.stream().map(Item::observed).filter(each -> !each.equals(Observation.of(each.dataset()))).toList());
   }
 
   /** The ordinary outputs. */
@@ -88,12 +108,12 @@ public final class Announcements {
   }
 
   /** The rows of a SQL result arrive joined by commas, or as a JSON array of strings. */
-  private static Stream<Announcement> parse(String text, int depth) {
+  private static Stream<Item> parse(String text, int depth) {
     if (!isJson(text)) {
       return Stream.of(text.split(",", -1))
           .map(String::strip)
           .filter(name -> !name.isEmpty())
-          .map(Announcement::of);
+          .map(Item::of);
     }
     if (text.startsWith("{") && JsonArray.isJson(text)) {
       return Stream.of(announcement(members(text)));
@@ -105,7 +125,7 @@ public final class Announcements {
         .flatMap(item -> parse(item.strip(), depth + 1));
   }
 
-  private static Announcement announcement(Map<String, String> members) {
+  private static Item announcement(Map<String, String> members) {
     for (String key : members.keySet()) {
       if (!KEYS.contains(key)) {
         throw new IllegalArgumentException(
@@ -117,12 +137,29 @@ public final class Announcements {
       throw new IllegalArgumentException("the key \"dataset\" is missing");
     }
     String fields = members.getOrDefault("fields", "");
-    return new Announcement(
+    var update = new Announcement(
         dataset,
         DataWindow.parse(
                 members.getOrDefault("window_start", ""), members.getOrDefault("window_end", ""))
             .orElse(null),
         fields.isEmpty() ? Map.of() : members(fields));
+    return new Item(update, observation(Item.of(dataset).observed(), members));
+  }
+
+  private static Observation observation(Observation none, Map<String, String> members) {
+    String rows = members.getOrDefault("rows", "");
+    if (!rows.matches("[0-9]{0,18}")) {
+      throw new IllegalArgumentException("\"rows\" must be a whole number");
+    }
+    String columns = members.getOrDefault("columns", "");
+    List<String> namesAndTypes = new ArrayList<>();
+    if (!columns.isEmpty()) {
+      JsonArray.fields(columns)
+          .filter(_ -> columns.startsWith("{"))
+          .orElseThrow(() -> new IllegalArgumentException("\"columns\" must map names to types"))
+          .forEach((name, type) -> namesAndTypes.addAll(List.of(name, text(TypedValue.ofJson(type)))));
+    }
+    return none.withDescription(members.getOrDefault("description", "")).withColumns(namesAndTypes).withRows(rows.isEmpty() ? -1 : Long.parseLong(rows), -1);
   }
 
   private static Map<String, String> members(String object) {

@@ -1,5 +1,10 @@
 package dev.signalbox.worker.session;
 
+import java.util.ArrayList;
+import dev.signalbox.core.job.Bounds;
+import java.util.regex.Matcher;
+import dev.signalbox.core.dataset.Observation;
+import java.util.regex.Pattern;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
@@ -15,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Collects the tables that a dbt attempt lists at the end of its log. Task outputs are too small
+ * Collects the tables and test results that a dbt attempt lists at the end of its log. Task outputs are too small
  * for them.
  */
 final class DbtTables {
@@ -23,11 +28,18 @@ final class DbtTables {
   private static final String BUILT = "[dbt.tables] built ";
   private static final String END = "[dbt.tables] total: ";
 
+  private static final Pattern OBSERVED = Pattern.compile("\\[dbt\\.tables] (about|columns|rows|test) (.*)", Pattern.DOTALL);
+
+  /** Limits the size of the report. The runner lists test results first, so they fit. */
+  private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
+
   /** Empty for an ad hoc run. */
   private final String source;
 
   private final Set<String> reads = new TreeSet<>();
   private final Set<String> built = new TreeSet<>();
+  private final List<Observation> observations = new ArrayList<>();
+  private long observedBytes;
   private boolean complete;
 
   DbtTables(TaskSpec task) {
@@ -38,6 +50,31 @@ final class DbtTables {
     complete |= line.startsWith(END);
     collect(line, READ, reads);
     collect(line, BUILT, built);
+    Matcher observed = OBSERVED.matcher(line);
+    if (observed.matches() && observedBytes < OBSERVED_BYTES_MAX) {
+      observedBytes += line.length();
+      List<String> items = JsonArray.items(observed.group(2).strip()).orElse(List.of());
+      if (items.size() > 1) {
+        TableDataset.name(source, items.getFirst())
+            .map(name -> observation(Observation.of(name), observed.group(1), items.subList(1, items.size())))
+            .ifPresent(observations::add);
+      }
+    }
+  }
+
+  private static Observation observation(Observation none, String kind, List<String> items) {
+    String first = items.getFirst();
+    return switch (kind) {
+      case "about" -> none.withDescription(Bounds.cut(first, Observation.DESCRIPTION_CHARS_MAX));
+      case "columns" -> none.withColumns(items);
+      case "rows" -> none.withRows(-1, first.matches("[0-9]{1,18}") ? Long.parseLong(first) : -1);
+      default ->
+          none.with(
+              new Observation.Result(
+                  first,
+                  items.lastIndexOf("pass") == 1 ? Observation.Status.PASSED : items.lastIndexOf("warn") == 1 ? Observation.Status.WARNING : Observation.Status.FAILED,
+                  items.size() > 2 ? items.get(2) : ""));
+    };
   }
 
   private void collect(String line, String prefix, Set<String> names) {
@@ -49,8 +86,11 @@ final class DbtTables {
   }
 
   AttemptCommand.ReportEnded addTo(AttemptCommand.ReportEnded end) {
-    if (source.isEmpty() || end.outcome().state() != AttemptState.SUCCEEDED) {
+    if (source.isEmpty()) {
       return end;
+    }
+    if (end.outcome().state() != AttemptState.SUCCEEDED) {
+      return end.with(end.outcome(), DatasetReport.NONE.with(observations));
     }
     if (!complete) {
       return EndReports.refused(
@@ -62,7 +102,7 @@ final class DbtTables {
         Stream.concat(end.datasets().updates().stream(), others.stream().map(Announcement::of))
             .toList();
     try {
-      return EndReports.with(end, end.outcome(), new DatasetReport(List.copyOf(reads), updates));
+      return end.with(end.outcome(), new DatasetReport(List.copyOf(reads), updates).with(observations));
     } catch (IllegalArgumentException e) {
       return EndReports.refused(end, e.getMessage() + "; split the task with \"select\"");
     }

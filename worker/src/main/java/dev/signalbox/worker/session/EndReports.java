@@ -1,5 +1,8 @@
 package dev.signalbox.worker.session;
 
+import java.util.List;
+import java.util.Map;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
@@ -31,28 +34,26 @@ final class EndReports {
         outcome.with(
             (succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
     try {
-      return with(
-          plain, told, succeeded ? Announcements.in(outcome.values().texts()) : DatasetReport.NONE);
+      Map<String, String> outputs = succeeded ? outcome.values().texts() : Map.of();
+      return plain.with(told, Announcements.in(outputs)).sending(TaskEvent.in(outputs));
     } catch (IllegalArgumentException e) {
       return refused(plain, String.valueOf(e.getMessage()));
     }
   }
 
-  static AttemptCommand.ReportEnded with(
-      AttemptCommand.ReportEnded end, Outcome outcome, DatasetReport datasets) {
-    return new AttemptCommand.ReportEnded(
-        end.key(), outcome, end.startedMs(), end.random(), datasets);
+  /** What to report to a cluster whose feature level has rejected this report. */
+  static AttemptCommand.ReportEnded reduced(AttemptCommand.ReportEnded end, String why) {
+    return end.datasets().observations().isEmpty() ? refused(end, why) : end.with(end.outcome(), end.datasets().with(List.of()));
   }
 
-  /** A success whose updates cannot be recorded is a failure, because other jobs wait for them. */
+  /** A success whose updates or events cannot be recorded is a failure, because jobs wait for them. */
   static AttemptCommand.ReportEnded refused(AttemptCommand.ReportEnded end, String why) {
-    Outcome failed =
-        Outcome.failed(
-            ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's dataset updates: " + why);
+    String what = end.events().isEmpty() ? "dataset updates" : "events";
+    Outcome failed = Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's " + what + ": " + why);
     Outcome told =
         end.outcome().silent()
             ? failed.silently()
             : failed.withOutputBytes(end.outcome().outputBytes());
-    return with(end, told, DatasetReport.NONE);
+    return end.with(told, DatasetReport.NONE).sending(List.of());
   }
 }

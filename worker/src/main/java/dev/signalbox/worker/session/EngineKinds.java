@@ -30,6 +30,7 @@ public final class EngineKinds {
           Action.Sync _,
           Action.Sql _,
           Action.Copy _,
+          Action.Checks _,
           Action.Fake _,
           Action.Approval _,
           Action.Until _,

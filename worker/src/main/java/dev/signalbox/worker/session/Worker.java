@@ -477,8 +477,8 @@ public final class Worker implements WorkerPort, AttemptListener {
                     context.later().run(() -> reportEnded(end), RETRY_MS);
                   } else if (decision instanceof Decision.Rejected(var reason, String why)
                       && reason == Decision.Reason.FEATURE_LEVEL
-                      && !end.datasets().isNone()) {
-                    reportEnded(EndReports.refused(end, why));
+                      && !(end.datasets().isNone() && end.events().isEmpty())) {
+                    reportEnded(EndReports.reduced(end, why));
                   } else if (decision instanceof Decision.Rejected rejected) {
                     LOG.info(
                         "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());

@@ -92,7 +92,7 @@ public final class DatasetCommand extends CommandGroup {
   @Command(
       name = "get",
       sortOptions = false,
-      description = {"Show a dataset's producers, consumers and latest updates.", ""},
+      description = {"Show a dataset's producers, consumers, checks, gaps and latest updates.", ""},
       footer = {"", "Example:", "  signalbox dataset get orders"})
   void get(
       @Parameters(paramLabel = "NAME", description = NAME) String name,

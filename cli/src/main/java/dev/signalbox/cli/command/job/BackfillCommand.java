@@ -101,6 +101,9 @@ public final class BackfillCommand extends ClientCommand {
       description = "Allow times before the start of a cron schedule.")
   private boolean beforeStart;
 
+  @Option(names = "--ignore-inputs", description = "Do not wait for the jobs and datasets that the job depends on.")
+  private boolean ignoreInputs;
+
   @Option(
       names = "--downstream",
       description =
@@ -154,6 +157,7 @@ public final class BackfillCommand extends ClientCommand {
             .setAtMost(atMost)
             .setGoOn(goOn)
             .setBeforeStart(beforeStart)
+            .setIgnoreInputs(ignoreInputs)
             .setQueue(FullName.ofQueue(FullName.namespace(fullName), queue))
             .setDryRun(dryRun)
             .addAllOnly(only)
@@ -178,7 +182,7 @@ public final class BackfillCommand extends ClientCommand {
             backfill,
             () ->
                 (dryRun ? text().wouldRun(backfill) : text().begun(backfill))
-                    + BackfillText.triggered(backfill, downstream));
+                    + BackfillText.unready(backfill) + BackfillText.triggered(backfill, downstream));
     return ExitCode.SUCCEEDED;
   }
 

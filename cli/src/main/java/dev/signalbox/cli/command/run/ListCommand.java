@@ -101,7 +101,7 @@ public final class ListCommand extends ClientCommand {
       split = ",",
       paramLabel = "CAUSE",
       description =
-          "Filter by cause: manual, schedule, backfill, retry, dataset or session. Separate several causes with commas.")
+          "Filter by cause: manual, schedule, backfill, retry, dataset, session or empty_poll. Separate several causes with commas.")
   private List<String> causes = new ArrayList<>();
 
   @Option(

@@ -349,6 +349,9 @@ public final class TaskKeys {
           "The task's [previous name](../guides/jobs.md#renaming), whose state and results it takes over.");
   public static final Key<TaskSpec, List<String>> PRODUCES = DatasetKeys.produces(TABLE);
   public static final Key<TaskSpec, List<String>> READS = DatasetKeys.reads(TABLE);
+  public static final Key<TaskSpec, Object> CHECKS = CheckKeys.checks(TABLE);
+  public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS = DatasetKeys.descriptions(TABLE);
+  public static final Key<TaskSpec, List<String>> SENDS = DatasetKeys.sends(TABLE);
   static final Key<TaskSpec, PoolUse> POOL =
       option(
           "pool",
@@ -413,6 +416,9 @@ public final class TaskKeys {
                           INTO,
                           PRODUCES,
                           READS,
+                          CHECKS,
+                          DESCRIPTIONS,
+                          SENDS,
                           ARTIFACTS,
                           ON_TIMEOUT,
                           REPEAT,
@@ -487,7 +493,7 @@ public final class TaskKeys {
     if (!task.files().sqlFile().isEmpty()) {
       return SQL_SOURCE.write(task.files().sqlFile());
     }
-    return task.action() instanceof Action.Database database && !database.loadsFile()
+    return task.action() instanceof Action.Database database && !database.loadsFile() && !(database instanceof Action.Checks)
         ? database.sql().text()
         : null;
   }

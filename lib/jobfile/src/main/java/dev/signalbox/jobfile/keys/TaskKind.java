@@ -32,7 +32,9 @@ public enum TaskKind {
   APPROVAL(TaskKeys.WAIT_FOR, "approval", Group.WAIT, "", ""),
   DATASET_WAIT(TaskKeys.WAIT_FOR, "dataset", Group.WAIT, "", ""),
   URL(TaskKeys.WAIT_FOR, "url", Group.WAIT, "", ""),
-  FILE(TaskKeys.WAIT_FOR, "file", Group.WAIT, "", "");
+  FILE(TaskKeys.WAIT_FOR, "file", Group.WAIT, "", ""),
+  /** It comes last, because checks beside another action are not the task's own action. */
+  CHECKS(TaskKeys.CHECKS, "", Group.CHECKS, "", "container");
 
   /** The keys that every kind accepts. */
   public static final List<String> COMMON =
@@ -45,6 +47,7 @@ public enum TaskKind {
           "at-most",
           "item-of",
           "produces",
+          "descriptions",
           "reads",
           "renamed-from");
 
@@ -53,7 +56,8 @@ public enum TaskKind {
 
   /** The keys that several kinds share, and the error for any other. */
   private enum Group {
-    PROGRAM(Group.PROCESS + " repeat", ""),
+    PROGRAM(Group.PROCESS + " repeat checks sends", ""),
+    CHECKS("datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container", "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     CALL("params wait", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
@@ -117,6 +121,7 @@ public enum TaskKind {
       case Action.Python _ -> PYTHON;
       case Action.Dbt _ -> DBT;
       case Action.Sql _ -> SQL;
+      case Action.Checks _ -> CHECKS;
       case Action.Copy copy -> copy.loadsFile() ? LOAD : SQL;
       case Action.Fake _ -> FAKE;
       case Action.DetachedJob _ -> DETACHED_JOB;
@@ -136,6 +141,7 @@ public enum TaskKind {
       case SCRIPT -> new Action.Script(TaskKeys.SCRIPT.get(fields));
       case PYTHON, DBT -> PythonKeys.read(fields, job);
       case SQL, QUERY -> sql(fields);
+      case CHECKS -> CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
       case LOAD -> CopySpec.LOAD;
       case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
       case NESTED_JOB, DETACHED_JOB -> call(fields, namespace);
@@ -217,7 +223,7 @@ public enum TaskKind {
     }
     List<String> actions =
         Stream.of(values())
-            .filter(kind -> kind.accepts(key) && kind != QUERY)
+            .filter(kind -> kind.accepts(key) && kind != QUERY && kind != CHECKS)
             .map(kind -> "\"" + kind.action + "\"")
             .distinct()
             .toList();

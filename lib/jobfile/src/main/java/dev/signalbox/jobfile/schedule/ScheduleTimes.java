@@ -1,5 +1,8 @@
 package dev.signalbox.jobfile.schedule;
 
+import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.registry.Holidays;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
@@ -39,6 +42,11 @@ public final class ScheduleTimes {
   private static final Duration SEARCH_MAX = Duration.ofDays(41 * 366);
 
   private static final Duration CALENDAR_NOTICE = Duration.ofDays(60);
+
+  /** How many scheduled times one search for off times examines, and how far it looks ahead. */
+  private static final int OFF_TICKS_MAX = 1_500;
+
+  private static final long SEARCH_AHEAD_MS = Duration.ofDays(400).toMillis();
 
   private final Schedule schedule;
   private final ZoneId zone;
@@ -90,6 +98,33 @@ public final class ScheduleTimes {
       next = after(next.get());
     }
     return ticks;
+  }
+
+  /** Continues the search for the times between this schedule's windows. */
+  public DatasetRequest.RecordOffTimes offTimes(OffTimes known, int version) {
+    // The schedule's start and end do not matter: they do not turn a working day into a day off.
+    Tick sample = tick(Instant.ofEpochMilli(known.knownMs()));
+    Instant time = Instant.ofEpochMilli(known.knownMs() + sample.timeMs() - sample.toMs());
+    Optional<Tick> last = before(time.plusMillis(1)).map(this::tick);
+    for (int i = 0; i < OFF_TICKS_MAX && last.filter(each -> each.toMs() > known.knownMs()).isPresent(); i++) {
+      last = before(Instant.ofEpochMilli(last.get().timeMs())).map(this::tick);
+    }
+    time = last.map(each -> Instant.ofEpochMilli(each.timeMs())).orElse(time);
+    long untilMs = last.map(Tick::toMs).orElse(known.knownMs());
+    List<DataWindow> spans = new ArrayList<>();
+    for (int i = 0; i < OFF_TICKS_MAX && untilMs < known.wantedMs() + SEARCH_AHEAD_MS; i++) {
+      Optional<Instant> next = after(time);
+      if (next.isEmpty()) {
+        break;
+      }
+      time = next.get();
+      Tick tick = tick(time);
+      DataWindow.of(tick(tick.fromMs(), untilMs, tick.fromMs())).ifPresent(spans::add);
+      untilMs = Math.max(untilMs, tick.toMs());
+    }
+    // A schedule whose windows do not advance leaves nothing further out.
+    long reachedMs = untilMs > known.knownMs() ? untilMs : known.wantedMs() + SEARCH_AHEAD_MS;
+    return new DatasetRequest.RecordOffTimes(known.name(), version, known.knownMs(), reachedMs, spans);
   }
 
   /**

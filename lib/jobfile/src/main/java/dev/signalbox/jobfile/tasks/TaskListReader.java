@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.tasks;
 
+import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -31,6 +32,7 @@ public final class TaskListReader {
   private final ForEach forEach;
   private final FilesReader files;
   private final TaskReader reader;
+  private final CheckTasks checks = new CheckTasks();
 
   /**
    * @param directory the job file's, or empty if the job runs elsewhere
@@ -77,14 +79,12 @@ public final class TaskListReader {
   }
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {
-    if (TaskKeys.ACTIONS.stream().anyMatch(key -> key.isIn(job))) {
+    if (TaskKind.of(job).isPresent()) {
       // A missing name is already reported. The task's own problems are still of interest.
       String task = name.isEmpty() ? "unnamed" : name;
       // The task is named after its job, so it is renamed with that.
-      return List.of(
-          reader
-              .read(task, job.only(JobKeys.SINGLE_TASK.names()), job)
-              .with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job)));
+      TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
+      return checks.addTo(List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));
     }
     if (mayBeEmpty) {
       return List.of(TaskSpec.of("nothing", new Action.Script("true")));
@@ -137,7 +137,7 @@ public final class TaskListReader {
         Fields.duplicate(problems, entry.key(), "\"tasks\"");
       } else {
         Fields fields = Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names());
-        tasks.add(reader.read(name, fields, job));
+        tasks.add(readWithChecks(name, fields));
         String former = tasks.getLast().get(TaskOption.RENAMED_FROM);
         if (!former.isEmpty() && !taken.add(former)) {
           TaskKeys.RENAMED_FROM.reject(
@@ -156,7 +156,14 @@ public final class TaskListReader {
       }
     }
     graph.checkNeeds(tasks, names);
-    return problems.isEmpty() ? forEach.expand(tasks) : tasks;
+    List<TaskSpec> all = checks.addTo(tasks);
+    return problems.isEmpty() ? forEach.expand(all) : all;
+  }
+
+  private TaskSpec readWithChecks(String name, Fields fields) {
+    TaskSpec task = reader.read(name, fields, job);
+    checks.read(task, fields);
+    return task;
   }
 
   /** The approximate stored size of the settings that a task can inherit from the defaults. */
@@ -228,6 +235,10 @@ public final class TaskListReader {
     if (tasks.stream().anyMatch(task -> task.name().equals(key.name()))) {
       hook.report(ErrorCode.JOB_DUPLICATE, "has the name of a task; rename the task");
     }
-    return Optional.of(reader.read(key.name(), hook, job));
+    TaskSpec task = reader.read(key.name(), hook, job);
+    if (TaskKeys.CHECKS.isIn(hook) && !(task.action() instanceof Action.Checks)) {
+      TaskKeys.CHECKS.reject(hook, "must be the only action of a hook");
+    }
+    return Optional.of(task);
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.testing;
 
+import dev.signalbox.core.dataset.Inspection;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -105,6 +106,9 @@ public record Stubs(Map<String, List<End>> given) {
             .findFirst()
             .map(ends -> ends.get(Math.min(attempt, ends.size()) - 1))
             .orElseGet(() -> byDefault(run, task, nowMs));
+    if (spec.action() instanceof Action.Checks checks && end.outcome().equals(Outcome.exited(0))) {
+      return new End(end.outcome().with(Inspection.passingOutputs(checks)), end.afterMs());
+    }
     return waitsForQuery(spec) && end.outcome().equals(Outcome.exited(0))
         ? new End(end.outcome().with(Map.of(READY, "true")), end.afterMs())
         : end;

@@ -1,8 +1,8 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.Freshness;
-import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +21,7 @@ final class DatasetMetrics {
     Comparator<Freshness> urgency = Comparator.comparingLong(Freshness::dueMs);
     datasets
         .limits()
+        .filter(Freshness::isOwners)
         .forEach(limit -> strictest.merge(limit.name(), limit, BinaryOperator.minBy(urgency)));
     scrape.gauge(
         "signalbox_datasets_stale",
@@ -31,8 +32,7 @@ final class DatasetMetrics {
         "Updates that have not started a run yet, counted for each job.",
         datasets
             .inboxes()
-            .flatMap(inbox -> inbox.pending().stream())
-            .mapToLong(Pending::count)
+            .mapToLong(Inbox::updateCount)
             .sum());
     // Half of the remaining series are left for the jobs.
     List<Freshness> shown =
@@ -47,6 +47,10 @@ final class DatasetMetrics {
       ages.add(Math.max(0, nowMs - limit.sinceMs()) / 1e3, "dataset", limit.name());
       limits.add(limit.maxAgeMs() / 1e3, "dataset", limit.name());
     }
-    scrape.omitted("dataset", strictest.size() - shown.size());
+    List<Freshness> others = datasets.limits().filter(limit -> !limit.isOwners()).sorted(urgency).toList();
+    long room = scrape.room() / 2;
+    var overdue = scrape.gauges("signalbox_dataset_overdue_seconds", "How far a dataset's age exceeds the limit that a job of another namespace sets.");
+    others.stream().limit(room).forEach(limit -> overdue.add(Math.max(0, nowMs - limit.dueMs()) / 1e3, "dataset", limit.name(), "job_name", limit.job()));
+    scrape.omitted("dataset", strictest.size() - shown.size() + (int) Math.max(0, others.size() - room));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.ops.metrics;
 
+import java.util.EnumSet;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.run.AttemptState;
@@ -78,7 +79,7 @@ public final class RunMetrics {
 
   public void collect(Scrape scrape) {
     var causes = scrape.counters("signalbox_runs_submitted_total", "Runs that were created.");
-    for (Cause cause : Cause.values()) {
+    for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.EMPTY_POLL))) {
       causes.add(submitted.get(cause.ordinal()), "cause", label(cause));
     }
     var ended = scrape.counters("signalbox_runs_ended_total", "Runs that have ended.");

@@ -1,5 +1,8 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -60,6 +63,7 @@ public final class Leader {
   private final LeaseLength leaseLength;
   private final FillCommands fillCommands;
   private boolean timePasses;
+  private boolean findingOffTimes;
 
   /** What is due could not be done: there was no place for it, say. */
   private boolean inVain;
@@ -124,6 +128,7 @@ public final class Leader {
       case AttemptCommand.LoseWorker loss -> losing.remove(loss.worker());
       case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
+      case ChangeDatasets(DatasetRequest.RecordOffTimes _) -> findingOffTimes = false;
       // Before the client gets its response, and so before any run that it asks for.
       case RegistryCommand.ChangeJobs change ->
           recordZones(
@@ -185,6 +190,7 @@ public final class Leader {
       case QueueCommand.ConfigureQueue configure -> configured = false;
       case QueueCommand.ConfigureEngines _, ScheduleCommand.SetTimeZone _ -> configured = false;
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
+      case ChangeDatasets(DatasetRequest.RecordOffTimes _) -> findingOffTimes = false;
       default -> {}
     }
   }
@@ -197,6 +203,7 @@ public final class Leader {
     }
     setClock();
     findTicks();
+    findOffTimes();
     OptionalLong due = state.nextDueMs();
     if (due.isPresent() && !timePasses && due.getAsLong() <= clock.leader().millis()) {
       timePasses = true;
@@ -234,7 +241,7 @@ public final class Leader {
 
   /** For how long nothing will be due, but not longer than this; at least a moment. */
   public long idleMs(long maxMs) {
-    if (!state.plans().wanting(1).isEmpty()) {
+    if (!state.plans().wanting(1).isEmpty() || state.datasets().incompleteOffTimes().findAny().isPresent()) {
       return MOMENT_MS;
     }
     OptionalLong due = state.nextDueMs();
@@ -262,6 +269,16 @@ public final class Leader {
         propose(
             new ScheduleCommand.PlanTicks(
                 plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+      }
+    }
+  }
+
+  private void findOffTimes() {
+    if (!findingOffTimes) {
+      for (OffTimes known : state.datasets().incompleteOffTimes().limit(1).toList()) {
+        RegisteredJob job = state.jobs().get(known.name()).orElseThrow();
+        findingOffTimes = true;
+        propose(new ChangeDatasets(new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.search;
 
+import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
@@ -17,7 +18,7 @@ public record RunTraits(
         FullName.namespace(run.spec().name()),
         run.spec().queue(),
         run.state(),
-        run.submission().cause(),
+        Polls.listedCause(run),
         run.submission().origin().backfill(),
         run.submission().origin().startedBy());
   }

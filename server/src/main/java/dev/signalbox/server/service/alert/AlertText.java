@@ -169,6 +169,8 @@ final class AlertText {
       case LATE -> "is late";
       case APPROVAL -> "needs approval";
       case STALE -> "has stale data";
+      case BLOCKED -> "is blocked";
+      case CHECK -> "has a failed check";
     };
   }
 

@@ -111,7 +111,10 @@ public final class ListQueries {
             request.getCausesList(),
             Cause.class,
             cause -> cause.name().toLowerCase(Locale.ROOT));
-    return causes.isEmpty() && !request.getSessions() ? RunFilter.WITHOUT_SESSIONS : causes;
+    if (!causes.isEmpty()) {
+      return causes;
+    }
+    return request.getSessions() ? EnumSet.complementOf(EnumSet.of(Cause.EMPTY_POLL)) : RunFilter.LISTED;
   }
 
   private static long backfill(String id) {

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.dataset;
 
+import dev.signalbox.core.dataset.Profile;
+import dev.signalbox.core.auth.Role;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
@@ -34,13 +36,14 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
   }
 
   boolean exists(String name) {
-    return datasets.get(name).isPresent() || lineage.ofDataset(name).findAny().isPresent();
+    return datasets.get(name).isPresent() || datasets.profile(name).isPresent() || lineage.ofDataset(name).findAny().isPresent();
   }
 
   /** The visible names that follow this one, in order. */
   Stream<String> namesAfter(String name) {
     return Stream.of(
             datasets.after(name).map(Dataset::name),
+            datasets.profilesAfter(name),
             lineage.jobs().datasets().datasetsAfter(name),
             lineage.reported().datasetsAfter(name))
         .flatMap(names -> names)
@@ -59,8 +62,18 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
             + Nearest.sentence(name, namesAfter("").limit(ListQueries.PAGE_MAX).toList()));
   }
 
+  /** The limits of the dataset's owners, and those of the caller's own team. */
+  Stream<Freshness> limits(String name) {
+    boolean owner = Roles.has(caller, Role.RUNNER, name);
+    return datasets.limits(name).stream()
+        .filter(limit -> limit.isOwners() || Roles.has(caller, owner ? Role.RUNNER : Role.VIEWER, limit.job()));
+  }
+
   String state(String name) {
-    List<Freshness> limits = datasets.limits(name);
+    if (datasets.profile(name).filter(Profile::isFailing).isPresent()) {
+      return "FAILING";
+    }
+    List<Freshness> limits = limits(name).toList();
     if (limits.stream().anyMatch(Freshness::stale)) {
       return "STALE";
     }
@@ -77,7 +90,7 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
         .limit(whole ? Datasets.UPDATES_MAX : 1)
         .map(this::update)
         .forEach(info::addUpdates);
-    datasets.limits(name).stream()
+    limits(name)
         .mapToLong(Freshness::maxAgeMs)
         .min()
         .ifPresent(ms -> info.setMaxAge(Durations.fromMillis(ms)));
@@ -106,7 +119,8 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
             .setNumber(update.number())
             .setTime(RunMessages.time(update.timeMs()))
             .putAllFields(update.content().fields())
-            .setAuthor(producer.author());
+            .setBackfill(producer.backfill())
+.setAuthor(producer.author());
     DataWindow window = update.content().window();
     if (window != null) {
       info.setWindowStart(window.start()).setWindowEnd(window.end());

@@ -1,5 +1,10 @@
 package dev.signalbox.server.service.dataset;
 
+import dev.signalbox.core.dataset.BlockedWaits;
+import dev.signalbox.core.dataset.TriggerReasons;
+import dev.signalbox.server.raft.replica.ReadBarrier;
+import dev.signalbox.api.v1.ReleaseWaitsResponse;
+import dev.signalbox.api.v1.ReleaseWaitsRequest;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DeleteDatasetResponse;
@@ -15,9 +20,7 @@ import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.dataset.DatasetTriggers;
 import dev.signalbox.core.dataset.Freshness;
-import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -43,12 +46,15 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
   /** A page with the largest fields stays below the 4 MiB that clients accept. */
   private static final int PAGE_MAX = 500;
 
+  private static final int RELEASED_MAX = 100;
+
   public void register(OperationTable table) {
     table.blocking(DatasetServiceGrpc.getListMethod(), this::list);
     table.blocking(DatasetServiceGrpc.getGetMethod(), this::get);
     table.blocking(DatasetServiceGrpc.getUpdateMethod(), this::update);
     table.blocking(DatasetServiceGrpc.getDeleteMethod(), this::delete);
     table.blocking(DatasetServiceGrpc.getGetTriggerMethod(), this::trigger);
+    table.blocking(DatasetServiceGrpc.getReleaseWaitsMethod(), this::release);
     table.blocking(DatasetServiceGrpc.getDiscardUpdatesMethod(), this::discard);
   }
 
@@ -64,7 +70,7 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
             .filter(
                 name ->
                     !request.getStale()
-                        || messages.datasets().limits(name).stream().anyMatch(Freshness::stale))
+                        || messages.limits(name).anyMatch(Freshness::stale))
             .limit(size + 1L)
             .toList();
     return ListDatasetsResponse.newBuilder()
@@ -74,8 +80,10 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
   }
 
   private DatasetInfo get(Caller caller, GetDatasetRequest request) {
-    return DatasetMessages.of(caller, runs.replica())
-        .info(existing(caller, Role.VIEWER, request.getDataset()), true);
+    String name = existing(caller, Role.VIEWER, request.getDataset());
+    DatasetInfo.Builder info = DatasetMessages.of(caller, runs.replica()).info(name, true).toBuilder();
+    new DatasetDetails(caller, runs.replica()).addTo(info);
+    return info.build();
   }
 
   private DeleteDatasetResponse delete(Caller caller, GetDatasetRequest request) {
@@ -114,25 +122,42 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
   }
 
   private TriggerStatus trigger(Caller caller, TriggerRequest request) {
-    RegisteredJob job = job(caller, Role.VIEWER, request);
+    RegisteredJob job = job(caller, Role.VIEWER, request.getJob());
     State state = runs.replica().state();
-    String room = runs.replica().read(locked -> DatasetTriggers.lackingRoom(locked, job));
     return TriggerStatus.newBuilder()
         .setCondition(job.schedule().datasets().trigger().toString())
         .setPending(
-            state.datasets().inbox(job.name()).pending().stream().mapToLong(Pending::count).sum())
-        .addAllReasons(DatasetTriggers.reasons(job, state.datasets(), state.lineage(), room))
+            state.datasets().inbox(job.name()).updateCount())
+        .addAllReasons(runs.replica().read(locked -> new TriggerReasons(locked, job, name -> Roles.sees(caller, name)).all()))
         .build();
   }
 
   private TriggerStatus discard(Caller caller, TriggerRequest request) {
-    var _ = change(new DatasetRequest.Discard(job(caller, Role.RUNNER, request).name()));
+    var _ = change(new DatasetRequest.Discard(job(caller, Role.RUNNER, request.getJob()).name()));
     OwnWrites.await(runs.replica());
     return trigger(caller, request);
   }
 
-  private RegisteredJob job(Caller caller, Role role, TriggerRequest request) {
-    String name = allowed(caller, role, request.getJob());
+  private ReleaseWaitsResponse release(Caller caller, ReleaseWaitsRequest request) {
+    DataWindow window;
+    try {
+      window = DataWindow.parse(request.getWindowStart(), request.getWindowEnd()).orElse(null);
+    } catch (IllegalArgumentException e) {
+      throw new ServiceException(ErrorCode.DATASET_INVALID, String.valueOf(e.getMessage()));
+    }
+    var release = new DatasetRequest.Release(job(caller, Role.RUNNER, request.getJob()).name(), window, request.getForce());
+    if (!runs.replica().barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
+      throw ApiErrors.noLeader();
+    }
+    List<String> waits = runs.replica().read(state -> BlockedWaits.preview(state, release, name -> Roles.sees(caller, name)));
+    if (!waits.isEmpty()) {
+      var _ = change(release);
+    }
+    return ReleaseWaitsResponse.newBuilder().addAllReleased(waits.stream().limit(RELEASED_MAX).toList()).build();
+  }
+
+  private RegisteredJob job(Caller caller, Role role, String written) {
+    String name = allowed(caller, role, written);
     return runs.replica().jobs().get(name).orElseThrow(() -> ApiErrors.noSuchJob(name, ""));
   }
 

@@ -112,7 +112,7 @@ public record LineageService(RunFinder runs) {
                 message
                     .setKind("job")
                     .setPaused(messages.lineage().jobs().isPaused(name))
-                    .setWaiting(!messages.datasets().inbox(name).pending().isEmpty());
+                    .setWaiting(messages.datasets().inbox(name).size() > 0);
                 latest
                     .getOrDefault(name, List.of())
                     .forEach(
@@ -145,6 +145,9 @@ public record LineageService(RunFinder runs) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     DatasetMessages messages = DatasetMessages.of(caller, runs.replica());
     RunDatasets.Builder response = startedBy(run);
+    response.getStartedByBuilderList().stream()
+        .filter(update -> !Roles.sees(caller, update.getJob().isEmpty() ? update.getDataset() : update.getJob()))
+        .forEach(update -> update.clearRun().clearJob().clearTask().clearAuthor());
     messages
         .datasets()
         .after("")
@@ -156,7 +159,7 @@ public record LineageService(RunFinder runs) {
         .map(messages::update)
         .forEach(response::addProduced);
     if (run.state().terminal() && run.state() != RunState.SUCCEEDED) {
-      List<String> missing = missing(run, messages);
+      List<String> missing = missing(run, messages, runs.replica().read(state -> state.datasets().heldBy(run.id())));
       Node job = new Node(true, run.spec().name());
       List<Node> starts =
           new ArrayList<>(missing.stream().map(name -> new Node(false, name)).toList());
@@ -199,7 +202,7 @@ public record LineageService(RunFinder runs) {
     return response.setOmitted(updates == null ? 0 : updates.omitted());
   }
 
-  private static List<String> missing(Run run, DatasetMessages messages) {
+  private static List<String> missing(Run run, DatasetMessages messages, List<String> held) {
     Set<String> names = new TreeSet<>();
     Lineage lineage = messages.lineage();
     List<DatasetEdge> expected =
@@ -226,7 +229,7 @@ public record LineageService(RunFinder runs) {
         .filter(
             name ->
                 Roles.sees(messages.caller(), name)
-                    && !messages.datasets().has(name, window, run.createdMs()))
+                    && (held.contains(name) || !messages.datasets().has(name, window, run.createdMs())))
         .toList();
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.state.Entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.BackfillRequest;
@@ -59,7 +61,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Runs for times that are past. All of it may wait for other members. */
 public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
@@ -77,8 +78,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
 
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
     RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
-    List<Tick> ticks =
-        ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
+    List<Tick> ticks = ticks(job, request);
     var times =
         new BackfillTimes(
             job,
@@ -95,11 +95,11 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         new ScheduleTimes(job.schedule())
             .calendarWarning(ticks.getFirst().timeMs(), ticks.getLast().timeMs())
             .orElse("");
-    List<String> triggered = triggered(caller, order, more);
+    var outlook = new BackfillOutlook(caller, replica).of(job, order, more);
     if (request.getDryRun()) {
       return times
           .preview(job.name())
-          .addAllTriggeredJobs(triggered)
+          .mergeFrom(outlook)
           .addAllStatefulTasks(statefulTasks(job))
           .setCalendarWarning(warning)
           .addAllDownstream(more.stream().map(each -> preview(caller, each)).toList())
@@ -110,14 +110,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
       return replica
           .backfills()
           .ofRequest(order.requestId())
-          .map(this::whole)
+          .map(earlier -> whole(caller, earlier))
           .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
     // Those that come after others wait for them: so it is right however far this gets.
-    dev.signalbox.api.v1.Backfill.Builder begun = begin(order, request).toBuilder();
-    more.forEach(each -> begun.addDownstream(begin(each, request)));
+    dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
+    more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
     return begun
-        .addAllTriggeredJobs(triggered)
+        .mergeFrom(outlook)
         .addAllStatefulTasks(statefulTasks(job))
         .setCalendarWarning(warning)
         .build();
@@ -128,14 +128,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         .filter(_ -> replica.levels().latest().has(Feature.RECOVERY))
         .filter(task -> !task.get(TaskOption.STATE).isEmpty())
         .map(TaskSpec::name)
-        .toList();
-  }
-
-  private List<String> triggered(Caller caller, BackfillOrder first, List<BackfillOrder> more) {
-    List<String> producers =
-        Stream.concat(Stream.of(first), more.stream()).map(BackfillOrder::job).toList();
-    return replica.state().lineage().triggeredBy(producers).stream()
-        .filter(job -> Roles.sees(caller, job))
         .toList();
   }
 
@@ -167,10 +159,10 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     }
   }
 
-  private dev.signalbox.api.v1.Backfill begin(BackfillOrder order, BackfillRequest request) {
+  private dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillOrder order, BackfillRequest request) {
     boolean triggers = request.getDownstream() && replica.levels().latest().has(Feature.DATASETS);
     return done(
-        new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
+ caller,        new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
         () ->
             replica.backfills().ofRequest(order.requestId()).orElseThrow(ApiErrors::notAppliedYet));
   }
@@ -228,7 +220,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           "requestId has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
     String startedBy = Roles.author(caller, "");
-    return new BackfillOrder(
+    var order = new BackfillOrder(
         requestId(request, startedBy),
         request.getJob(),
         request.getQueue(),
@@ -237,6 +229,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         ticks,
         startedBy,
         request.getParamsMap());
+    return request.getIgnoreInputs() ? order.ignoringInputs() : order;
   }
 
   /** The ids of authenticated callers count per namespace. */
@@ -250,12 +243,18 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         : HexFormat.of().formatHex(Hashes.sha256().digest(scoped.getBytes(UTF_8)));
   }
 
-  private static List<Tick> ticks(Schedule schedule, BackfillRequest request) {
+  private List<Tick> ticks(RegisteredJob job, BackfillRequest request) {
+    Schedule schedule = request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule();
+    boolean triggered = TriggerWindows.applyTo(schedule);
+    if (triggered && !replica.levels().latest().has(Feature.READINESS)) {
+      throw ApiErrors.rejected(Entry.rejection(replica.levels().latest(), Feature.READINESS));
+    }
+    var trigger = new TriggerTimes(replica.state(), job);
     long nowMs = System.currentTimeMillis();
-    BackfillRange range = range(schedule, request, nowMs);
+    BackfillRange range = range(triggered ? trigger.zone() : ZoneId.of(schedule.timezone()), request, nowMs);
     range.problem(schedule, nowMs).ifPresent(BackfillService::refuse);
     List<Tick> ticks =
-        new ScheduleTimes(schedule)
+        triggered ? trigger.between(range) : new ScheduleTimes(schedule)
             .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1);
     if (ticks.size() > BackfillOrder.TICKS_MAX) {
       refuse(
@@ -264,13 +263,12 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
               + " scheduled times in that range; split it into smaller ranges");
     }
     if (ticks.isEmpty()) {
-      refuse("the schedule, " + schedule + ", has no scheduled time in that range");
+      refuse(triggered ? "the job's datasets have no window in that range" : "the schedule, " + schedule + ", has no scheduled time in that range");
     }
     return ticks;
   }
 
-  private static BackfillRange range(Schedule schedule, BackfillRequest request, long nowMs) {
-    ZoneId zone = ZoneId.of(schedule.timezone());
+  private static BackfillRange range(ZoneId zone, BackfillRequest request, long nowMs) {
     OptionalLong from = Times.parse(request.getFrom(), zone);
     OptionalLong to =
         request.getTo().isEmpty() ? OptionalLong.of(nowMs) : Times.parseLast(request.getTo(), zone);
@@ -306,23 +304,23 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     }
     var action = Backfill.Action.valueOf(request.getAction());
     return done(
-        new ScheduleCommand.ControlBackfill(backfill.number(), action),
+ caller,        new ScheduleCommand.ControlBackfill(backfill.number(), action),
         () -> replica.backfills().get(backfill.number()).orElse(backfill));
   }
 
-  private dev.signalbox.api.v1.Backfill done(Command command, Supplier<Backfill> then) {
+  private dev.signalbox.api.v1.Backfill done(Caller caller, Command command, Supplier<Backfill> then) {
     Decision decision = jobs.proposals().propose(command).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);
     }
     OwnWrites.await(replica);
-    return whole(then.get());
+    return whole(caller, then.get());
   }
 
   // ---- reading -------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill get(Caller caller, GetBackfillRequest request) {
-    return whole(find(caller, request.getBackfill()));
+    return whole(caller, find(caller, request.getBackfill()));
   }
 
   private Backfill find(Caller caller, String id) {
@@ -347,7 +345,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     return answer.build();
   }
 
-  private dev.signalbox.api.v1.Backfill whole(Backfill backfill) {
+  private dev.signalbox.api.v1.Backfill whole(Caller caller, Backfill backfill) {
     return brief(backfill)
         .setWaitsFor(
             replica
@@ -356,7 +354,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
                         state
                             .backfills()
                             .get(backfill.number())
-                            .flatMap(now -> Reasons.of(state, now)))
+                            .flatMap(now -> Reasons.of(state, now, job -> Roles.sees(caller, job))))
                 .orElse(""))
         .addAllWaiting(
             backfill.order().ticks().stream()

@@ -66,12 +66,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
         && end.outcome().values().has(GitSync.COMMIT)) {
       return CompletableFuture.supplyAsync(
           () ->
-              new AttemptCommand.ReportEnded(
-                  end.key(),
-                  outcome(end.key(), end.outcome()),
-                  end.startedMs(),
-                  end.random(),
-                  end.datasets()),
+              end.with(outcome(end.key(), end.outcome()), end.datasets()),
           blocking);
     }
     return CompletableFuture.completedStage(report);

@@ -25,10 +25,6 @@ import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.job.JobService;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -122,23 +118,12 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
 
   private static RunRequest run(RegisteredJob job, SendEventRequest event) {
     RunRequest.Builder run =
-        RunRequest.newBuilder().setJob(job.name()).putAllParams(params(job, event));
+        RunRequest.newBuilder().setJob(job.name()).putAllParams(OnEvent.paramsFor(job.spec(), event.getFieldsMap()));
     if (!event.getId().isEmpty()) {
       String both = event.getEvent() + " " + event.getId() + " " + job.name();
       run.setRequestId("event-" + UUID.nameUUIDFromBytes(both.getBytes(UTF_8)));
     }
     return run.build();
-  }
-
-  /** Of a job that says which parameters it has, others are only for its conditions. */
-  private static Map<String, String> params(RegisteredJob job, SendEventRequest event) {
-    Set<String> declared = new TreeSet<>(job.spec().params().keySet());
-    job.spec().parameters().forEach(parameter -> declared.add(parameter.name()));
-    Map<String, String> params = new TreeMap<>(event.getFieldsMap());
-    if (!declared.isEmpty()) {
-      params.keySet().retainAll(declared);
-    }
-    return params;
   }
 
   private static Started started(String job, RunManyResponse.Item item) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.WhyResponse;
@@ -26,7 +27,7 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
     ReplicatedState replica = runs.replica();
     Delay delay =
         RunReference.isJob(request.getRun()) && Roles.sees(caller, request.getRun())
-            ? replica.read(state -> state.delay(request.getRun()))
+            ? replica.read(state -> ScheduleDecisions.delay(state, request.getRun(), state.clockMs(), job -> Roles.sees(caller, job)))
             : Delay.NONE;
     if (!delay.waitsFor().isEmpty()) {
       String text = "its next run is due, and is waiting for " + delay.waitsFor();

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.run;
 
+import java.util.function.Function;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
@@ -19,12 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Gives a manual run of a scheduled job the parameters that a scheduled run has. */
-record RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
+/** Gives a manual run of a scheduled or triggered job the parameters that a scheduled run has. */
+record RunWindows(InstantSource clock, Supplier<FeatureLevel> level, Function<Submission, Optional<Tick>> ofTrigger) {
+  RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
+    this(clock, level, _ -> Optional.empty());
+  }
+
   /** The window of the time in {@code tick}, or else of the latest scheduled time. */
   Submission addTo(Submission asked, Schedule schedule) {
     return schedule.isNone()
-        ? asked
+        ? ofTrigger.apply(asked).map(tick -> asked.withValues(asked.values().with(Values.of(tick.params())))).orElse(asked)
         : RunMetadata.inZone(
             withWindow(asked, schedule), ScheduleTimes.zoneRules(schedule), level.get());
   }

@@ -64,7 +64,7 @@ record StatisticsService(RunHistory history) {
         1_000L * within("bucket_seconds", request.getBucketSeconds(), Integer.MAX_VALUE);
     int buckets = within("buckets", request.getBuckets(), BUCKETS_MAX);
     TimeRange ended = new TimeRange(sinceMs, sinceMs + buckets * bucketMs);
-    RunFilter filter = RunFilter.of(names, RunFilter.WITHOUT_SESSIONS, ended);
+    RunFilter filter = RunFilter.of(names, RunFilter.LISTED, ended);
     return RunActivity.newBuilder()
         .addAllBuckets(counts(filter, new RunTally(sinceMs, bucketMs, buckets)))
         .build();

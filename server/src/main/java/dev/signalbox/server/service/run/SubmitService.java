@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.server.service.job.TriggerTimes;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.RunManyRequest;
@@ -67,8 +69,14 @@ public final class SubmitService {
     this.jobs = jobs;
     this.rules = rules;
     this.limits = rules.limits();
-    this.windows = new RunWindows(InstantSource.system(), () -> replica.levels().latest());
+    this.windows = new RunWindows(InstantSource.system(), () -> replica.levels().latest(), this::triggerWindow);
     this.blocking = blocking;
+  }
+
+  private Optional<Tick> triggerWindow(Submission run) {
+    return run.origin().version() == 0 || run.values().isEmpty()
+        ? Optional.empty()
+        : replica.jobs().get(run.spec().name()).flatMap(job -> new TriggerTimes(replica.state(), job).named(run.params()));
   }
 
   public void observe(ExecutionObserver executions) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.history;
 
+import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.FullName;
@@ -19,7 +20,7 @@ final class RunSummaries {
 
   static byte[] encode(Run run) {
     return new ByteWriter(24)
-        .u8(run.submission().cause().ordinal())
+        .u8(Polls.listedCause(run).ordinal())
         .varint(run.submission().origin().backfill())
         .string(run.submission().origin().startedBy())
         .varint(run.startedMs())

@@ -1,5 +1,6 @@
 package dev.signalbox.e2e.jobs;
 
+import dev.signalbox.e2e.support.Launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.ListRequest;
@@ -128,6 +129,65 @@ class DatasetCommandsTest {
     assertThat(temp.resolve("ran")).hasContent("revenue\nbill\n");
     assertThat(runs("revenue").getFirst().getParamsMap())
         .containsEntry("window_date", "2020-01-31");
+  }
+
+  @Test
+  void aFailedCheckBlocksAConsumerUntilItIsReleased() throws Exception {
+    namespace = "data-checks";
+    Files.writeString(
+        temp.resolve("jobs.yaml"),
+        """
+        name: load
+        schedule: {cron: 0 3 * * *, end: 2021-01-01}
+        window: 1d
+        params: {second: 2}
+        sql: CREATE OR REPLACE TABLE checked AS FROM (VALUES (1, 'a'), (getvariable('second')::INT, NULL)) t(id, shop)
+        descriptions: {checked: One row for each order.}
+        checks:
+          checked:
+            - unique: id
+            - rows: {min: 2, max: 2}
+            - {not-null: shop, severity: warning}
+            - {name: small ids, sql: "FROM checked WHERE id > 5 -- none"}
+        ---
+        name: report
+        on: {all: [checked, rates]}
+        script: echo "$SIGNALBOX_PARAM_window_start"
+        """);
+    cli("job apply jobs.yaml");
+    cli("run load -p tick=2020-02-02");
+    cli("submit load -p tick=2020-02-04 -p second=1");
+    await("load", "FAILED");
+    assertThat(cli("dataset get checked"))
+        .contains("One row for each order.", "state FAILING", "columns id INTEGER, shop VARCHAR", "rows 2")
+        .contains("FAILED unique id: 1 repeated value", "WARNING not-null shop", "PASSED small ids")
+        .contains("gaps 2020-02-03 failed, 2020-02-02 missing");
+    cli("dataset update rates --window 2020-02-03");
+    assertThat(cli("why report")).contains("has failed to complete", "signalbox job release report");
+    assertThat(cli("job release report")).contains("no longer waits for dataset checked");
+    await("report", "SUCCEEDED");
+    assertThat(cli("status report")).contains("started without waiting for dataset checked");
+
+    assertThat(cli("run report -p tick=2020-02-02")).contains("2020-02-01T00:00:00Z");
+    assertThat(cli("backfill report --from 2020-02-02 --to 2020-02-04 --dry-run"))
+        .contains("3 runs of report", "3 of its times will wait");
+  }
+
+  @Test
+  void thePollingExampleStartsOneRunForEachRowAndHidesEmptyPolls() throws Exception {
+    namespace = "data-polls";
+    for (String file : List.of("poll.yaml", "ship.yaml")) {
+      String text = Files.readString(Launcher.root().resolve("examples/polling").resolve(file));
+      Files.writeString(temp.resolve(file), text.replace("5s", "1s"));
+    }
+    cli("job apply poll.yaml ship.yaml");
+    Await.until("a poll has found nothing", () -> cli("list --cause empty_poll").contains("poll-orders"));
+    Files.writeString(temp.resolve("add.sql"), "INSERT INTO poll_orders VALUES (1, 'north, \"old\"'), (2, 'south')");
+    cli("run add.sql");
+    Await.until("both orders have run", () -> runs("ship-order").size() == 2);
+    cli("job pause poll-orders");
+    assertThat(runs("ship-order")).extracting(run -> run.getParamsMap().get("shop")).containsExactly("south", "north, \"old\"");
+    assertThat(runs("poll-orders")).filteredOn(run -> run.getState().equals("SUCCEEDED")).hasSize(1);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.signalbox.sim.recovery;
 
+import dev.signalbox.sim.machine.Cluster;
+import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;

@@ -1,5 +1,7 @@
 package dev.signalbox.sim.recovery;
 
+import dev.signalbox.sim.machine.Cluster;
+import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.expression.ExpressionException;

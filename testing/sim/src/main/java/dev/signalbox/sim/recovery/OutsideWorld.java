@@ -1,5 +1,6 @@
 package dev.signalbox.sim.recovery;
 
+import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;

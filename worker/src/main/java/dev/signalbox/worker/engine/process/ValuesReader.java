@@ -91,7 +91,7 @@ public record ValuesReader(
     } catch (CharacterCodingException e) {
       return refused("they are not valid UTF-8");
     } catch (IllegalArgumentException e) {
-      return refused(Announcements.OUTPUT + ": " + e.getMessage());
+      return refused(String.valueOf(e.getMessage()));
     }
   }
 

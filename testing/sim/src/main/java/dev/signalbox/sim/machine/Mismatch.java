@@ -1,4 +1,4 @@
-package dev.signalbox.sim.recovery;
+package dev.signalbox.sim.machine;
 
 /** A difference between recovery and a clean run, or a broken rule on the way. */
 public final class Mismatch extends RuntimeException {
@@ -6,7 +6,7 @@ public final class Mismatch extends RuntimeException {
 
   private final String kind;
 
-  Mismatch(String kind, String what) {
+  public Mismatch(String kind, String what) {
     super(kind + ": " + what);
     this.kind = kind;
   }

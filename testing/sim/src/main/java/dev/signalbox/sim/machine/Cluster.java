@@ -1,4 +1,4 @@
-package dev.signalbox.sim.recovery;
+package dev.signalbox.sim.machine;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
@@ -33,36 +33,36 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** The state machine with one worker and a history. Commands and finished runs are encoded. */
-final class Cluster {
-  static final WorkerId WORKER = new WorkerId("n1");
+public final class Cluster {
+  public static final WorkerId WORKER = new WorkerId("n1");
 
   private final TreeMap<RunId, Run> history = new TreeMap<>();
   private State state;
   private long nowMs = 1_800_000_000_000L;
 
-  Cluster(FeatureLevel level) {
+  public Cluster(FeatureLevel level) {
     state = new State(level);
     apply(new QueueCommand.RegisterWorker(WORKER, 100));
   }
 
-  State state() {
+  public State state() {
     return state;
   }
 
-  RunContext context() {
+  public RunContext context() {
     return new RunContext(state.jobs(), state.values()::variable, state.level());
   }
 
   /** The finished runs, oldest first. */
-  List<Run> history() {
+  public List<Run> history() {
     return List.copyOf(history.values());
   }
 
-  Run run(RunId id) {
+  public Run run(RunId id) {
     return state.run(id).orElseGet(() -> Objects.requireNonNull(history.get(id)));
   }
 
-  Decision apply(Command command) {
+  public Decision apply(Command command) {
     Decision decision =
         state.apply(state.index() + 1, nowMs, Entry.decodeCommand(Entry.encode(command)));
     if (decision instanceof Decision.Accepted accepted) {
@@ -71,18 +71,23 @@ final class Cluster {
     return decision;
   }
 
-  void require(Command command) {
+  public void require(Command command) {
     if (apply(command) instanceof Decision.Rejected rejected) {
       throw new IllegalStateException(command + " was rejected: " + rejected);
     }
   }
 
-  void pass(long ms) {
+  public void pass(long ms) {
     nowMs += ms;
     apply(new ClusterCommand.PassTime());
   }
 
-  void restart() {
+  /** Moves the clock of later commands. */
+  public void setTime(long timeMs) {
+    nowMs = timeMs;
+  }
+
+  public void restart() {
     try {
       var bytes = new ByteArrayOutputStream();
       StateCodec.copy(state).write(bytes);
@@ -92,11 +97,11 @@ final class Cluster {
     }
   }
 
-  void set(String variable, String value) {
+  public void set(String variable, String value) {
     require(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, variable, value, "test"));
   }
 
-  void register(String text) {
+  public void register(String text) {
     String file = state.level().has(Feature.STATE_KEYS) ? text : text.replace(", state-key: k", "");
     JobFile.Result parsed =
         JobFile.parse(file.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""));
@@ -110,11 +115,11 @@ final class Cluster {
     int version = state.jobs().get(job.name()).map(now -> now.latest().number()).orElse(0);
     require(
         new RegistryCommand.ChangeJobs(
-            List.of(new JobChange(job.name(), version, new JobDefinition(job, 0, file, ""))),
+            List.of(new JobChange(job.name(), version, new JobDefinition(job, 0, good.schedule(), file, ""))),
             "test"));
   }
 
-  RunId submit(Submission submission) {
+  public RunId submit(Submission submission) {
     RunId id = new RunId(state.nextRun());
     require(new RunCommand.SubmitRun(submission));
     return id;

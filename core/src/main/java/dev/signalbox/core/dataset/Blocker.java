@@ -1,0 +1,44 @@
+package dev.signalbox.core.dataset;
+
+import java.util.function.Predicate;
+/**
+ * Why one input is not ready for a window.
+ *
+ * @param dataset the consumer's input; empty if the input is a job
+ * @param job the job whose work is awaited; empty for {@link Kind#NO_DATA}
+ * @param run its active or failed run, or 0
+ * @param detail describes the window, or the work of a job
+ */
+public record Blocker(Kind kind, String dataset, String job, long run, String detail) {
+  public enum Kind {
+    /** The input does not cover the window. */
+    NO_DATA,
+    /** A run that will change the input is live. */
+    ACTIVE,
+    /** Such a run is due, triggered or part of a backfill, and has not been submitted yet. */
+    PENDING,
+    FAILED
+  }
+
+  /** A phrase that follows "waits for". It names only the jobs that are visible. */
+  public String describe(Lineage lineage, Predicate<String> visible) {
+    if (dataset.isEmpty()) {
+      return detail + (kind == Kind.FAILED ? ", but it has failed" : "");
+    }
+    String whose = visible.test(job) ? " of " + job + (lineage.jobs().isPaused(job) ? " (paused)" : "") : " in another namespace";
+    String which = visible.test(job) && run > 0 ? "r" + run : "a run";
+    return detail
+        + switch (kind) {
+          case NO_DATA -> lineage.producedBy(dataset, visible);
+          case ACTIVE -> ", which " + which + whose + " will still change";
+          case PENDING -> ", which a pending run" + whose + " will still change";
+          case FAILED -> ", which " + which + whose + " has failed to complete";
+        };
+  }
+
+  /** The same, with what a user can do about a failure. */
+  String advise(String consumer, Lineage lineage, Predicate<String> visible) {
+    return describe(lineage, visible)
+        + (kind == Kind.FAILED ? "; retry that run, or run: signalbox job release " + consumer : "");
+  }
+}

@@ -1,0 +1,150 @@
+package dev.signalbox.core.dataset;
+
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.function.Function;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+/**
+ * Writes or reads the dataset records of one snapshot, in order. Since feature level 5, an update
+ * is written once, and later records refer to it. Level 4 has a copy for each consumer, and reading
+ * merges those.
+ */
+public final class DatasetCodec {
+  private static final int INBOX_WITH_COPIES = 2;
+  private static final int INBOX = 5;
+
+  /** The values that have occurred so far, numbered from 1. */
+  private static final class Table<T> {
+    private final Map<T, Integer> numbers = new LinkedHashMap<>();
+    private final List<T> values = new ArrayList<>();
+
+    /** Returns the first equal value. */
+    T add(T value) {
+      Integer known = numbers.putIfAbsent(value, values.size() + 1);
+      if (known != null) {
+        return values.get(known - 1);
+      }
+      values.add(value);
+      return value;
+    }
+
+    /** Writes the value's number, or 0 and the value itself. */
+    void write(T value, ByteWriter out, BiConsumer<T, ByteWriter> whole) {
+      int number = numbers.getOrDefault(value, 0);
+      out.varint(number);
+      if (number == 0) {
+        whole.accept(add(value), out);
+      }
+    }
+
+    T read(ByteReader in, Function<ByteReader, T> whole) {
+      int number = in.count(values.size());
+      return number == 0 ? add(whole.apply(in)) : values.get(number - 1);
+    }
+  }
+
+  private final Table<DatasetUpdate> updates = new Table<>();
+  private final Table<Pending> pendings = new Table<>();
+
+  public void write(DatasetRecord record, FeatureLevel level, ByteWriter out) {
+    switch (record) {
+      case Dataset dataset -> {
+        dataset.updates().forEach(updates::add);
+        dataset.write(out);
+      }
+      case Inbox inbox when level.has(Feature.READINESS) -> write(inbox, out);
+      case Inbox inbox -> writeWithCopies(inbox, out);
+      case Freshness limit -> limit.write(out);
+      case ReportedUse use -> use.write(out);
+      case Hold hold -> hold.write(out);
+      case Profile profile -> profile.write(out);
+      case OffTimes times -> times.write(out);
+    }
+  }
+
+  public DatasetRecord read(ByteReader in) {
+    int kind = in.u8();
+    try {
+      return switch (kind) {
+        case Dataset.KIND, Dataset.WITH_FRESH_TIME -> Dataset.read(in, kind, from -> updates.add(DatasetUpdate.read(from)));
+        case INBOX -> readInbox(in);
+        case INBOX_WITH_COPIES -> readWithCopies(in);
+        case Freshness.KIND -> Freshness.read(in);
+        case ReportedUse.KIND -> ReportedUse.read(in);
+        case Profile.KIND -> Profile.read(in);
+        case Hold.KIND -> Hold.read(in);
+        case OffTimes.KIND -> OffTimes.read(in);
+        default -> throw new ByteReader.MalformedException("a dataset record of kind " + kind);
+      };
+    } catch (IllegalArgumentException e) {
+      throw new ByteReader.MalformedException("an invalid dataset record", e);
+    }
+  }
+
+  private void write(Inbox inbox, ByteWriter out) {
+    out.u8(INBOX).string(inbox.name()).varint(inbox.size());
+    for (Inbox.Entry entry : inbox.byArrival()) {
+      pendings.write(
+          entry.pending(),
+          out,
+          (pending, to) -> write(pending, to, (update, own) -> updates.write(update, own, DatasetUpdate::write)).bool(pending.backfill()));
+      DataWindow.write(entry.heldWindow(), out.u8(entry.status().ordinal()));
+    }
+    inbox.runs().windows().write(writeStarted(inbox, out));
+    out.bool(inbox.due()).string(inbox.notice()).list(inbox.alerted(), (run, to) -> to.varint(run));
+  }
+
+  private Inbox readInbox(ByteReader in) {
+    String name = in.string();
+    Inbox.Entries entries = Inbox.Entries.NONE;
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      Pending pending = pendings.read(in, from -> readPending(from, own -> updates.read(own, DatasetUpdate::read), true));
+      entries = entries.with(new Inbox.Entry(entries.nextOrder(), pending, in.oneOf(Inbox.Status.values()), DataWindow.read(in).orElse(null)));
+    }
+    var runs = new TriggeredRuns(readStarted(in), Coverage.read(in));
+    return new Inbox(name, entries, runs, in.bool(), in.string(), in.list(ByteReader::varint));
+  }
+
+  private static void writeWithCopies(Inbox inbox, ByteWriter out) {
+    out.u8(INBOX_WITH_COPIES).string(inbox.name()).list(inbox.byArrival(), (entry, to) -> write(entry.pending(), to, DatasetUpdate::write));
+    writeStarted(inbox, out).bool(inbox.due()).string(inbox.notice());
+  }
+
+  private Inbox readWithCopies(ByteReader in) {
+    String name = in.string();
+    Inbox.Entries entries = Inbox.Entries.NONE;
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      entries = entries.add(pendings.add(readPending(in, from -> updates.add(DatasetUpdate.read(from)), false)));
+    }
+    var runs = new TriggeredRuns(readStarted(in), Coverage.NONE);
+    return new Inbox(name, entries, runs, in.bool(), in.string(), List.of());
+  }
+
+  private static ByteWriter write(Pending pending, ByteWriter out, BiConsumer<DatasetUpdate, ByteWriter> update) {
+    DataWindow.write(pending.window(), out.string(pending.dataset()));
+    return out.list(pending.updates(), update).varint(pending.count()).strings(pending.causes(), pending.causes().size());
+  }
+
+  private static Pending readPending(ByteReader in, Function<ByteReader, DatasetUpdate> update, boolean flagged) {
+    return new Pending(in.word(), DataWindow.read(in).orElse(null), in.list(update), in.varint(), in.strings(), flagged && in.bool());
+  }
+
+  private static ByteWriter writeStarted(Inbox inbox, ByteWriter out) {
+    return out.list(
+        inbox.runs().started(),
+        (each, to) -> {
+          DataWindow.write(each.window(), to.varint(each.run()));
+          to.bool(each.failed());
+        });
+  }
+
+  private static List<TriggeredRuns.Started> readStarted(ByteReader in) {
+    return in.list(from -> new TriggeredRuns.Started(from.varint(), DataWindow.read(from).orElse(null), from.bool()));
+  }
+}

@@ -1,0 +1,198 @@
+package dev.signalbox.core.dataset;
+
+import java.util.stream.IntStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.machine.Step;
+import java.util.stream.Stream;
+import dev.signalbox.core.run.TaskState;
+/** Keeps the {@link Hold}s in step with the runs. */
+public final class HoldDecisions {
+  private final Step<? extends DatasetView> step;
+  private final DatasetView state;
+  private final Holds holds;
+  private final Run run;
+  private final RunOutputs outputs;
+
+  public HoldDecisions(Step<? extends DatasetView> step, Run run) {
+    this.step = step;
+    this.state = step.state();
+    this.holds = state.datasets().holds();
+    this.run = run;
+    this.outputs = new RunOutputs(state, run);
+  }
+
+  /** Adds the holds of a new run, or of a live one when the feature level is raised. */
+  public void submitted() {
+    add(0);
+    RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
+    if (delegated != null) {
+      DataWindow window = DataWindow.ofRun(delegated.params(), state.level()).orElse(null);
+      delegated.datasets().forEach(name -> add(name, window));
+    }
+    if (run.submission().origin().version() > 0
+        && !state.plans().followersOf(run.spec().name()).isEmpty()) {
+      DataWindow.of(run.submission().params()).ifPresent(window -> add("", window));
+    }
+  }
+
+  /** A loop or a nested job has added the tasks from this index on. */
+  public void expanded(int firstTask) {
+    add(firstTask);
+    holds.ofRun(run.id().value()).forEach(hold -> releaseIfDone(hold, firstTask - 1));
+  }
+
+  private void add(int firstTask) {
+    for (int task = firstTask; task < run.tasks().size(); task++) {
+      List<String> names = outputs.possible(task).toList();
+      if (!names.isEmpty() && !outputs.isDone(task)) {
+        DataWindow window = outputs.window(task).orElse(null);
+        names.forEach(name -> add(name, window));
+      }
+    }
+  }
+
+  private void add(String dataset, @Nullable DataWindow window) {
+    var hold =
+        new Hold(dataset, window, run.id().value(), run.spec().name(), Hold.Phase.QUEUED, RunMetadata.triggers(run), -1, Coverage.NONE);
+    if (!holds.has(hold)) {
+      DatasetsChanged.store(step, run.state() == RunState.QUEUED ? hold : running(hold));
+    }
+  }
+
+  /** The run has started, or has updated a dataset. */
+  public void progressed() {
+    for (Hold hold : holds.ofRun(run.id().value())) {
+      if (!running(hold).equals(hold)) {
+        DatasetsChanged.store(step, running(hold));
+      }
+    }
+  }
+
+  private Hold running(Hold hold) {
+    return hold.in(Hold.Phase.RUNNING, state.datasets().lastNumber(hold.dataset()));
+  }
+
+  public void taskEnded(int task) {
+    if (!holds.isEmpty()) {
+      outputs
+          .possible(task)
+          .flatMap(name -> holds.ofRun(run.id().value(), name).stream())
+          .distinct()
+          .toList()
+          .forEach(hold -> releaseIfDone(hold, task));
+    }
+  }
+
+  private void releaseIfDone(Hold hold, int afterTask) {
+    if (!lastsUntilEnd(hold) && !outputs.remains(hold, afterTask, false)) {
+      DatasetsChanged.remove(step, hold);
+    }
+  }
+
+  private boolean lastsUntilEnd(Hold hold) {
+    RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
+    return hold.dataset().isEmpty()
+        || (delegated != null && delegated.datasets().contains(hold.dataset()));
+  }
+
+  /** An announcement says that the data is ready, unless another task is known to write it too. */
+  void announced(int task, String dataset) {
+    holds.ofRun(run.id().value(), dataset).stream()
+        .filter(hold -> !lastsUntilEnd(hold))
+        .filter(hold -> outputs.repeats(task) || !outputs.remains(hold, task, true))
+        .forEach(hold -> DatasetsChanged.remove(step, hold));
+  }
+
+  /** Jobs do not wait for a run that a newer one has replaced. Its datasets stay incomplete. */
+  public void replaced() {
+    holds.ofRun(run.id().value(), "").forEach(hold -> DatasetsChanged.remove(step, hold));
+  }
+
+  public void ended() {
+    if (holds.isEmpty()) {
+      return;
+    }
+    Origin origin = run.submission().origin();
+    if (run.state() == RunState.SUCCEEDED) {
+      repairedFailures(origin).forEach(hold -> DatasetsChanged.remove(step, hold));
+    }
+    List<Hold> left = holds.ofRun(run.id().value());
+    boolean changedData = !left.isEmpty() && hasChangedData();
+    for (Hold hold : left) {
+      DataWindow window = hold.window();
+      boolean halfway = changedData || (lastsUntilEnd(hold) && run.attemptsTotal() > 0);
+      boolean explainsGap = window == null || !state.datasets().coverage(hold.dataset()).covers(window);
+      if (!isUnfinished(hold, changedData) || !(halfway || explainsGap)) {
+        DatasetsChanged.remove(step, hold);
+      } else {
+        Hold.Phase phase = halfway ? Hold.Phase.FAILED : Hold.Phase.FAILED_EARLY;
+        DatasetsChanged.store(step, hold.in(phase, state.datasets().lastNumber(hold.dataset())));
+        holds.surplus(hold.job()).ifPresent(oldest -> DatasetsChanged.remove(step, oldest));
+      }
+    }
+  }
+
+  /** A success also repairs the datasets that it had no reason to update, as after a condition. */
+  private List<Hold> repairedFailures(Origin origin) {
+    DataWindow window = DataWindow.ofRun(run.submission().effectiveParams(), state.level()).orElse(null);
+    Stream<Hold> ofWindow = origin.version() > 0 ? holds.failuresOf(run.spec().name(), window).stream() : Stream.empty();
+    Stream<Hold> retried =
+        RunMetadata.of(run).carryover().runs().stream()
+            .flatMap(id -> holds.ofRun(id.value()).stream())
+            .filter(hold -> hold.hasFailed() && Objects.equals(hold.window(), window));
+    return origin.scope() == Origin.Scope.PART ? List.of() : Stream.concat(ofWindow, retried).distinct().toList();
+  }
+
+  private boolean isUnfinished(Hold hold, boolean changedData) {
+    boolean succeeded = run.state() == RunState.SUCCEEDED;
+    if (lastsUntilEnd(hold)) {
+      return !succeeded;
+    }
+    // An optional task may have failed, and another one may have written the dataset instead.
+    return succeeded
+        ? (outputs.remains(hold, 0, true)
+            && tasks().noneMatch(task -> run.task(task).state() == TaskState.SUCCEEDED && outputs.writes(task, hold, true)))
+        : (changedData || outputs.remains(hold, 0, true));
+  }
+
+  /** The inputs of a triggered or backfilled run have changed, so its outputs are outdated. */
+  private boolean hasChangedData() {
+    return RunMetadata.of(run).updates() != null
+        || RunMetadata.isOfBackfill(run)
+        || tasks()
+            .filter(task -> !run.task(task).attempts().isEmpty())
+            .anyMatch(
+                task ->
+                    outputs.known(task).findAny().isPresent()
+                        || outputs.reported(task).stream().anyMatch(this::hasUpdated));
+  }
+
+  private boolean hasUpdated(String dataset) {
+    return state.datasets().get(dataset).filter(each -> each.last().producer().run() == run.id().value()).isPresent();
+  }
+
+  private IntStream tasks() {
+    return IntStream.range(0, run.tasks().size());
+  }
+
+  /** An update repairs the failures in its window. A hold without a window ends at any update. */
+  static void updated(Step<? extends DatasetView> step, DatasetUpdate update) {
+    DataWindow updated = update.content().window();
+    for (Hold hold : step.state().datasets().holds().begunOn(update.dataset(), updated).toList()) {
+      DataWindow window = hold.window();
+      if (hold.hasFailed()) {
+        Hold next = hold.repairedFor(updated, update.timeMs());
+        step.emit(new DatasetsChanged(next, window == null || next.repaired().covers(window)));
+      } else if (window == null && hold.sinceUpdate() >= 0) {
+        DatasetsChanged.store(step, hold.in(hold.phase(), -1));
+      }
+    }
+  }
+}

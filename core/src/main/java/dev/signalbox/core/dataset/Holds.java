@@ -1,0 +1,116 @@
+package dev.signalbox.core.dataset;
+
+import java.util.Comparator;
+import dev.signalbox.core.job.FullName;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
+import dev.signalbox.core.collect.SortedTree;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+/** All {@link Hold}s with their indexes. Readers need the state's lock. */
+public final class Holds {
+  /** Of one namespace. Beyond it, the oldest are forgotten. */
+  static final int FAILED_MAX = 50_000;
+
+  private static final Comparator<Hold> BY_RUN =
+      Comparator.comparingLong(Hold::run)
+          .thenComparing(Hold::dataset)
+          .thenComparing(Hold::window, DataWindow.ORDER);
+  private static final WindowIndex<Hold> NONE = WindowIndex.empty(Hold::window, BY_RUN);
+
+  private final Map<String, WindowIndex<Hold>> queued = new TreeMap<>();
+  private final Map<String, WindowIndex<Hold>> begun = new TreeMap<>();
+  private final Map<String, WindowIndex<Hold>> ofWholeJob = new TreeMap<>();
+  private final Map<String, WindowIndex<Hold>> failedByJob = new TreeMap<>();
+  private final Map<String, SortedTree<Hold>> failedByNamespace = new TreeMap<>();
+  private SortedTree<Hold> byRun = SortedTree.empty(BY_RUN);
+
+  boolean isEmpty() {
+    return byRun.size() == 0;
+  }
+
+  Stream<Hold> all() {
+    return byRun.stream();
+  }
+
+  boolean has(Hold hold) {
+    return byRun.find(hold).isPresent();
+  }
+
+  List<Hold> ofRun(long run) {
+    return byRun.from(each -> each.run() < run).takeWhile(each -> each.run() == run).toList();
+  }
+
+  List<Hold> ofRun(long run, String dataset) {
+    return byRun
+        .from(each -> each.run() < run || (each.run() == run && each.dataset().compareTo(dataset) < 0))
+        .takeWhile(each -> each.run() == run && each.dataset().equals(dataset))
+        .toList();
+  }
+
+  /** Those that can make a consumer of the window wait. A queued run needs a window for that. */
+  Stream<Hold> on(String dataset, @Nullable DataWindow window) {
+    return Stream.concat(begunOn(dataset, window), Stream.ofNullable(window).flatMap(queued.getOrDefault(dataset, NONE)::overlapping));
+  }
+
+  /** Those of running and failed runs that overlap the window or have none. All for null. */
+  Stream<Hold> begunOn(String dataset, @Nullable DataWindow window) {
+    WindowIndex<Hold> index = begun.getOrDefault(dataset, NONE);
+    return window == null
+        ? index.items().stream()
+        : Stream.concat(index.withoutWindow(), index.overlapping(window));
+  }
+
+  Stream<Hold> onWholeJob(String job) {
+    return ofWholeJob.getOrDefault(job, NONE).items().stream();
+  }
+
+  /** The failures of the job for the same window, or for none. */
+  List<Hold> failuresOf(String job, @Nullable DataWindow window) {
+    WindowIndex<Hold> index = failedByJob.getOrDefault(job, NONE);
+    return (window == null
+            ? index.withoutWindow()
+            : index.overlapping(window).filter(each -> window.matches(Objects.requireNonNull(each.window()))))
+        .toList();
+  }
+
+  /** The failure to forget if the job's namespace has too many. */
+  Optional<Hold> surplus(String job) {
+    return Optional.ofNullable(failedByNamespace.get(FullName.namespace(job)))
+        .filter(failed -> failed.size() > FAILED_MAX)
+        .flatMap(failed -> failed.stream().findFirst());
+  }
+
+  void change(Hold hold, boolean removed) {
+    byRun = removed ? byRun.without(hold) : byRun.with(hold);
+    if (hold.dataset().isEmpty()) {
+      index(ofWholeJob, hold.job(), hold, removed);
+    } else {
+      index(queued, hold.dataset(), hold, removed || hold.phase() != Hold.Phase.QUEUED);
+      index(begun, hold.dataset(), hold, removed || hold.phase() == Hold.Phase.QUEUED);
+    }
+    if (hold.hasFailed()) {
+      index(failedByJob, hold.job(), hold, removed);
+      failedByNamespace.compute(
+          FullName.namespace(hold.job()),
+          (_, old) -> {
+            SortedTree<Hold> all = old == null ? SortedTree.empty(BY_RUN) : old;
+            return removed ? all.without(hold) : all.with(hold);
+          });
+    }
+  }
+
+  private static void index(
+      Map<String, WindowIndex<Hold>> indexes, String key, Hold hold, boolean removed) {
+    WindowIndex<Hold> old = indexes.getOrDefault(key, NONE);
+    WindowIndex<Hold> next = removed ? old.without(hold) : old.with(hold);
+    if (next.items().size() == 0) {
+      indexes.remove(key);
+    } else {
+      indexes.put(key, next);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.stream.Stream;
+/**
+ * What one attempt has found out about a dataset.
+ *
+ * @param dataset without a namespace
+ * @param description empty if it is not known, like the columns
+ * @param rows in the whole dataset, or -1
+ * @param rowsWritten by the attempt, or -1
+ */
+public record Observation(String dataset, String description, List<Column> columns, long rows, long rowsWritten, List<Result> checks) {
+  public static final int DESCRIPTION_CHARS_MAX = 2_000;
+
+  /** The type may be empty. */
+  public record Column(String name, String type) {}
+
+  /** Ordinals are part of the disk format. */
+  public enum Status {
+    PASSED,
+    WARNING,
+    FAILED
+  }
+
+  /** The message is empty for a check that has passed. */
+  public record Result(String name, Status status, String message) {}
+
+  /** Throws an {@link IllegalArgumentException} with a message for users. */
+  public Observation {
+    if (!Bounds.isName(dataset) || description.length() > DESCRIPTION_CHARS_MAX) {
+      throw new IllegalArgumentException("a description has at most " + DESCRIPTION_CHARS_MAX + " characters, and its dataset needs a valid name");
+    }
+    columns = List.copyOf(columns);
+    checks = List.copyOf(checks);
+  }
+
+  public static Observation of(String dataset) {
+    return new Observation(dataset, "", List.of(), -1, -1, List.of());
+  }
+
+  /** With what a later observation of the same attempt adds. */
+  public Observation and(Observation later) {
+    return new Observation(
+        dataset,
+        later.description.isEmpty() ? description : later.description,
+        Stream.concat(columns.stream(), later.columns.stream()).distinct().toList(),
+        later.rows < 0 ? rows : later.rows,
+        later.rowsWritten < 0 ? rowsWritten : later.rowsWritten,
+        Stream.concat(checks.stream(), later.checks.stream()).toList());
+  }
+
+  public Observation withDescription(String text) {
+    return new Observation(dataset, text, columns, rows, rowsWritten, checks);
+  }
+
+  /** From a list that alternates between names and types. */
+  public Observation withColumns(List<String> namesAndTypes) {
+    List<Column> all = IntStream.range(0, namesAndTypes.size() / 2).mapToObj(i -> new Column(namesAndTypes.get(2 * i), namesAndTypes.get(2 * i + 1))).toList();
+    return new Observation(dataset, description, all, rows, rowsWritten, checks);
+  }
+
+  public Observation withRows(long all, long written) {
+    return new Observation(dataset, description, columns, all, written, checks);
+  }
+
+  public Observation with(Result check) {
+    return and(new Observation(dataset, "", List.of(), -1, -1, List.of(check)));
+  }
+
+  /** Without the description and the columns. */
+  public Observation measurements() {
+    return new Observation(dataset, "", List.of(), rows, rowsWritten, checks);
+  }
+
+  /** Its size in memory, roughly. */
+  public long bytes() {
+    return 150L
+        + description.length()
+        + columns.stream().mapToLong(each -> 60L + each.name.length()).sum()
+        + checks.stream().mapToLong(each -> 70L + each.name.length() + each.message.length()).sum();
+  }
+
+  void write(ByteWriter out) {
+    out.string(dataset).string(description).list(columns, (each, to) -> to.string(each.name).string(each.type));
+    out.zigzag(rows).zigzag(rowsWritten).list(checks, (each, to) -> to.string(each.name).u8(each.status.ordinal()).string(each.message));
+  }
+
+  static Observation read(ByteReader in) {
+    return new Observation(
+        in.word(),
+        in.string(),
+        in.list(from -> new Column(from.string(), from.word())),
+        in.zigzag(),
+        in.zigzag(),
+        in.list(from -> new Result(from.word(), from.oneOf(Status.values()), from.string())));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.List;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.machine.Step;
+import java.util.stream.Stream;
+import dev.signalbox.core.registry.Window;
+/**
+ * The times that a producer's schedule has no window for, such as weekends. The leader computes
+ * them around the windows that the job has updated, because {@code core} does not evaluate cron.
+ *
+ * @param name the job's
+ * @param unitMs the precision with which the job's windows are compared
+ * @param fromMs where the search has started
+ * @param knownMs where it continues
+ * @param wantedMs it continues until it has passed this time
+ * @param spans sorted, without overlaps
+ */
+public record OffTimes(
+    String name, long unitMs, long fromMs, long knownMs, long wantedMs, List<DataWindow> spans)
+    implements DatasetRecord {
+  static final int KIND = 7;
+
+  /** Beyond it, the earliest are forgotten. */
+  static final int SPANS_MAX = 2_000;
+
+  /** How many windows of a dataset's earlier history the first search covers. */
+  private static final int EARLIER_WINDOWS_MAX = 2_000;
+
+  public OffTimes {
+    spans = List.copyOf(spans);
+  }
+
+  public boolean isIncomplete() {
+    return knownMs <= wantedMs;
+  }
+
+  /** Extends the search to the window that a run of this job has just updated. */
+  static void updated(Step<? extends DatasetView> step, RegisteredJob job, Dataset dataset) {
+    DataWindow window = dataset.last().content().window();
+    if (window == null || !canHaveAny(job.schedule())) {
+      return;
+    }
+    long startMs = window.tick().fromMs();
+    OffTimes old = step.state().datasets().offTimes(job.name()).orElse(null);
+    OffTimes next;
+    if (old == null) {
+      long firstMs = dataset.coverage().series().getFirst().first().tick().fromMs();
+      long fromMs = Math.max(firstMs, startMs - EARLIER_WINDOWS_MAX * window.lengthMs()) - 1;
+      next = new OffTimes(job.name(), window.unitMs(), fromMs, fromMs, window.tick().toMs(), List.of());
+    } else if (startMs <= old.fromMs) {
+      // Doubling the range keeps a newest-first backfill from restarting the search each time.
+      long fromMs = Math.min(startMs - 1, 2 * old.fromMs - old.wantedMs);
+      next = new OffTimes(old.name, old.unitMs, fromMs, fromMs, old.wantedMs, old.spans);
+    } else if (window.tick().toMs() >= old.knownMs) {
+      long wantedMs = Math.max(old.wantedMs, window.tick().toMs());
+      next = new OffTimes(old.name, old.unitMs, old.fromMs, old.knownMs, wantedMs, old.spans);
+    } else {
+      return;
+    }
+    DatasetsChanged.store(step, next);
+  }
+
+  /** The default window reaches back to the previous scheduled time, so it leaves nothing out. */
+  private static boolean canHaveAny(Schedule schedule) {
+    return !schedule.isNone() && schedule.window().model() != Window.Model.TICKS;
+  }
+
+  /** Restarts the search for a changed schedule. */
+  void rescheduled(Step<? extends DatasetView> step, Schedule schedule) {
+    if (canHaveAny(schedule)) {
+      DatasetsChanged.store(step, new OffTimes(name, unitMs, fromMs, fromMs, wantedMs, List.of()));
+    } else {
+      DatasetsChanged.remove(step, this);
+    }
+  }
+
+  /** Ignores a result that was computed for an earlier version of the job or of the search. */
+  static void found(Step<? extends DatasetView> step, DatasetRequest.RecordOffTimes found) {
+    DatasetView state = step.state();
+    OffTimes old = state.datasets().offTimes(found.job()).orElse(null);
+    if (old == null
+        || old.knownMs != found.afterMs()
+        || state.jobs().get(found.job()).orElseThrow().latest().number() != found.version()) {
+      return;
+    }
+    List<DataWindow> all =
+        Stream.concat(old.spans.stream(), found.spans().stream()).distinct().sorted(DataWindow.ORDER).toList();
+    DatasetsChanged.store(
+        step,
+        new OffTimes(
+            old.name,
+            old.unitMs,
+            old.fromMs,
+            found.untilMs(),
+            old.wantedMs,
+            all.subList(Math.max(0, all.size() - SPANS_MAX), all.size())));
+  }
+
+  /** The first position from this one that at least one of the schedules has a window for. */
+  static long skip(List<OffTimes> schedules, long position, long unitMs) {
+    return schedules.stream().mapToLong(each -> each.skip(position, unitMs)).min().orElse(position);
+  }
+
+  private long skip(long position, long comparedUnitMs) {
+    if (comparedUnitMs != 1 && comparedUnitMs != unitMs) {
+      return position;
+    }
+    int low = 0;
+    int high = spans.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (spans.get(middle).range(comparedUnitMs).from() <= position) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low == 0 ? position : Math.max(position, spans.get(low - 1).range(comparedUnitMs).to());
+  }
+
+  void write(ByteWriter out) {
+    out.u8(KIND).string(name).varint(unitMs).zigzag(fromMs).zigzag(knownMs).zigzag(wantedMs);
+    out.list(spans, DataWindow::write);
+  }
+
+  static OffTimes read(ByteReader in) {
+    return new OffTimes(
+        in.string(), in.varint(), in.zigzag(), in.zigzag(), in.zigzag(), in.list(DataWindow::readPresent));
+  }
+}

@@ -1,0 +1,119 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.alert.AlertsChanged;
+import java.util.ArrayList;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.alert.Incident;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.run.TaskDatasets;
+/**
+ * What tasks have found out about a dataset.
+ *
+ * @param schema has the latest known description and columns
+ * @param history the latest row counts and check results, oldest first
+ */
+public record Profile(String name, Observation schema, List<Entry> history) implements DatasetRecord {
+  static final int KIND = 9;
+
+  private static final int HISTORY_MAX = 50;
+
+  /** Of one namespace. Beyond it histories shrink, and beyond twice as much no profile is added. */
+  private static final long BYTES_MAX = 16L * 1024 * 1024;
+
+  /** The observation of one attempt. */
+  public record Entry(long timeMs, long run, String job, @Nullable DataWindow window, Observation observed) {}
+
+  public Profile {
+    history = List.copyOf(history);
+  }
+
+  /** The results of the last attempt that has run checks. */
+  public List<Observation.Result> latestChecks() {
+    return history.reversed().stream().map(entry -> entry.observed().checks()).filter(checks -> !checks.isEmpty()).findFirst().orElse(List.of());
+  }
+
+  public boolean isFailing() {
+    return latestChecks().stream().anyMatch(check -> check.status() == Observation.Status.FAILED);
+  }
+
+  long bytes() {
+    return schema.bytes() + history.stream().mapToLong(entry -> entry.observed().bytes()).sum();
+  }
+
+  /** Stores an attempt's observations, and alerts about failed checks and new warnings. */
+  public static void record(Step<? extends DatasetView> step, Run run, int task, List<Observation> observations) {
+    DatasetView state = step.state();
+    DataWindow window = DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    List<String> problems = new ArrayList<>();
+    for (Observation observed : observations) {
+      String name = TaskDatasets.fullName(run, task, observed.dataset());
+      Optional<Profile> known = state.datasets().profile(name);
+      Profile old = known.orElse(new Profile(name, Observation.of(observed.dataset()), List.of()));
+      observed.checks().stream()
+          .filter(old::isNews)
+          .forEach(check -> problems.add(name + ", " + check.name() + ": " + check.message() + (check.status() == Observation.Status.WARNING ? " (warning)" : "")));
+      long usedBytes = state.datasets().profileBytes(name);
+      Profile next = old.with(new Entry(state.clockMs(), run.id().value(), run.spec().name(), window, observed), usedBytes > BYTES_MAX);
+      if (usedBytes <= 2 * BYTES_MAX || (known.isPresent() && next.schema.bytes() <= old.schema.bytes())) {
+        DatasetsChanged.store(step, next);
+      }
+    }
+    if (!problems.isEmpty() && run.submission().origin().version() > 0) {
+      var incident = new Incident(AlertEvent.CHECK, run.spec().name(), run.id().value(), state.clockMs(), Bounds.message(String.join("; ", problems)));
+      state.jobs().get(run.spec().name()).ifPresent(job -> step.emit(new AlertsChanged(state.alerts().about(job, incident, state.timeMs()))));
+    }
+  }
+
+  private boolean isNews(Observation.Result check) {
+    return check.status() == Observation.Status.FAILED
+        || (check.status() == Observation.Status.WARNING
+            && latestChecks().stream().noneMatch(old -> old.name().equals(check.name()) && old.status() == check.status()));
+  }
+
+  private Profile with(Entry entry, boolean shrinks) {
+    Observation observed = entry.observed();
+    List<Entry> entries = new ArrayList<>(history);
+    if (!observed.measurements().equals(Observation.of(observed.dataset()))) {
+      entries.add(new Entry(entry.timeMs(), entry.run(), entry.job(), entry.window(), observed.measurements()));
+    }
+    // Row counts must not push out the last results, which decide the dataset's state.
+    int limit = shrinks ? Math.max(2, history.size() - 1) : HISTORY_MAX;
+    while (entries.size() > limit) {
+      boolean onlyChecks = entries.stream().skip(1).allMatch(each -> each.observed().checks().isEmpty());
+      entries.remove(onlyChecks && !entries.getFirst().observed().checks().isEmpty() ? 1 : 0);
+    }
+    var latest =
+        new Observation(
+            observed.dataset(),
+            observed.description().isEmpty() ? schema.description() : observed.description(),
+            observed.columns().isEmpty() ? schema.columns() : observed.columns(),
+            -1,
+            -1,
+            List.of());
+    return new Profile(name, latest, entries);
+  }
+
+  void write(ByteWriter out) {
+    schema.write(out.u8(KIND).string(name));
+    out.list(
+        history,
+        (entry, to) -> {
+          DataWindow.write(entry.window(), to.varint(entry.timeMs()).varint(entry.run()).string(entry.job()));
+          entry.observed().write(to);
+        });
+  }
+
+  static Profile read(ByteReader in) {
+    return new Profile(
+        in.string(),
+        Observation.read(in),
+        in.list(from -> new Entry(from.varint(), from.varint(), from.word(), DataWindow.read(from).orElse(null), Observation.read(from))));
+  }
+}

@@ -1,0 +1,92 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.job.Action;
+import java.util.stream.Collectors;
+import dev.signalbox.core.registry.DatasetEdge;
+import java.util.stream.IntStream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.run.Run;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.TaskState;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import dev.signalbox.core.run.Upstream;
+/** Predicts which datasets the tasks of a run write, and for which windows. */
+final class RunOutputs {
+  private final DatasetView state;
+  private final Run run;
+  private final Map<String, Set<String>> reportedByJob = new TreeMap<>();
+
+  RunOutputs(DatasetView state, Run run) {
+    this.state = state;
+    this.run = run;
+  }
+
+  Optional<DataWindow> window(int task) {
+    return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
+  }
+
+  /** Those that the task is known to write, and those that it may announce. */
+  Stream<String> possible(int task) {
+    TaskSpec spec = run.taskSpec(task);
+    // A task that repeats is a stream of announcements, and its consumers must not wait for its end.
+    boolean announces = spec.action() instanceof Action.Program && !repeats(task);
+    return announces ? Stream.concat(known(task), reported(task).stream()) : known(task);
+  }
+
+  /** Those that the task declares, its tables, and the outputs of a job that it has yet to start. */
+  Stream<String> known(int task) {
+    TaskSpec spec = run.taskSpec(task);
+    Stream<String> own = TaskDatasets.produces(run, task);
+    if (spec.action() instanceof Action.JobCall call && !spec.standsForOthers()) {
+      return Stream.concat(own, state.lineage().declaredOutputsOf(call.name()).stream());
+    }
+    return spec.action() instanceof Action.Dbt ? Stream.concat(own, reported(task).stream()) : own;
+  }
+
+  boolean repeats(int task) {
+    return !run.taskSpec(task).get(TaskOption.REPEAT).equals(Repeat.NONE) || run.taskSpec(task).isRound();
+  }
+
+  /** What earlier runs of the task's job have reported, if a job waits for it. */
+  Set<String> reported(int task) {
+    Lineage lineage = state.lineage();
+    return TaskDatasets.version(run, task) == 0
+        ? Set.of()
+        : reportedByJob.computeIfAbsent(
+            TaskDatasets.job(run, task),
+            job ->
+                lineage.reported().ofJob(job).stream()
+                    .filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES)
+                    .map(DatasetEdge::dataset)
+                    .filter(name -> lineage.ofDataset(name).anyMatch(edge -> edge.kind().waits()))
+                    .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
+  /** Whether a retry of the run would not have to run the task. */
+  boolean isDone(int task) {
+    TaskState now = run.task(task).state();
+    return now == TaskState.SUCCEEDED || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
+  }
+
+  /** Whether the task writes what the hold is about. */
+  boolean writes(int task, Hold hold, boolean surely) {
+    return (surely ? known(task) : possible(task)).anyMatch(hold.dataset()::equals)
+        && Objects.equals(window(task).orElse(null), hold.window());
+  }
+
+  /** Whether a task has yet to write it. Starts after a task, where the next one usually is. */
+  boolean remains(Hold hold, int after, boolean surely) {
+    int count = run.tasks().size();
+    return IntStream.rangeClosed(1, count)
+        .map(offset -> (after + offset) % count)
+        .anyMatch(task -> run.task(task).state() != TaskState.SUCCEEDED && writes(task, hold, surely) && !isDone(task));
+  }
+}

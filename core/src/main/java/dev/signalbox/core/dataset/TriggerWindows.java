@@ -1,0 +1,68 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.BackfillRange;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import java.util.stream.Stream;
+import dev.signalbox.core.schedule.Tick;
+import java.util.stream.LongStream;
+import java.util.function.BinaryOperator;
+/** The windows for which a job without a schedule can be run or backfilled. */
+public final class TriggerWindows {
+  private TriggerWindows() {}
+
+  /** Whether the job gets its windows from its datasets. */
+  public static boolean applyTo(Schedule schedule) {
+    return schedule.isNone() && !schedule.datasets().trigger().isNone() && schedule.datasets().byWindow();
+  }
+
+  /** The schedules that lead to the job's datasets. Any thread may call this. */
+  public static List<Schedule> sources(Lineage lineage, RegisteredJob job) {
+    return lineage.upstreamOf(job.schedule().datasets().trigger().datasets(), job.name()).stream()
+        .flatMap(name -> lineage.jobs().get(name).stream())
+        .map(RegisteredJob::schedule)
+        .filter(schedule -> !schedule.isNone())
+        .toList();
+  }
+
+  /**
+   * The windows that the trigger would give its runs, by their scheduled times. Any thread may call
+   * this.
+   *
+   * @param planned the times of the {@link #sources} in the range, which add the windows without data
+   */
+  public static List<Tick> between(Datasets datasets, RegisteredJob job, BackfillRange range, List<Tick> planned) {
+    List<Coverage> inputs = job.schedule().datasets().trigger().datasets().stream().map(datasets::coverage).toList();
+    List<DataWindow> expected = planned.stream().flatMap(tick -> DataWindow.of(tick).stream()).toList();
+    Stream<DataWindow> usual =
+        inputs.stream().flatMap(input -> input.series().stream().max(Comparator.comparingLong(Coverage.Series::count)).stream()).map(Coverage.Series::first);
+    boolean allKnown = inputs.stream().noneMatch(input -> input.series().isEmpty());
+    long longestMs = Stream.concat(usual, allKnown ? Stream.empty() : expected.stream()).mapToLong(DataWindow::lengthMs).max().orElse(0);
+    // Months and days differ a little in length, and the windows after a weekend are longer.
+    Predicate<DataWindow> longEnough = window -> 4 * window.lengthMs() > 3 * longestMs;
+    Stream<DataWindow> known =
+        inputs.stream().flatMap(input -> input.series().stream()).filter(series -> longEnough.test(series.first())).flatMap(series -> within(series, range));
+    Map<DataWindow.Range, DataWindow> distinct = new LinkedHashMap<>();
+    Stream.concat(known, expected.stream().filter(longEnough))
+        .forEach(window -> distinct.merge(window.range(window.unitMs()), window, BinaryOperator.minBy(DataWindow.PREFERRED)));
+    Coverage earlier = datasets.inbox(job.name()).runs().windows();
+    return distinct.values().stream()
+        .map(window -> inputs.size() > 1 ? earlier.align(window) : window)
+        .map(DataWindow::tick)
+        .sorted(Comparator.comparingLong(Tick::timeMs))
+        .toList();
+  }
+
+  private static Stream<DataWindow> within(Coverage.Series series, BackfillRange range) {
+    DataWindow first = series.first();
+    long from = Math.max(0, Math.ceilDiv(range.fromMs() - first.tick().timeMs(), first.lengthMs()));
+    long to = Math.min(series.count() - 1, Math.floorDiv(range.toMs() - first.tick().timeMs(), first.lengthMs()));
+    return LongStream.rangeClosed(from, Math.min(to, from + BackfillOrder.TICKS_MAX)).mapToObj(first::shifted);
+  }
+}

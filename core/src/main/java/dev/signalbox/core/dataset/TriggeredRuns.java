@@ -1,0 +1,54 @@
+package dev.signalbox.core.dataset;
+
+import java.util.ArrayList;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.stream.Stream;
+/**
+ * What a job remembers of the runs that its trigger has started.
+ *
+ * @param started the live runs, and the latest unsuccessful ones whose windows have not succeeded
+ *     since
+ * @param windows of all those runs, since feature level 5
+ */
+public record TriggeredRuns(List<Started> started, Coverage windows) {
+  static final TriggeredRuns NONE = new TriggeredRuns(List.of(), Coverage.NONE);
+
+  private static final int FAILED_MAX = 100;
+
+  public record Started(long run, @Nullable DataWindow window, boolean failed) {}
+
+  public TriggeredRuns {
+    started = List.copyOf(started);
+  }
+
+  List<Started> live() {
+    return started.stream().filter(run -> !run.failed()).toList();
+  }
+
+  TriggeredRuns afterStart(long run, @Nullable DataWindow window, FeatureLevel level) {
+    return new TriggeredRuns(
+        Stream.concat(started.stream(), Stream.of(new Started(run, window, false))).toList(),
+        window != null && level.has(Feature.READINESS) ? windows.with(window, 0) : windows);
+  }
+
+  /** Any run of the job has ended, with this window. */
+  TriggeredRuns afterEnd(long run, @Nullable DataWindow window, boolean succeeded) {
+    List<Started> rest = new ArrayList<>(started);
+    boolean own = rest.removeIf(each -> each.run() == run);
+    if (own || succeeded) {
+      rest.removeIf(each -> each.failed() && Objects.equals(each.window(), window));
+    }
+    if (own && !succeeded) {
+      rest.add(new Started(run, window, true));
+    }
+    List<Started> failed = rest.stream().filter(Started::failed).toList();
+    if (failed.size() > FAILED_MAX) {
+      rest.remove(failed.getFirst());
+    }
+    return new TriggeredRuns(rest, windows);
+  }
+}

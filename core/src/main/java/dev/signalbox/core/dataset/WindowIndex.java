@@ -1,0 +1,94 @@
+package dev.signalbox.core.dataset;
+
+import java.util.Comparator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.signalbox.core.collect.SortedTree;
+import java.util.stream.Stream;
+/** An immutable set whose items can be found by their windows. An item may have no window. */
+final class WindowIndex<T> {
+  /** Two windows that overlap by their local dates are closer than this. */
+  static final long DATE_SLACK_MS = 3 * 24 * 3_600_000L;
+
+  private final Function<T, @Nullable DataWindow> windowOf;
+
+  /** Sorted by size class and start, so a search needs one short range for each size class. */
+  private final SortedTree<T> items;
+
+  private WindowIndex(Function<T, @Nullable DataWindow> windowOf, SortedTree<T> items) {
+    this.windowOf = windowOf;
+    this.items = items;
+  }
+
+  /** The comparator distinguishes items with equal windows. */
+  static <T> WindowIndex<T> empty(Function<T, @Nullable DataWindow> windowOf, Comparator<T> ties) {
+    Comparator<T> order =
+        (one, other) -> {
+          DataWindow first = windowOf.apply(one);
+          DataWindow second = windowOf.apply(other);
+          int bySize = Integer.compare(sizeClass(first), sizeClass(second));
+          return bySize != 0 ? bySize : DataWindow.ORDER.compare(first, second);
+        };
+    return new WindowIndex<>(windowOf, SortedTree.empty(order.thenComparing(ties)));
+  }
+
+  SortedTree<T> items() {
+    return items;
+  }
+
+  WindowIndex<T> with(T item) {
+    return new WindowIndex<>(windowOf, items.with(item));
+  }
+
+  WindowIndex<T> without(T item) {
+    return new WindowIndex<>(windowOf, items.without(item));
+  }
+
+  Stream<T> withoutWindow() {
+    return items.stream().takeWhile(item -> windowOf.apply(item) == null);
+  }
+
+  Stream<T> withWindow() {
+    return items.from(item -> windowOf.apply(item) == null);
+  }
+
+  Stream<T> overlapping(DataWindow window) {
+    return near(window.range(1))
+        .filter(item -> window.overlaps(Objects.requireNonNull(windowOf.apply(item))));
+  }
+
+  /** All items whose windows overlap a window with these times, and a few neighbors. */
+  Stream<T> near(DataWindow.Range times) {
+    return Stream.iterate(classAfter(0), size -> size > 0, this::classAfter)
+        .flatMap(
+            size -> {
+              long slackMs = Math.min(DATE_SLACK_MS, 2L << size);
+              long firstMs = times.from() - (1L << size) - slackMs;
+              return items
+                  .from(item -> isBefore(item, size, firstMs))
+                  .takeWhile(item -> isBefore(item, size, times.to() + slackMs));
+            });
+  }
+
+  private boolean isBefore(T item, int size, long startMs) {
+    DataWindow window = windowOf.apply(item);
+    return window == null
+        || sizeClass(window) < size
+        || (sizeClass(window) == size && window.tick().fromMs() < startMs);
+  }
+
+  /** The next larger size class that has an item, or 0. */
+  private int classAfter(int size) {
+    return items
+        .from(item -> sizeClass(windowOf.apply(item)) <= size)
+        .findFirst()
+        .map(item -> sizeClass(windowOf.apply(item)))
+        .orElse(0);
+  }
+
+  /** The number of bits in the window's length, or 0 for no window. */
+  private static int sizeClass(@Nullable DataWindow window) {
+    return window == null ? 0 : Long.SIZE - Long.numberOfLeadingZeros(window.lengthMs());
+  }
+}

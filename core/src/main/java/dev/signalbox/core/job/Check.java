@@ -1,0 +1,104 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+/**
+ * A condition on a table that a task has written.
+ *
+ * @param table as it is written in SQL
+ * @param dataset the one that gets the result, without a namespace
+ * @param where a SQL condition that selects the rows; empty for all
+ * @param warning whether a failure is only reported
+ */
+public record Check(String name, String table, String dataset, Rule rule, String where, boolean warning) {
+  /** Of one task. */
+  public static final int COUNT_MAX = 50;
+
+  /** With an index, the task outputs in which the SQL process returns the counts. */
+  public static final String COUNT_OUTPUT = "signalbox_check_";
+
+  /** With an index, the output that has the names and types of the check's table's columns. */
+  public static final String COLUMNS_OUTPUT = "signalbox_columns_";
+
+  public sealed interface Rule {}
+
+  public record NotNull(List<String> columns) implements Rule {}
+
+  /** Rows with a NULL in these columns are ignored, as by a UNIQUE constraint. */
+  public record Unique(List<String> columns) implements Rule {}
+
+  public record Rows(long min, long max) implements Rule {}
+
+  /** A query that must return no rows. */
+  public record Query(String sql) implements Rule {}
+
+  /** What is wrong if its statement returns this count. */
+  public Optional<String> problem(long count) {
+    String rows = count + (count == 1 ? " row" : " rows");
+    return switch (rule) {
+      case Rows(long min, long _) when count < min -> Optional.of(rows + ", fewer than " + min);
+      case Rows(long _, long max) -> Optional.of(rows + ", more than " + max).filter(_ -> count > max);
+      case NotNull _ -> Optional.of(rows + " with NULL").filter(_ -> count > 0);
+      case Unique _ -> Optional.of(count + (count == 1 ? " repeated value" : " repeated values")).filter(_ -> count > 0);
+      case Query _ -> Optional.of("its query returns " + rows).filter(_ -> count > 0);
+    };
+  }
+
+  /** The SQL program that runs these checks. It uses only what all supported databases have. */
+  static String program(List<Check> checks) {
+    StringBuilder sql = new StringBuilder();
+    Set<String> tables = new TreeSet<>();
+    for (int i = 0; i < checks.size(); i++) {
+      Check check = checks.get(i);
+      if (tables.add(check.table)) {
+        sql.append("SELECT checked.*, 0 AS %s%d FROM %s checked WHERE 1 = 0;\n".formatted(COLUMNS_OUTPUT, i, check.table));
+      }
+      String label = check.name.replaceAll("[^\\w ,.-]", "");
+      sql.append("SELECT '%s' AS check_name, count(*) AS %s%d FROM %s;\n".formatted(label, COUNT_OUTPUT, i, check.countedRows()));
+    }
+    return sql.toString();
+  }
+
+  // A user's SQL is followed by a line break, because it may end with a comment.
+  private String countedRows() {
+    String selected = table + " WHERE (" + (where.isEmpty() ? "1 = 1" : where + "\n") + ")";
+    return switch (rule) {
+      case Rows _ -> selected;
+      case NotNull(List<String> columns) -> selected + " AND (" + String.join(" IS NULL OR ", columns) + " IS NULL)";
+      case Unique(List<String> columns) ->
+          "(SELECT count(*) AS copies FROM %s AND %s IS NOT NULL GROUP BY %s HAVING count(*) > 1) repeated"
+              .formatted(selected, String.join(" IS NOT NULL AND ", columns), String.join(", ", columns));
+      case Query(String sql) -> "(\n" + sql.strip().replaceFirst(";$", "") + "\n) violations";
+    };
+  }
+
+  void write(ByteWriter out) {
+    out.string(name).string(table).string(dataset);
+    switch (rule) {
+      case NotNull(List<String> columns) -> out.u8(1).strings(columns, columns.size());
+      case Unique(List<String> columns) -> out.u8(2).strings(columns, columns.size());
+      case Rows(long min, long max) -> out.u8(3).varint(min).varint(max);
+      case Query(String sql) -> out.u8(4).string(sql);
+    }
+    out.string(where).bool(warning);
+  }
+
+  static Check read(ByteReader in) {
+    return new Check(in.string(), in.string(), in.string(), readRule(in), in.string(), in.bool());
+  }
+
+  private static Rule readRule(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case 1 -> new NotNull(in.strings());
+      case 2 -> new Unique(in.strings());
+      case 3 -> new Rows(in.varint(), in.varint());
+      case 4 -> new Query(in.string());
+      default -> throw new ByteReader.MalformedException("a check of kind " + kind);
+    };
+  }
+}

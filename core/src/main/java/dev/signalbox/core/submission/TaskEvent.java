@@ -1,0 +1,84 @@
+package dev.signalbox.core.submission;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.text.JsonArray;
+import java.util.List;
+import java.util.Map;
+import dev.signalbox.core.text.Quoting;
+import java.util.stream.Stream;
+import java.util.TreeMap;
+import dev.signalbox.core.value.TypedValue;
+/**
+ * An event that a task sends by writing an output.
+ *
+ * @param id each job starts one run for an event with this id, as long as request ids are retained
+ */
+public record TaskEvent(String event, String id, Map<String, String> fields) {
+  /** The output's name. A task may write it many times, so each value has this name with a suffix. */
+  public static final String OUTPUT = "signalbox_event";
+
+  private static final List<String> KEYS = List.of("event", "id", "fields");
+
+  /** Throws an {@link IllegalArgumentException} with a message for users. */
+  public TaskEvent {
+    fields = Bounds.copy(new TreeMap<>(fields));
+    if (!Bounds.isName(event)) {
+      throw new IllegalArgumentException("\"event\" must be an event's name");
+    }
+    if (id.isEmpty()) {
+      throw new IllegalArgumentException("an event needs an \"id\"");
+    }
+    for (Map.Entry<String, String> field : fields.entrySet()) {
+      if (!Bounds.isVariable(field.getKey()) || field.getValue().indexOf('\0') >= 0) {
+        throw new IllegalArgumentException(Quoting.quote(field.getKey()) + " is not a field name, or has a NUL character");
+      }
+    }
+  }
+
+  public static boolean isOutput(String name) {
+    return name.equals(OUTPUT) || name.startsWith(OUTPUT + "_");
+  }
+
+  /** The events among these outputs, in order. Throws like the constructor. */
+  public static List<TaskEvent> in(Map<String, String> outputs) {
+    return new TreeMap<>(outputs).entrySet().stream().filter(output -> isOutput(output.getKey())).flatMap(output -> parse(output.getValue().strip(), 0)).toList();
+  }
+
+  /** The rows of a SQL result arrive joined by commas, or as a JSON array of strings. */
+  private static Stream<TaskEvent> parse(String text, int depth) {
+    if (text.isEmpty()) {
+      return Stream.empty();
+    }
+    if (text.startsWith("{") && JsonArray.isJson(text)) {
+      Map<String, String> members = members(text);
+      if (!KEYS.containsAll(members.keySet())) {
+        throw new IllegalArgumentException("an event has only the keys " + String.join(", ", KEYS));
+      }
+      String fields = members.getOrDefault("fields", "");
+      return Stream.of(new TaskEvent(members.getOrDefault("event", ""), members.getOrDefault("id", ""), fields.isEmpty() ? Map.of() : members(fields)));
+    }
+    return JsonArray.items(text.startsWith("[") ? text : "[" + text + "]")
+        .filter(_ -> depth < 3)
+        .orElseThrow(() -> new IllegalArgumentException("it is not a JSON object, or an array of those"))
+        .stream()
+        .flatMap(item -> parse(item.strip(), depth + 1));
+  }
+
+  private static Map<String, String> members(String object) {
+    Map<String, String> members =
+        new TreeMap<>(
+            JsonArray.fields(object).filter(_ -> object.startsWith("{")).orElseThrow(() -> new IllegalArgumentException("\"fields\" must be an object")));
+    members.replaceAll((_, json) -> TypedValue.ofJson(json).isNullOrEmpty() ? "" : TypedValue.ofJson(json).text());
+    return members;
+  }
+
+  public void write(ByteWriter out) {
+    out.string(event).string(id).map(fields);
+  }
+
+  public static TaskEvent read(ByteReader in) {
+    return new TaskEvent(in.string(), in.string(), in.map());
+  }
+}

@@ -1,0 +1,99 @@
+package dev.signalbox.jobfile.tasks;
+
+import dev.signalbox.core.job.Action;
+import java.util.ArrayList;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Check;
+import java.util.Collections;
+import java.util.stream.Collectors;
+import dev.signalbox.core.job.DatasetUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.jobfile.keys.CheckKeys;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+
+/**
+ * Turns the {@code checks} beside another action into a task of their own. So any kind of task can
+ * have checks, and a failed check does not repeat a write that has been committed.
+ */
+final class CheckTasks {
+  private static final String SUFFIX = "-checks";
+
+  private record Added(TaskSpec checks, Fields fields) {}
+
+  private final Map<String, Added> byTask = new LinkedHashMap<>();
+
+  /** Reads the checks of a task whose other keys have been read. */
+  void read(TaskSpec task, Fields fields) {
+    if (!TaskKeys.CHECKS.isIn(fields) || task.action() instanceof Action.Checks) {
+      return;
+    }
+    if (task.get(TaskOption.OPTIONAL) || !task.get(TaskOption.TEARS_DOWN).isEmpty()) {
+      TaskKeys.CHECKS.reject(fields, "cannot be used with \"optional\" or \"tears-down\"; give the checks a task of their own");
+    }
+    String source = TaskKeys.DATASOURCE.get(fields);
+    String setup = "";
+    if (task.action() instanceof Action.Database own) {
+      boolean elsewhere = !own.target().datasource().isEmpty() && !own.target().datasource().equals(source);
+      source = elsewhere ? own.target().datasource() : source;
+      setup = elsewhere ? "" : own.sql().setup();
+    }
+    Action.Checks checks = CheckKeys.read(fields, source, setup);
+    List<String> withheld = new ArrayList<>(task.get(TaskOption.DATASETS).produces());
+    for (Check check : checks.checks()) {
+      withheld.add(check.dataset());
+      if (task.action() instanceof Action.Database || task.action() instanceof Action.Dbt) {
+        CheckKeys.tableDataset(check.table(), source).ifPresent(withheld::add);
+      }
+    }
+    TaskSpec added =
+        TaskSpec.of(task.name() + SUFFIX, checks)
+            .withNeeds(task.name())
+            .withRunsOn(task.runsOn().toArray(String[]::new))
+            .withRetry(task.retry())
+            .withTimeoutMs(task.timeoutMs())
+            .with(TaskOption.POOL, task.get(TaskOption.POOL))
+            .with(TaskOption.DATASETS, new DatasetUse(List.of(), withheld));
+    // The data source may take its login from the environment.
+    boolean sameLogin = task.action() instanceof Action.Database && task.fanOut().isNone();
+    byTask.put(task.name(), new Added(sameLogin ? added.withEnv(task.env()).withWorkdir(task.workdir()).withLimits(task.limits()) : added, fields));
+  }
+
+  /** Adds each task of checks after its task. Whatever needs that task needs its checks too. */
+  List<TaskSpec> addTo(List<TaskSpec> tasks) {
+    if (byTask.isEmpty()) {
+      return tasks;
+    }
+    Set<String> names = tasks.stream().map(TaskSpec::name).collect(Collectors.toSet());
+    List<TaskSpec> all = new ArrayList<>();
+    for (TaskSpec task : tasks) {
+      all.add(
+          task.withNeeds(
+              task.needs().stream().flatMap(need -> byTask.containsKey(need) ? Stream.of(need, need + SUFFIX) : Stream.of(need)).toArray(String[]::new)));
+      Added added = byTask.get(task.name());
+      if (added != null) {
+        String name = added.checks().name();
+        if (names.contains(name) || !Bounds.isName(name)) {
+          TaskKeys.CHECKS.reject(added.fields(), "needs the task name " + Problems.quote(name) + ", which is taken or too long");
+        } else if (tasks.stream().anyMatch(other -> other.needs().contains(task.name()) && startsAfterOneSuccess(other))) {
+          TaskKeys.CHECKS.reject(added.fields(), "would not delay a later task that needs only one success; give the checks a task of their own");
+        }
+        all.add(added.checks());
+      }
+    }
+    byTask.clear();
+    return all;
+  }
+
+  private static boolean startsAfterOneSuccess(TaskSpec task) {
+    return !Collections.disjoint(task.when().rules(), List.of(TriggerRule.ANY_SUCCEEDED, TriggerRule.FIRST_SUCCEEDED, TriggerRule.FIRST_DONE));
+  }
+}

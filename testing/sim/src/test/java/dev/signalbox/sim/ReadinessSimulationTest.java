@@ -1,0 +1,56 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import java.util.TreeSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.readiness.ReadinessSimulation;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(1_800)
+class ReadinessSimulationTest {
+  private static Set<String> run(long from, long to) {
+    Set<String> cases = new TreeSet<>();
+    for (long seed = from; seed < to; seed++) {
+      try {
+        cases.addAll(new ReadinessSimulation(seed, FeatureLevel.CURRENT, _ -> {}).run());
+      } catch (Mismatch e) {
+        throw new AssertionError("SEED=%d ./dev sim --readiness --seed %1$d".formatted(seed), e);
+      }
+    }
+    return cases;
+  }
+
+  @Test
+  @Tag("slow")
+  void consumersReadOnlyCompleteDataAndEachReadyWindowRunsOnce() {
+    assertThat(run(0, 60))
+        .contains("TRIGGERED by DATASET", "TRIGGERED by BACKFILL", "SCHEDULED by SCHEDULE", "SCHEDULED by BACKFILL")
+        .contains("SCHEDULED by SCHEDULE after a job", "wait-for", "correction", "retry", "behind a failure");
+  }
+
+  @Test
+  @Tag("long")
+  void thatHoldsForMoreSeeds() {
+    assertThat(run(60, 1_000)).contains("correction");
+  }
+
+  @Test
+  @Tag("slow")
+  void theRulesOfLevel4DifferFromTheModel() {
+    Set<String> wanted = new TreeSet<>(List.of("incomplete", "half-written", "mixed", "contiguous"));
+    for (long seed = 0; seed < 500 && !wanted.isEmpty(); seed++) {
+      try {
+        new ReadinessSimulation(seed, FeatureLevel.L4, _ -> {}).run();
+      } catch (Mismatch e) {
+        wanted.remove(e.kind());
+      }
+    }
+    assertThat(wanted).as("the faults that were not found").isEmpty();
+  }
+}
