@@ -62,6 +62,8 @@ nav:
       - Start runs:
           - guides/schedules.md
           - guides/datasets.md
+          - guides/checks.md
+          - guides/polling.md
           - guides/webhooks.md
           - guides/limits.md
       - Watch and repair:
@@ -134,6 +136,7 @@ nav:
           - reference/test-file.md
           - reference/values.md
           - reference/retries.md
+          - reference/datasets.md
           - reference/schedules.md
           - reference/webhooks.md
           - reference/files.md

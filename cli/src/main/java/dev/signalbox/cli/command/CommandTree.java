@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command;
 
-import dev.signalbox.cli.command.job.ReleaseCommand;
 import dev.signalbox.cli.command.admin.AlertsCommand;
 import dev.signalbox.cli.command.admin.ArmadaCommand;
 import dev.signalbox.cli.command.admin.BackupCommand;
@@ -33,6 +32,7 @@ import dev.signalbox.cli.command.job.EventCommand;
 import dev.signalbox.cli.command.job.JobCommand;
 import dev.signalbox.cli.command.job.NewProjectCommand;
 import dev.signalbox.cli.command.job.NextCommand;
+import dev.signalbox.cli.command.job.ReleaseCommand;
 import dev.signalbox.cli.command.job.StateCommand;
 import dev.signalbox.cli.command.job.ValidateCommand;
 import dev.signalbox.cli.command.run.AnswerCommand;
@@ -117,7 +117,10 @@ final class CommandTree {
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
     commands.put("ui", UiCommand::new);
-    commands.put("job", context -> new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)));
+    commands.put(
+        "job",
+        context ->
+            new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)));
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);
     commands.put("event", EventCommand::new);

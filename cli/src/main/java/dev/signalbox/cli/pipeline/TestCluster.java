@@ -1,9 +1,5 @@
 package dev.signalbox.cli.pipeline;
 
-import dev.signalbox.core.dataset.OffTimes;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.submission.TaskEvent;
-import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.alert.AlertChannel;
@@ -14,6 +10,8 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.OffTimes;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -26,6 +24,7 @@ import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -43,6 +42,7 @@ import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -191,7 +191,8 @@ final class TestCluster {
       step(next());
     }
     if (testedRun == null) {
-      List<String> reasons = new TriggerReasons(state, state.jobs().get(testedJob).orElseThrow(), _ -> true).all();
+      List<String> reasons =
+          new TriggerReasons(state, state.jobs().get(testedJob).orElseThrow(), _ -> true).all();
       throw new IllegalArgumentException(
           "the updates did not start "
               + testedJob
@@ -315,7 +316,9 @@ final class TestCluster {
     while (state.datasets().incompleteOffTimes().findAny().isPresent()) {
       OffTimes known = state.datasets().incompleteOffTimes().findFirst().orElseThrow();
       RegisteredJob job = state.jobs().get(known.name()).orElseThrow();
-      require(new ChangeDatasets(new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
+      require(
+          new ChangeDatasets(
+              new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
     }
   }
 
@@ -399,7 +402,8 @@ final class TestCluster {
         run.taskSpec(task).isApproval() && result != AttemptState.LOST
             ? new AnswerApproval(
                 run.id(), key.task(), result == AttemptState.SUCCEEDED, end.values(), "test", "")
-            : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0).sending(TaskEvent.in(end.values()));
+            : new AttemptCommand.ReportEnded(key, end.outcome(), 0, 0)
+                .sending(TaskEvent.in(end.values()));
     end(key, report, end.afterMs());
   }
 

@@ -32,19 +32,31 @@ public final class BackfillText {
 
   /** A line on the jobs whose triggers name the backfill's datasets, if there are any. */
   public static String triggered(Backfill backfill, boolean downstream) {
-    List<String> started = downstream ? backfill.getTriggeredJobsList() : backfill.getWaitingJobsList();
-    List<String> others = backfill.getTriggeredJobsList().stream().filter(job -> !started.contains(job)).toList();
+    List<String> started =
+        downstream ? backfill.getTriggeredJobsList() : backfill.getWaitingJobsList();
+    List<String> others =
+        backfill.getTriggeredJobsList().stream().filter(job -> !started.contains(job)).toList();
     String names = DatasetText.names(started);
-    String starts = downstream ? "its dataset updates also start " + names + "\n" : "its dataset updates can start " + names + ", for the windows that are already pending\n";
+    String starts =
+        downstream
+            ? "its dataset updates also start " + names + "\n"
+            : "its dataset updates can start "
+                + names
+                + ", for the windows that are already pending\n";
     return (started.isEmpty() ? "" : starts)
-        + (others.isEmpty() ? "" : "its dataset updates do not start " + DatasetText.names(others) + "; that needs --downstream\n");
+        + (others.isEmpty()
+            ? ""
+            : "its dataset updates do not start "
+                + DatasetText.names(others)
+                + "; that needs --downstream\n");
   }
 
   /** A line on the times whose inputs are not ready, if there are any. */
   public static String unready(Backfill backfill) {
     return backfill.getUnready() == 0
         ? ""
-        : "%d of its times will wait for their inputs, the first for %s; --ignore-inputs does not wait\n".formatted(backfill.getUnready(), Cells.printable(backfill.getFirstUnready()));
+        : "%d of its times will wait for their inputs, the first for %s; --ignore-inputs does not wait\n"
+            .formatted(backfill.getUnready(), Cells.printable(backfill.getFirstUnready()));
   }
 
   private static String with(Backfill backfill, Function<Backfill, String> text) {

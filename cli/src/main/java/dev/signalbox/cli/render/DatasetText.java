@@ -1,10 +1,8 @@
 package dev.signalbox.cli.render;
 
-import java.util.ArrayList;
-import java.util.Locale;
-import dev.signalbox.api.v1.DatasetObservation;
 import dev.signalbox.api.v1.DatasetDay;
 import dev.signalbox.api.v1.DatasetInfo;
+import dev.signalbox.api.v1.DatasetObservation;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.RunDatasets;
 import dev.signalbox.cli.terminal.Terminal;
@@ -15,7 +13,9 @@ import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.schedule.WindowText;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Datasets and their updates as text. */
@@ -55,8 +55,18 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
             dataset.hasMaxAge() ? Spans.text(Times.duration(dataset.getMaxAge()).toMillis()) : "")
         + JobText.detail("producers", String.join(", ", dataset.getProducersList()))
         + JobText.detail("consumers", String.join(", ", dataset.getConsumersList()))
-        + JobText.detail("columns", dataset.getColumnsList().stream().map(column -> Cells.printable((column.getName() + " " + column.getType()).strip())).collect(Collectors.joining(", ")))
-        + JobText.detail("rows", dataset.getObservationsList().stream().filter(DatasetObservation::hasRows).findFirst().map(each -> Long.toString(each.getRows())).orElse(""))
+        + JobText.detail(
+            "columns",
+            dataset.getColumnsList().stream()
+                .map(column -> Cells.printable((column.getName() + " " + column.getType()).strip()))
+                .collect(Collectors.joining(", ")))
+        + JobText.detail(
+            "rows",
+            dataset.getObservationsList().stream()
+                .filter(DatasetObservation::hasRows)
+                .findFirst()
+                .map(each -> Long.toString(each.getRows()))
+                .orElse(""))
         + JobText.detail("checks", checks(dataset))
         + JobText.detail("gaps", gaps(dataset.getCalendarList()))
         + (dataset.getUpdatesCount() == 0 ? "" : "\n" + table.text(terminal));
@@ -68,7 +78,10 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
         .filter(each -> each.getChecksCount() > 0)
         .limit(1)
         .flatMap(each -> each.getChecksList().stream())
-        .map(check -> Cells.printable(check.getState() + " " + check.getName() + prefixed(": ", check.getMessage())))
+        .map(
+            check ->
+                Cells.printable(
+                    check.getState() + " " + check.getName() + prefixed(": ", check.getMessage())))
         .collect(Collectors.joining("\n"));
   }
 
@@ -80,7 +93,11 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
       String state = days.get(at).getState();
       if (at + 1 == days.size() || !days.get(at + 1).getState().equals(state)) {
         if (!List.of("COMPLETE", "OFF").contains(state)) {
-          ranges.addFirst(days.get(first).getDate() + (at == first ? "" : " to " + days.get(at).getDate()) + " " + state.toLowerCase(Locale.ROOT));
+          ranges.addFirst(
+              days.get(first).getDate()
+                  + (at == first ? "" : " to " + days.get(at).getDate())
+                  + " "
+                  + state.toLowerCase(Locale.ROOT));
         }
         first = at + 1;
       }
@@ -131,7 +148,11 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
   private static String producer(DatasetUpdateInfo update) {
     return update.getRun().isEmpty()
         ? Cells.printable(update.getAuthor())
-        : update.getJob() + " " + update.getRun() + prefixed("/", update.getTask()) + (update.getBackfill() ? " (backfill)" : "");
+        : update.getJob()
+            + " "
+            + update.getRun()
+            + prefixed("/", update.getTask())
+            + (update.getBackfill() ? " (backfill)" : "");
   }
 
   private static String fields(DatasetUpdateInfo update) {

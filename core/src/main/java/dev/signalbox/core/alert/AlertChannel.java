@@ -29,7 +29,12 @@ public record AlertChannel(
 
   /** The channel without the events that a feature level cannot store. */
   public AlertChannel at(FeatureLevel level) {
-    return new AlertChannel(name, on.stream().filter(event -> event.feature().map(level::has).orElse(true)).toList(), namespaces, everyRun, everyMs);
+    return new AlertChannel(
+        name,
+        on.stream().filter(event -> event.feature().map(level::has).orElse(true)).toList(),
+        namespaces,
+        everyRun,
+        everyMs);
   }
 
   /** Servers belong to no namespace, so only a channel for all namespaces reports them. */

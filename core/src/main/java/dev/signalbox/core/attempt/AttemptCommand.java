@@ -1,10 +1,8 @@
 package dev.signalbox.core.attempt;
 
-import dev.signalbox.core.codec.Extensions;
-import java.util.Optional;
-import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
@@ -15,8 +13,10 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.submission.TaskEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Assignments by the leader, and reports of workers. */
@@ -108,7 +108,12 @@ public sealed interface AttemptCommand extends Command {
    * @param random 0 to 1, for the jitter of a retry
    */
   record ReportEnded(
-      AttemptKey key, Outcome outcome, long startedMs, double random, DatasetReport datasets, List<TaskEvent> events)
+      AttemptKey key,
+      Outcome outcome,
+      long startedMs,
+      double random,
+      DatasetReport datasets,
+      List<TaskEvent> events)
       implements AttemptCommand {
     private static final int TAG = 5;
     private static final int WITH_DATASETS = 46;

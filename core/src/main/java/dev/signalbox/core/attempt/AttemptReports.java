@@ -1,6 +1,5 @@
 package dev.signalbox.core.attempt;
 
-import dev.signalbox.core.submission.TaskEvents;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Effect;
@@ -15,6 +14,7 @@ import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.submission.TaskEvents;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
@@ -109,8 +109,9 @@ public final class AttemptReports {
     Outcome checked = TaskStateDecisions.checked(step.state(), run, task, report.outcome());
     checked = TaskEvents.send(step, run, task, report.events(), checked);
     // The runs of the events may have changed this one, such as by replacing it.
-    step.rulesOf(key.run()).attemptEnded(
-        task, checked.withOutputBytes(report.outcome().outputBytes()), report.random());
+    step.rulesOf(key.run())
+        .attemptEnded(
+            task, checked.withOutputBytes(report.outcome().outputBytes()), report.random());
     return step.accepted(key.run());
   }
 

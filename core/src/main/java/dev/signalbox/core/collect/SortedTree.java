@@ -1,19 +1,21 @@
 package dev.signalbox.core.collect;
 
-import java.util.Comparator;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
-/** An immutable sorted set. A change takes logarithmic time, and shares the rest of the AVL tree. */
+/**
+ * An immutable sorted set. A change takes logarithmic time, and shares the rest of the AVL tree.
+ */
 public final class SortedTree<T> {
   private record Node<T>(@Nullable Node<T> left, T value, @Nullable Node<T> right, int height) {}
 
@@ -108,7 +110,10 @@ public final class SortedTree<T> {
       } else if (Math.max(height(old.peek()), height(now.peek())) > 1) {
         split(height(old.peek()) >= height(now.peek()) ? old : now);
       } else {
-        int side = old.isEmpty() ? 1 : now.isEmpty() ? -1 : order.compare(old.element().value, now.element().value);
+        int side =
+            old.isEmpty()
+                ? 1
+                : now.isEmpty() ? -1 : order.compare(old.element().value, now.element().value);
         T before = side <= 0 ? old.pop().value : null;
         T after = side >= 0 ? now.pop().value : null;
         if (before != after) {
@@ -165,7 +170,9 @@ public final class SortedTree<T> {
       return inner == null || height(left.left) >= inner.height
           ? join(left.left, left.value, join(inner, value, right))
           : join(
-              join(left.left, left.value, inner.left), inner.value, join(inner.right, value, right));
+              join(left.left, left.value, inner.left),
+              inner.value,
+              join(inner.right, value, right));
     }
     if (right != null && right.height > height(left) + 1) {
       Node<T> inner = right.left;

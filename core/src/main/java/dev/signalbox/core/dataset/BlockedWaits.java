@@ -1,25 +1,26 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.registry.AlertEvent;
-import java.util.ArrayList;
-import dev.signalbox.core.schedule.Backfill;
-import dev.signalbox.core.schedule.BackfillDecisions;
-import java.util.function.Consumer;
-import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.function.Predicate;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.schedule.ScheduleDecisions;
-import dev.signalbox.core.machine.Step;
-import java.util.stream.Stream;
 import dev.signalbox.core.schedule.Tick;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Alerts about the waits behind a failed run, and lets a user release them. */
 public final class BlockedWaits {
   private BlockedWaits() {}
@@ -31,29 +32,43 @@ public final class BlockedWaits {
       Inbox inbox = state.datasets().inbox(job);
       if (blocker.kind() == Blocker.Kind.FAILED && !inbox.alerted().contains(blocker.run())) {
         DatasetsChanged.store(step, inbox.withAlerted(blocker.run()));
-        FreshnessAlerts.alert(step, AlertEvent.BLOCKED, job, "waits for " + blocker.advise(job, state.lineage(), FullName.sameNamespace(job)));
+        FreshnessAlerts.alert(
+            step,
+            AlertEvent.BLOCKED,
+            job,
+            "waits for " + blocker.advise(job, state.lineage(), FullName.sameNamespace(job)));
       }
     }
   }
 
   /** The first blocker, as everyone who can view the job may read it. */
   static Optional<String> describe(DatasetView state, String job, List<Blocker> blockers) {
-    return mostUrgent(blockers).map(each -> each.describe(state.lineage(), FullName.sameNamespace(job)));
+    return mostUrgent(blockers)
+        .map(each -> each.describe(state.lineage(), FullName.sameNamespace(job)));
   }
 
   static Optional<Blocker> mostUrgent(List<Blocker> blockers) {
-    return blockers.stream().filter(each -> each.kind() == Blocker.Kind.FAILED).findFirst().or(() -> blockers.stream().findFirst());
+    return blockers.stream()
+        .filter(each -> each.kind() == Blocker.Kind.FAILED)
+        .findFirst()
+        .or(() -> blockers.stream().findFirst());
   }
 
   /** The job's scheduled time that is due and waits. */
   static Optional<Tick> waitingTick(DatasetView state, String job) {
-    return state.plans().get(job).filter(plan -> plan.waits() && !plan.paused()).flatMap(plan -> plan.ticks().stream().findFirst());
+    return state
+        .plans()
+        .get(job)
+        .filter(plan -> plan.waits() && !plan.paused())
+        .flatMap(plan -> plan.ticks().stream().findFirst());
   }
 
   /** The job's backfills whose next time could start if its inputs were ready. */
   static List<Backfill> waitingBackfills(DatasetView state, String job) {
     return state.backfills().live().stream()
-        .filter(each -> each.job().equals(job) && each.next().isPresent() && !each.order().ignoresInputs())
+        .filter(
+            each ->
+                each.job().equals(job) && each.next().isPresent() && !each.order().ignoresInputs())
         .toList();
   }
 
@@ -61,7 +76,8 @@ public final class BlockedWaits {
   private record Wait(List<Blocker> blockers, Consumer<Step<? extends DatasetView>> release) {}
 
   /** Describes the waits that the request would end. Requires the state's lock. */
-  public static List<String> preview(DatasetView state, DatasetRequest.Release request, Predicate<String> visible) {
+  public static List<String> preview(
+      DatasetView state, DatasetRequest.Release request, Predicate<String> visible) {
     return selected(state, request).stream()
         .map(wait -> mostUrgent(wait.blockers()).orElseThrow().describe(state.lineage(), visible))
         .distinct()
@@ -76,7 +92,8 @@ public final class BlockedWaits {
     }
     Optional<String> quota = state.lines().quotas().lacksForRun(job);
     if (quota.isPresent()) {
-      return Step.rejected(ErrorCode.QUOTA_REACHED, "there is no " + quota.get() + "; release the job later");
+      return Step.rejected(
+          ErrorCode.QUOTA_REACHED, "there is no " + quota.get() + "; release the job later");
     }
     selected(state, request).forEach(wait -> wait.release().accept(step));
     return step.accepted();
@@ -88,24 +105,51 @@ public final class BlockedWaits {
       return List.of();
     }
     DataWindow only = request.window();
-    Predicate<Tick> inWindow = tick -> only == null || DataWindow.of(tick).filter(only::overlaps).isPresent();
+    Predicate<Tick> inWindow =
+        tick -> only == null || DataWindow.of(tick).filter(only::overlaps).isPresent();
     List<Wait> waits = new ArrayList<>();
     waitingTick(state, job.name())
         .filter(inWindow)
-        .ifPresent(tick -> waits.add(new Wait(Readiness.ofTick(state, job, tick, false), step -> ScheduleDecisions.release(step, job))));
-    for (Backfill backfill : job.paused() ? List.<Backfill>of() : waitingBackfills(state, job.name())) {
-      backfill.next().filter(inWindow).ifPresent(tick -> waits.add(new Wait(Readiness.ofTick(state, job, tick, true), step -> BackfillDecisions.release(step, backfill.number()))));
+        .ifPresent(
+            tick ->
+                waits.add(
+                    new Wait(
+                        Readiness.ofTick(state, job, tick, false),
+                        step -> ScheduleDecisions.release(step, job))));
+    for (Backfill backfill :
+        job.paused() ? List.<Backfill>of() : waitingBackfills(state, job.name())) {
+      backfill
+          .next()
+          .filter(inWindow)
+          .ifPresent(
+              tick ->
+                  waits.add(
+                      new Wait(
+                          Readiness.ofTick(state, job, tick, true),
+                          step -> BackfillDecisions.release(step, backfill.number()))));
     }
     Inbox inbox = state.datasets().inbox(job.name());
     for (Inbox.Entry entry : only == null ? inbox.byArrival() : inbox.overlapping(only).toList()) {
-      Match match = entry.window() == null ? Match.withoutWindow(job, inbox).orElseThrow() : Match.of(state, job, entry);
+      Match match =
+          entry.window() == null
+              ? Match.withoutWindow(job, inbox).orElseThrow()
+              : Match.of(state, job, entry);
       waits.add(
           new Wait(
               Readiness.ofMatch(state, job, match),
-              step -> DatasetsChanged.store(step, step.state().datasets().inbox(job.name()).changed(Stream.of(entry.in(Inbox.Status.RELEASED))))));
+              step ->
+                  DatasetsChanged.store(
+                      step,
+                      step.state()
+                          .datasets()
+                          .inbox(job.name())
+                          .changed(Stream.of(entry.in(Inbox.Status.RELEASED))))));
     }
     waits.addAll(ofTasks(state, job.name(), only));
-    waits.removeIf(wait -> wait.blockers().stream().noneMatch(each -> request.force() || each.kind() == Blocker.Kind.FAILED));
+    waits.removeIf(
+        wait ->
+            wait.blockers().stream()
+                .noneMatch(each -> request.force() || each.kind() == Blocker.Kind.FAILED));
     return waits;
   }
 
@@ -114,16 +158,25 @@ public final class BlockedWaits {
     for (Run run : state.runs().values()) {
       if (!run.spec().name().equals(job)
           || run.submission().origin().version() == 0
-          || (only != null && DataWindow.of(run.submission().params()).filter(only::overlaps).isEmpty())) {
+          || (only != null
+              && DataWindow.of(run.submission().params()).filter(only::overlaps).isEmpty())) {
         continue;
       }
       for (int task : IntStream.range(0, run.tasks().size()).toArray()) {
-        List<Blocker> blockers = DatasetWaits.awaited(run, task).flatMap(name -> Readiness.ofTask(state, run, task, name)).stream().toList();
+        List<Blocker> blockers =
+            DatasetWaits.awaited(run, task)
+                .flatMap(name -> Readiness.ofTask(state, run, task, name))
+                .stream()
+                .toList();
         String note = describe(state, job, blockers).map(RunMetadata::releaseWarning).orElse("");
         waits.add(
             new Wait(
                 blockers,
-                step -> step.state().run(run.id()).filter(now -> DatasetWaits.awaited(now, task).isPresent()).ifPresent(now -> DatasetWaits.end(step, now, task, note))));
+                step ->
+                    step.state()
+                        .run(run.id())
+                        .filter(now -> DatasetWaits.awaited(now, task).isPresent())
+                        .ifPresent(now -> DatasetWaits.end(step, now, task, note))));
       }
     }
     return waits;

@@ -1,6 +1,7 @@
 package dev.signalbox.core.dataset;
 
 import java.util.function.Predicate;
+
 /**
  * Why one input is not ready for a window.
  *
@@ -25,7 +26,10 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
     if (dataset.isEmpty()) {
       return detail + (kind == Kind.FAILED ? ", but it has failed" : "");
     }
-    String whose = visible.test(job) ? " of " + job + (lineage.jobs().isPaused(job) ? " (paused)" : "") : " in another namespace";
+    String whose =
+        visible.test(job)
+            ? " of " + job + (lineage.jobs().isPaused(job) ? " (paused)" : "")
+            : " in another namespace";
     String which = visible.test(job) && run > 0 ? "r" + run : "a run";
     return detail
         + switch (kind) {
@@ -39,6 +43,8 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
   /** The same, with what a user can do about a failure. */
   String advise(String consumer, Lineage lineage, Predicate<String> visible) {
     return describe(lineage, visible)
-        + (kind == Kind.FAILED ? "; retry that run, or run: signalbox job release " + consumer : "");
+        + (kind == Kind.FAILED
+            ? "; retry that run, or run: signalbox job release " + consumer
+            : "");
   }
 }

@@ -25,8 +25,7 @@ public record Coverage(List<Series> series, long wholeMs) {
 
   public record Series(DataWindow first, long count) {
     DataWindow.Range range(long unitMs) {
-      return new DataWindow.Range(
-          first.range(unitMs).from(), last().range(unitMs).to());
+      return new DataWindow.Range(first.range(unitMs).from(), last().range(unitMs).to());
     }
 
     boolean isFollowedBy(Series next) {
@@ -74,7 +73,8 @@ public record Coverage(List<Series> series, long wholeMs) {
 
   /** The same without the series that have not started at this time, such as a mistyped year. */
   boolean hasLaterBefore(DataWindow window, long nowMs) {
-    return series.stream().anyMatch(each -> each.first().tick().fromMs() <= nowMs && window.endsBefore(each.last()));
+    return series.stream()
+        .anyMatch(each -> each.first().tick().fromMs() <= nowMs && window.endsBefore(each.last()));
   }
 
   /** Whether its data reaches the end of the window that follows this one. */
@@ -84,17 +84,29 @@ public record Coverage(List<Series> series, long wholeMs) {
 
   /** The window with its ends moved to those of its neighbors here, so that they are contiguous. */
   DataWindow align(DataWindow window) {
-    DataWindow aligned = window;
-    for (Series each : series) {
-      for (DataWindow neighbor :
-          Stream.concat(each.near(window), each.near(window.tick().toMs())).toList()) {
-        if (neighbor.matches(window)) {
-          return neighbor;
-        }
-        aligned = aligned.alignedWith(neighbor);
-      }
-    }
-    return aligned;
+    List<DataWindow> neighbors =
+        series.stream()
+            .flatMap(each -> Stream.concat(each.near(window), each.near(window.tick().toMs())))
+            .toList();
+    Optional<DataWindow> previous =
+        neighbors.stream().filter(each -> each.precedes(window)).findFirst();
+    Optional<DataWindow> next = neighbors.stream().filter(window::precedes).findFirst();
+    return neighbors.stream()
+        .filter(window::matches)
+        .findFirst()
+        .orElseGet(
+            () ->
+                previous.isEmpty() && next.isEmpty()
+                    ? nearest(series.stream(), window).map(window::inPhaseWith).orElse(window)
+                    : window.between(previous.orElse(null), next.orElse(null)));
+  }
+
+  private static Optional<DataWindow> nearest(Stream<Series> among, DataWindow window) {
+    return among
+        .flatMap(each -> Stream.of(each.first(), each.last()))
+        .min(
+            Comparator.comparingLong(
+                each -> Math.abs(each.tick().fromMs() - window.tick().fromMs())));
   }
 
   /**
@@ -139,17 +151,18 @@ public record Coverage(List<Series> series, long wholeMs) {
   /** The window around this one that continues the nearest series of days, or of parts of days. */
   Optional<DataWindow> projected(DataWindow window) {
     long startMs = window.tick().fromMs();
-    return series.stream()
-        .filter(each -> DataWindow.DAY_MS % each.first().lengthMs() == 0)
-        .flatMap(each -> Stream.of(each.first(), each.last()))
-        .min(Comparator.comparingLong(each -> Math.abs(each.tick().fromMs() - startMs)))
+    return nearest(
+            series.stream().filter(each -> DataWindow.DAY_MS % each.first().lengthMs() == 0),
+            window)
         .map(near -> near.shifted(Math.floorDiv(startMs - near.tick().fromMs(), near.lengthMs())))
         .filter(each -> each.includes(window));
   }
 
   /** The shortest of its windows that includes this one, if that is longer. Otherwise this one. */
   DataWindow widen(DataWindow window) {
-    return shortest(window, window.lengthMs()).filter(each -> !window.includes(each)).orElse(window);
+    return shortest(window, window.lengthMs())
+        .filter(each -> !window.includes(each))
+        .orElse(window);
   }
 
   private Optional<DataWindow> shortest(DataWindow window, long lengthMsMin) {
@@ -197,6 +210,7 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   static Coverage read(ByteReader in) {
-    return new Coverage(in.list(from -> new Series(DataWindow.readPresent(from), from.varint())), in.varint());
+    return new Coverage(
+        in.list(from -> new Series(DataWindow.readPresent(from), from.varint())), in.varint());
   }
 }

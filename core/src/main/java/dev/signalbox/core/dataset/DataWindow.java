@@ -1,20 +1,21 @@
 package dev.signalbox.core.dataset;
 
-import java.util.Comparator;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
-import java.time.LocalDate;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
 import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.time.OffsetDateTime;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,9 @@ public record DataWindow(Tick tick) {
    * in its day or hour. Only that one is complete when all of them are.
    */
   static final Comparator<DataWindow> PREFERRED =
-      Comparator.comparingLong((DataWindow each) -> -each.range(each.unitMs()).length() * each.unitMs())
-          .thenComparingLong(each -> each.tick.toMs() - each.range(each.unitMs()).to() * each.unitMs())
+      Comparator.comparingLong(
+              (DataWindow each) -> -each.range(each.unitMs()).length() * each.unitMs())
+          .thenComparingLong(DataWindow::phaseMs)
           .thenComparing(ORDER);
 
   /** A half-open interval in the coordinates of a comparison. */
@@ -197,26 +199,66 @@ public record DataWindow(Tick tick) {
     return range(unitMsWith(other)).to() < other.range(unitMsWith(other)).to();
   }
 
-  /** Moves each end to an end of the neighbor that is on the same date or in the same hour. */
-  DataWindow alignedWith(DataWindow neighbor) {
-    long unitMs = unitMsWith(neighbor);
-    Range own = range(unitMs);
-    Range other = neighbor.range(unitMs);
-    Tick near = neighbor.tick;
-    if (own.equals(other)) {
-      return neighbor;
-    }
-    boolean follows = own.from() == other.to();
-    boolean precedes = own.to() == other.from();
-    return of(new Tick(
-            tick.timeMs(),
-            follows ? near.toMs() : tick.fromMs(),
-            precedes ? near.fromMs() : tick.toMs(),
-            tick.offsetSeconds(),
-            follows ? near.toOffset() : tick.fromOffset(),
-            precedes ? near.fromOffset() : tick.toOffset()))
+  /** Whether the other window starts on the date, or in the hour, in which this one ends. */
+  boolean precedes(DataWindow other) {
+    return range(unitMsWith(other)).to() == other.range(unitMsWith(other)).from();
+  }
+
+  /**
+   * This window from the end of the previous one to the start of the next. If that would leave less
+   * than its days or hours, it keeps the least length that counts as those.
+   */
+  DataWindow between(@Nullable DataWindow previous, @Nullable DataWindow next) {
+    long fromMs = previous == null ? tick.fromMs() : previous.tick.toMs();
+    int fromOffset = previous == null ? tick.fromOffset() : previous.tick.toOffset();
+    long toMs = next == null ? tick.toMs() : next.tick.fromMs();
+    int toOffset = next == null ? tick.toOffset() : next.tick.fromOffset();
+    long wholeMs = range(unitMs()).length() * unitMs();
+    // Days of 23 hours bring the windows back to the times of their inputs.
+    long leastMs = wholeMs - (unitMs() == DAY_MS && next == null ? HOUR_MS : 0);
+    long timeMs = tick.timeMs();
+    int offset = tick.offsetSeconds();
+    return Stream.of(
+            new Tick(timeMs, fromMs, toMs, offset, fromOffset, toOffset),
+            new Tick(
+                timeMs,
+                fromMs,
+                previous == null ? toMs : fromMs + leastMs,
+                offset,
+                fromOffset,
+                toOffset),
+            previous != null
+                ? new Tick(timeMs, fromMs, fromMs + wholeMs, offset, fromOffset, fromOffset)
+                : new Tick(timeMs, toMs - wholeMs, toMs, offset, toOffset, toOffset))
+        .flatMap(each -> of(each).stream())
         .filter(this::matches)
+        .findFirst()
         .orElse(this);
+  }
+
+  /**
+   * This window at the time of day of a distant one, if they differ by more than a clock change.
+   * The windows in between then fit.
+   */
+  DataWindow inPhaseWith(DataWindow other) {
+    long byMs = other.phaseMs() - phaseMs();
+    int offset = other.tick.toOffset();
+    return unitMs() != DAY_MS || other.unitMs() != DAY_MS || Math.abs(byMs) <= HOUR_MS
+        ? this
+        : of(new Tick(
+                tick.timeMs(),
+                tick.fromMs() + byMs,
+                tick.toMs() + byMs,
+                tick.offsetSeconds(),
+                offset,
+                offset))
+            .filter(this::matches)
+            .orElse(this);
+  }
+
+  /** How far its end is from the start of its last date in UTC, or from the full hour. */
+  private long phaseMs() {
+    return tick.toMs() - range(unitMs()).to() * unitMs();
   }
 
   public boolean overlaps(DataWindow other) {

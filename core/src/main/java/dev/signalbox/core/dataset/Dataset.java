@@ -1,9 +1,9 @@
 package dev.signalbox.core.dataset;
 
-import java.util.function.Function;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A dataset that has been updated.
@@ -11,7 +11,8 @@ import java.util.List;
  * @param updates the latest ones, oldest first
  * @param freshMs the time of the last update that was not for an earlier window than the newest
  */
-public record Dataset(List<DatasetUpdate> updates, Coverage coverage, long freshMs) implements DatasetRecord {
+public record Dataset(List<DatasetUpdate> updates, Coverage coverage, long freshMs)
+    implements DatasetRecord {
   static final int KIND = 1;
   static final int WITH_FRESH_TIME = 8;
 
@@ -50,6 +51,9 @@ public record Dataset(List<DatasetUpdate> updates, Coverage coverage, long fresh
   static Dataset read(ByteReader in, int kind, Function<ByteReader, DatasetUpdate> update) {
     List<DatasetUpdate> updates = in.list(update);
     Coverage coverage = Coverage.read(in);
-    return new Dataset(updates, coverage, kind == KIND && !updates.isEmpty() ? updates.getLast().timeMs() : in.varint());
+    return new Dataset(
+        updates,
+        coverage,
+        kind == KIND && !updates.isEmpty() ? updates.getLast().timeMs() : in.varint());
   }
 }

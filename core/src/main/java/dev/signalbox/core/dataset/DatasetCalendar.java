@@ -1,14 +1,15 @@
 package dev.signalbox.core.dataset;
 
-import java.util.Comparator;
-import java.time.Instant;
-import java.util.List;
-import java.time.LocalDate;
-import java.util.SortedMap;
-import java.util.stream.Stream;
 import dev.signalbox.core.schedule.Tick;
-import java.util.TreeMap;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /** Says for each day whether a dataset has its data. Callers need the state's lock. */
 public final class DatasetCalendar {
   /** 53 weeks. */
@@ -34,8 +35,13 @@ public final class DatasetCalendar {
     Coverage coverage = state.datasets().coverage(dataset);
     List<DataWindow> ends =
         Stream.concat(
-                coverage.series().stream().flatMap(series -> Stream.of(series.first(), series.last())),
-                state.datasets().holds().begunOn(dataset, null).flatMap(hold -> Stream.ofNullable(hold.window())))
+                coverage.series().stream()
+                    .flatMap(series -> Stream.of(series.first(), series.last())),
+                state
+                    .datasets()
+                    .holds()
+                    .begunOn(dataset, null)
+                    .flatMap(hold -> Stream.ofNullable(hold.window())))
             .sorted(Comparator.comparingLong(window -> window.tick().toMs()))
             .toList();
     SortedMap<LocalDate, Status> days = new TreeMap<>();
@@ -48,7 +54,8 @@ public final class DatasetCalendar {
     // A day that has just begun is not a gap yet.
     LocalDate last = date(newest.toMs(), offset).minusDays(1);
     List<OffTimes> schedules = Readiness.offTimes(state, dataset);
-    for (LocalDate day = last.isBefore(date(newest.fromMs(), offset)) ? date(newest.fromMs(), offset) : last;
+    for (LocalDate day =
+            last.isBefore(date(newest.fromMs(), offset)) ? date(newest.fromMs(), offset) : last;
         days.size() < DAYS_MAX && !day.isBefore(date(firstMs, offset));
         day = day.minusDays(1)) {
       days.put(day, status(state, dataset, DataWindow.ofDay(day, offset), schedules));
@@ -57,14 +64,19 @@ public final class DatasetCalendar {
   }
 
   private static LocalDate date(long timeMs, int offsetSeconds) {
-    return LocalDate.ofInstant(Instant.ofEpochMilli(timeMs), ZoneOffset.ofTotalSeconds(offsetSeconds));
+    return LocalDate.ofInstant(
+        Instant.ofEpochMilli(timeMs), ZoneOffset.ofTotalSeconds(offsetSeconds));
   }
 
-  private static Status status(DatasetView state, String dataset, DataWindow day, List<OffTimes> schedules) {
+  private static Status status(
+      DatasetView state, String dataset, DataWindow day, List<OffTimes> schedules) {
     Coverage coverage = state.datasets().coverage(dataset);
     boolean covered = coverage.covers(day, schedules);
     List<Hold> holds =
-        state.datasets().holds().on(dataset, day)
+        state
+            .datasets()
+            .holds()
+            .on(dataset, day)
             .filter(hold -> hold.window() != null && !hold.repaired().covers(day))
             .filter(hold -> !covered || hold.phase() != Hold.Phase.FAILED_EARLY)
             .toList();
@@ -73,7 +85,12 @@ public final class DatasetCalendar {
     }
     boolean some =
         coverage.covers(day)
-            || coverage.series().stream().anyMatch(series -> series.first().unitMs() != day.unitMs() && series.range(1).from() < day.tick().toMs() && series.range(1).to() > day.tick().fromMs());
+            || coverage.series().stream()
+                .anyMatch(
+                    series ->
+                        series.first().unitMs() != day.unitMs()
+                            && series.range(1).from() < day.tick().toMs()
+                            && series.range(1).to() > day.tick().fromMs());
     if (covered) {
       return some ? Status.COMPLETE : Status.OFF;
     }

@@ -1,15 +1,16 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
-import java.util.function.BiConsumer;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.function.Function;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
 /**
  * Writes or reads the dataset records of one snapshot, in order. Since feature level 5, an update
  * is written once, and later records refer to it. Level 4 has a copy for each consumer, and reading
@@ -72,7 +73,8 @@ public final class DatasetCodec {
     int kind = in.u8();
     try {
       return switch (kind) {
-        case Dataset.KIND, Dataset.WITH_FRESH_TIME -> Dataset.read(in, kind, from -> updates.add(DatasetUpdate.read(from)));
+        case Dataset.KIND, Dataset.WITH_FRESH_TIME ->
+            Dataset.read(in, kind, from -> updates.add(DatasetUpdate.read(from)));
         case INBOX -> readInbox(in);
         case INBOX_WITH_COPIES -> readWithCopies(in);
         case Freshness.KIND -> Freshness.read(in);
@@ -93,7 +95,9 @@ public final class DatasetCodec {
       pendings.write(
           entry.pending(),
           out,
-          (pending, to) -> write(pending, to, (update, own) -> updates.write(update, own, DatasetUpdate::write)).bool(pending.backfill()));
+          (pending, to) ->
+              write(pending, to, (update, own) -> updates.write(update, own, DatasetUpdate::write))
+                  .bool(pending.backfill()));
       DataWindow.write(entry.heldWindow(), out.u8(entry.status().ordinal()));
     }
     inbox.runs().windows().write(writeStarted(inbox, out));
@@ -104,15 +108,25 @@ public final class DatasetCodec {
     String name = in.string();
     Inbox.Entries entries = Inbox.Entries.NONE;
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      Pending pending = pendings.read(in, from -> readPending(from, own -> updates.read(own, DatasetUpdate::read), true));
-      entries = entries.with(new Inbox.Entry(entries.nextOrder(), pending, in.oneOf(Inbox.Status.values()), DataWindow.read(in).orElse(null)));
+      Pending pending =
+          pendings.read(
+              in, from -> readPending(from, own -> updates.read(own, DatasetUpdate::read), true));
+      entries =
+          entries.with(
+              new Inbox.Entry(
+                  entries.nextOrder(),
+                  pending,
+                  in.oneOf(Inbox.Status.values()),
+                  DataWindow.read(in).orElse(null)));
     }
     var runs = new TriggeredRuns(readStarted(in), Coverage.read(in));
     return new Inbox(name, entries, runs, in.bool(), in.string(), in.list(ByteReader::varint));
   }
 
   private static void writeWithCopies(Inbox inbox, ByteWriter out) {
-    out.u8(INBOX_WITH_COPIES).string(inbox.name()).list(inbox.byArrival(), (entry, to) -> write(entry.pending(), to, DatasetUpdate::write));
+    out.u8(INBOX_WITH_COPIES)
+        .string(inbox.name())
+        .list(inbox.byArrival(), (entry, to) -> write(entry.pending(), to, DatasetUpdate::write));
     writeStarted(inbox, out).bool(inbox.due()).string(inbox.notice());
   }
 
@@ -120,19 +134,31 @@ public final class DatasetCodec {
     String name = in.string();
     Inbox.Entries entries = Inbox.Entries.NONE;
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      entries = entries.add(pendings.add(readPending(in, from -> updates.add(DatasetUpdate.read(from)), false)));
+      entries =
+          entries.add(
+              pendings.add(readPending(in, from -> updates.add(DatasetUpdate.read(from)), false)));
     }
     var runs = new TriggeredRuns(readStarted(in), Coverage.NONE);
     return new Inbox(name, entries, runs, in.bool(), in.string(), List.of());
   }
 
-  private static ByteWriter write(Pending pending, ByteWriter out, BiConsumer<DatasetUpdate, ByteWriter> update) {
+  private static ByteWriter write(
+      Pending pending, ByteWriter out, BiConsumer<DatasetUpdate, ByteWriter> update) {
     DataWindow.write(pending.window(), out.string(pending.dataset()));
-    return out.list(pending.updates(), update).varint(pending.count()).strings(pending.causes(), pending.causes().size());
+    return out.list(pending.updates(), update)
+        .varint(pending.count())
+        .strings(pending.causes(), pending.causes().size());
   }
 
-  private static Pending readPending(ByteReader in, Function<ByteReader, DatasetUpdate> update, boolean flagged) {
-    return new Pending(in.word(), DataWindow.read(in).orElse(null), in.list(update), in.varint(), in.strings(), flagged && in.bool());
+  private static Pending readPending(
+      ByteReader in, Function<ByteReader, DatasetUpdate> update, boolean flagged) {
+    return new Pending(
+        in.word(),
+        DataWindow.read(in).orElse(null),
+        in.list(update),
+        in.varint(),
+        in.strings(),
+        flagged && in.bool());
   }
 
   private static ByteWriter writeStarted(Inbox inbox, ByteWriter out) {
@@ -145,6 +171,9 @@ public final class DatasetCodec {
   }
 
   private static List<TriggeredRuns.Started> readStarted(ByteReader in) {
-    return in.list(from -> new TriggeredRuns.Started(from.varint(), DataWindow.read(from).orElse(null), from.bool()));
+    return in.list(
+        from ->
+            new TriggeredRuns.Started(
+                from.varint(), DataWindow.read(from).orElse(null), from.bool()));
   }
 }

@@ -1,28 +1,28 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
-import java.util.List;
-import java.util.Map;
-import dev.signalbox.core.run.RunDetails;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.request.RequestEvent;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskDatasets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Records dataset updates. A task's success, its updates and their delivery to other jobs are one
@@ -50,7 +50,8 @@ public final class DatasetDecisions {
 
   private static void forget(Step<? extends DatasetView> step, String name) {
     Datasets datasets = step.state().datasets();
-    List<DatasetRecord> records = new ArrayList<>(datasets.holds().begunOn(name, null).filter(Hold::hasFailed).toList());
+    List<DatasetRecord> records =
+        new ArrayList<>(datasets.holds().begunOn(name, null).filter(Hold::hasFailed).toList());
     datasets.get(name).ifPresent(records::add);
     datasets.profile(name).ifPresent(records::add);
     records.forEach(old -> DatasetsChanged.remove(step, old));
@@ -78,7 +79,11 @@ public final class DatasetDecisions {
     Requests.expire(step);
     Coverage before = state.datasets().coverage(request.content().dataset());
     DatasetUpdate update =
-        record(step, request.content(), new DatasetUpdate.Producer(0, "", "", request.author(), id, false)).last();
+        record(
+                step,
+                request.content(),
+                new DatasetUpdate.Producer(0, "", "", request.author(), id, false))
+            .last();
     if (!id.isEmpty()) {
       step.emit(new RequestEvent.RequestRecorded(id, key, update.number(), hash));
     }
@@ -129,7 +134,9 @@ public final class DatasetDecisions {
     }
     List<String> names =
         TaskDatasets.producedAtEnd(run, task, level).stream()
-            .filter(name -> report.updates().stream().noneMatch(update -> update.dataset().equals(name)))
+            .filter(
+                name ->
+                    report.updates().stream().noneMatch(update -> update.dataset().equals(name)))
             .toList();
     names.forEach(name -> produce(step, run, task, Announcement.of(name)));
     if (!names.isEmpty()) {
@@ -141,11 +148,15 @@ public final class DatasetDecisions {
   /** Updates the datasets of the task that has started this run without waiting for it. */
   public static List<String> produceDelegated(Step<? extends DatasetView> step, Run run) {
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
-    if (delegated == null || run.state() != RunState.SUCCEEDED || run.submission().origin().scope() == Origin.Scope.PART) {
+    if (delegated == null
+        || run.state() != RunState.SUCCEEDED
+        || run.submission().origin().scope() == Origin.Scope.PART) {
       return List.of();
     }
     DataWindow window = DataWindow.ofRun(delegated.params(), step.state().level()).orElse(null);
-    delegated.datasets().forEach(name -> produce(step, run, "", new Announcement(name, window, Map.of())));
+    delegated
+        .datasets()
+        .forEach(name -> produce(step, run, "", new Announcement(name, window, Map.of())));
     return delegated.datasets();
   }
 
@@ -157,9 +168,11 @@ public final class DatasetDecisions {
     }
     boolean succeeded = run.state() == RunState.SUCCEEDED && origin.countsForJob();
     Inbox inbox = datasets.inbox(run.spec().name());
-    if (!inbox.runs().started().isEmpty() || (inbox.size() > 0 && step.state().level().has(Feature.READINESS))) {
+    if (!inbox.runs().started().isEmpty()
+        || (inbox.size() > 0 && step.state().level().has(Feature.READINESS))) {
       DataWindow window = DataWindow.of(run.submission().params()).orElse(null);
-      DatasetsChanged.store(step, inbox.with(inbox.runs().afterEnd(run.id().value(), window, succeeded)));
+      DatasetsChanged.store(
+          step, inbox.with(inbox.runs().afterEnd(run.id().value(), window, succeeded)));
     }
     if (succeeded && origin.reuse() == null) {
       datasets
@@ -179,12 +192,19 @@ public final class DatasetDecisions {
     produce(step, run, run.taskSpec(task).name(), new Announcement(name, window, own.fields()));
   }
 
-  private static void produce(Step<? extends DatasetView> step, Run run, String task, Announcement content) {
+  private static void produce(
+      Step<? extends DatasetView> step, Run run, String task, Announcement content) {
     DatasetView state = step.state();
     boolean current = state.level().has(Feature.READINESS);
     Coverage before = state.datasets().coverage(content.dataset());
     var producer =
-        new DatasetUpdate.Producer(run.id().value(), run.spec().name(), task, "", "", current && RunMetadata.followsBackfill(run));
+        new DatasetUpdate.Producer(
+            run.id().value(),
+            run.spec().name(),
+            task,
+            "",
+            "",
+            current && RunMetadata.followsBackfill(run));
     Dataset dataset = record(step, content, producer);
     if (current && run.submission().origin().version() > 0) {
       state.jobs().get(run.spec().name()).ifPresent(job -> OffTimes.updated(step, job, dataset));
@@ -196,14 +216,17 @@ public final class DatasetDecisions {
       Step<? extends DatasetView> step, Announcement content, DatasetUpdate.Producer producer) {
     DatasetView state = step.state();
     if (state.datasets().get(content.dataset()).isEmpty()) {
-      state
-          .datasets()
-          .surplus(state.jobs().datasets())
-          .ifPresent(old -> forget(step, old.name()));
+      state.datasets().surplus(state.jobs().datasets()).ifPresent(old -> forget(step, old.name()));
     }
     boolean current = state.level().has(Feature.READINESS);
     DataWindow window = content.window();
-    boolean fresh = !current || window == null || !state.datasets().coverage(content.dataset()).hasLaterBefore(window, state.clockMs());
+    boolean fresh =
+        !current
+            || window == null
+            || !state
+                .datasets()
+                .coverage(content.dataset())
+                .hasLaterBefore(window, state.clockMs());
     Dataset dataset = state.datasets().updated(content, state.clockMs(), producer, fresh);
     DatasetsChanged.store(step, dataset);
     if (fresh) {

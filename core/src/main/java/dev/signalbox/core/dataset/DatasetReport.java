@@ -1,21 +1,22 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.codec.Extensions;
-import java.util.Map;
-import java.util.TreeMap;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.level.Feature;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * What an attempt has read and updated, as it reports at run time. The names have no namespace:
  * they get that of the task's job. Only the observations count if the attempt has failed.
  */
-public record DatasetReport(List<String> reads, List<Announcement> updates, List<Observation> observations) {
+public record DatasetReport(
+    List<String> reads, List<Announcement> updates, List<Observation> observations) {
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field OBSERVATIONS = FIELDS.field(1, Feature.CHECKS);
 
@@ -63,13 +64,19 @@ public record DatasetReport(List<String> reads, List<Announcement> updates, List
 
   public void write(ByteWriter out) {
     if (!observations.isEmpty()) {
-      new Extensions().put(OBSERVATIONS, value -> value.list(observations, Observation::write)).write(out);
+      new Extensions()
+          .put(OBSERVATIONS, value -> value.list(observations, Observation::write))
+          .write(out);
     }
     out.uses(Feature.DATASETS).strings(reads, reads.size()).list(updates, Announcement::write);
   }
 
   public static DatasetReport read(ByteReader in) {
-    List<Observation> observations = Extensions.read(in, FIELDS).get(OBSERVATIONS).map(value -> value.list(Observation::read)).orElse(List.of());
+    List<Observation> observations =
+        Extensions.read(in, FIELDS)
+            .get(OBSERVATIONS)
+            .map(value -> value.list(Observation::read))
+            .orElse(List.of());
     return new DatasetReport(in.strings(), in.list(Announcement::read), observations);
   }
 }

@@ -1,11 +1,11 @@
 package dev.signalbox.core.dataset;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A change of datasets that a caller or the leader asks for. */
 public sealed interface DatasetRequest {
@@ -32,7 +32,8 @@ public sealed interface DatasetRequest {
    * @param window null for all windows
    * @param force also those that wait for missing data or for other runs
    */
-  record Release(String job, @Nullable DataWindow window, boolean force) implements DatasetRequest {}
+  record Release(String job, @Nullable DataWindow window, boolean force)
+      implements DatasetRequest {}
 
   /**
    * The leader has continued the search for a job's {@link OffTimes}.
@@ -61,7 +62,13 @@ public sealed interface DatasetRequest {
         out.bool(c.force());
       }
       case RecordOffTimes c ->
-          out.uses(Feature.READINESS).u8(5).string(c.job()).varint(c.version()).zigzag(c.afterMs()).zigzag(c.untilMs()).list(c.spans(), DataWindow::write);
+          out.uses(Feature.READINESS)
+              .u8(5)
+              .string(c.job())
+              .varint(c.version())
+              .zigzag(c.afterMs())
+              .zigzag(c.untilMs())
+              .list(c.spans(), DataWindow::write);
     }
   }
 
@@ -72,7 +79,13 @@ public sealed interface DatasetRequest {
       case 2 -> new Delete(in.string());
       case 3 -> new Discard(in.string());
       case 4 -> new Release(in.string(), DataWindow.read(in).orElse(null), in.bool());
-      case 5 -> new RecordOffTimes(in.string(), in.count(Integer.MAX_VALUE), in.zigzag(), in.zigzag(), in.list(DataWindow::readPresent));
+      case 5 ->
+          new RecordOffTimes(
+              in.string(),
+              in.count(Integer.MAX_VALUE),
+              in.zigzag(),
+              in.zigzag(),
+              in.list(DataWindow::readPresent));
       default -> throw new ByteReader.MalformedException("a dataset request of kind " + kind);
     };
   }

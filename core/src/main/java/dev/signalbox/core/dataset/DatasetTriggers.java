@@ -1,22 +1,23 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
-import dev.signalbox.core.schedule.Backfill;
-import dev.signalbox.core.run.Cause;
-import java.util.Collection;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.StateView;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.value.TimeZoneRules;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.machine.StateView;
-import dev.signalbox.core.machine.Step;
 import java.util.stream.Stream;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.value.TimeZoneRules;
-import java.util.Iterator;
+
 /**
  * Starts the runs of jobs with datasets in {@code on}. One command both starts a run and removes
  * its updates from the inbox.
@@ -31,7 +32,10 @@ public final class DatasetTriggers {
   static boolean startNext(Step<? extends DatasetView> step, String name) {
     DatasetView state = step.state();
     RegisteredJob job = state.jobs().get(name).orElseThrow();
-    Optional<Match> match = job.paused() || isFull(job, state.datasets().inbox(name)) ? Optional.empty() : nextReady(step, job);
+    Optional<Match> match =
+        job.paused() || isFull(job, state.datasets().inbox(name))
+            ? Optional.empty()
+            : nextReady(step, job);
     if (match.isEmpty()) {
       DatasetsChanged.store(step, state.datasets().inbox(name).withDue(false));
       return false;
@@ -50,9 +54,12 @@ public final class DatasetTriggers {
     DatasetView state = step.state();
     Inbox inbox = state.datasets().inbox(job.name());
     // The merged run comes first, because a run for one window would consume its updates.
-    Optional<Match> ready = Match.withoutWindow(job, inbox).filter(match -> isReleased(inbox, match) || isReady(step, job, match));
+    Optional<Match> ready =
+        Match.withoutWindow(job, inbox)
+            .filter(match -> isReleased(inbox, match) || isReady(step, job, match));
     List<Inbox.Entry> setAside = new ArrayList<>();
-    for (Iterator<Inbox.Entry> open = inbox.open().iterator(); ready.isEmpty() && open.hasNext(); ) {
+    for (Iterator<Inbox.Entry> open = inbox.open().iterator();
+        ready.isEmpty() && open.hasNext(); ) {
       Inbox.Entry entry = open.next();
       Match match = Match.of(state, job, entry);
       if (liveRunFor(state, inbox, match).isPresent()) {
@@ -74,13 +81,15 @@ public final class DatasetTriggers {
   }
 
   private static boolean isReleased(Inbox inbox, Match match) {
-    return inbox.consumedBy(match).stream().anyMatch(entry -> entry.status() == Inbox.Status.RELEASED);
+    return inbox.consumedBy(match).stream()
+        .anyMatch(entry -> entry.status() == Inbox.Status.RELEASED);
   }
 
   private static boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
     DatasetView state = step.state();
     if (!state.level().has(Feature.READINESS)) {
-      return match.isComplete() && !Level4Waits.isBeingRewritten(state, match, state.datasets().inbox(job.name()));
+      return match.isComplete()
+          && !Level4Waits.isBeingRewritten(state, match, state.datasets().inbox(job.name()));
     }
     List<Blocker> blockers = Readiness.ofMatch(state, job, match);
     BlockedWaits.alert(step, job.name(), blockers);
@@ -106,25 +115,37 @@ public final class DatasetTriggers {
             Match.updates(job.name(), consumed));
     if (consumed.stream().allMatch(Pending::backfill)) {
       run = RunMetadata.triggeredByBackfill(run);
-    } else if (window != null && state.level().has(Feature.READINESS) && isOutdated(state, inbox, match, window)) {
+    } else if (window != null
+        && state.level().has(Feature.READINESS)
+        && isOutdated(state, inbox, match, window)) {
       run = RunMetadata.outdated(run);
     }
     if (isReleased(inbox, match)) {
-      run = RunMetadata.released(run, BlockedWaits.describe(state, job.name(), Readiness.ofMatch(state, job, match)));
+      run =
+          RunMetadata.released(
+              run, BlockedWaits.describe(state, job.name(), Readiness.ofMatch(state, job, match)));
     }
     step.submit(
         RunMetadata.inZone(run, zoneOf(state, job.name(), match, consumed), state.level()),
-        id -> DatasetsChanged.store(step, inbox.without(entries).with(inbox.runs().afterStart(id.value(), window, state.level()))));
+        id ->
+            DatasetsChanged.store(
+                step,
+                inbox
+                    .without(entries)
+                    .with(inbox.runs().afterStart(id.value(), window, state.level()))));
   }
 
   /** Whether the job has run a later window, or has the data for one. */
-  private static boolean isOutdated(DatasetView state, Inbox inbox, Match match, DataWindow window) {
+  private static boolean isOutdated(
+      DatasetView state, Inbox inbox, Match match, DataWindow window) {
     return inbox.runs().windows().hasLater(window)
-        || match.required().stream().allMatch(name -> state.datasets().coverage(name).reachesNext(window));
+        || match.required().stream()
+            .allMatch(name -> state.datasets().coverage(name).reachesNext(window));
   }
 
   /** The time zone of the job's schedule, or else of the scheduled job that set its window. */
-  private static Optional<TimeZoneRules> zoneOf(DatasetView state, String job, Match match, List<Pending> consumed) {
+  private static Optional<TimeZoneRules> zoneOf(
+      DatasetView state, String job, Match match, List<Pending> consumed) {
     List<String> producers =
         consumed.stream()
             .flatMap(each -> each.updates().reversed().stream().limit(1))
@@ -160,9 +181,13 @@ public final class DatasetTriggers {
             .or(
                 () ->
                     state.backfills().live().stream()
-                        .filter(each -> each.job().equals(inbox.name()) && state.level().has(Feature.READINESS))
+                        .filter(
+                            each ->
+                                each.job().equals(inbox.name())
+                                    && state.level().has(Feature.READINESS))
                         .flatMap(each -> each.live().stream())
-                        .filter(ran -> DataWindow.of(ran.tick()).filter(window::includes).isPresent())
+                        .filter(
+                            ran -> DataWindow.of(ran.tick()).filter(window::includes).isPresent())
                         .map(Backfill.Ran::run)
                         .findFirst());
   }

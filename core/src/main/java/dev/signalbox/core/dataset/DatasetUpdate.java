@@ -1,9 +1,9 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.codec.Extensions;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonString;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -27,7 +27,8 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
    * @param run 0 for an outside caller
    * @param backfill whether the run is part of a backfill, or was triggered by one
    */
-  public record Producer(long run, String job, String task, String author, String requestId, boolean backfill) {}
+  public record Producer(
+      long run, String job, String task, String author, String requestId, boolean backfill) {}
 
   public String dataset() {
     return content.dataset();

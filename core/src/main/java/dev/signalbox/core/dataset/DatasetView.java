@@ -1,17 +1,17 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.schedule.Backfill;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.schedule.Plan;
-import java.util.function.Predicate;
 import dev.signalbox.core.alert.AlertView;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.ScheduleView;
 import dev.signalbox.core.schedule.Tick;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The part of the state that this package reads. */
 public interface DatasetView extends ScheduleView, AlertView {
@@ -34,8 +34,12 @@ public interface DatasetView extends ScheduleView, AlertView {
     if (!level().has(Feature.READINESS)) {
       return plans().lacks(plan);
     }
-    boolean free = plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty();
-    return free ? Optional.empty() : waitOf(jobs().get(plan.job()).orElseThrow(), plan.ticks().getFirst(), false, visible, advice);
+    boolean free =
+        plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty();
+    return free
+        ? Optional.empty()
+        : waitOf(
+            jobs().get(plan.job()).orElseThrow(), plan.ticks().getFirst(), false, visible, advice);
   }
 
   @Override
@@ -50,13 +54,19 @@ public interface DatasetView extends ScheduleView, AlertView {
 
   @Override
   default Optional<Long> triggeredRunFor(String job, Tick tick) {
-    return DataWindow.of(tick).flatMap(window -> DatasetTriggers.triggeredRunFor(datasets().inbox(job), window));
+    return DataWindow.of(tick)
+        .flatMap(window -> DatasetTriggers.triggeredRunFor(datasets().inbox(job), window));
   }
 
   /** Describes what a scheduled time or a time of a backfill waits for. */
-  default Optional<String> waitOf(RegisteredJob job, Tick tick, boolean backfill, Predicate<String> visible, boolean advice) {
+  default Optional<String> waitOf(
+      RegisteredJob job, Tick tick, boolean backfill, Predicate<String> visible, boolean advice) {
     return BlockedWaits.mostUrgent(Readiness.ofTick(this, job, tick, backfill))
-        .map(each -> advice ? each.advise(job.name(), lineage(), visible) : each.describe(lineage(), visible));
+        .map(
+            each ->
+                advice
+                    ? each.advise(job.name(), lineage(), visible)
+                    : each.describe(lineage(), visible));
   }
 
   @Override

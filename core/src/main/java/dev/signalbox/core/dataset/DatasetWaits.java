@@ -1,6 +1,5 @@
 package dev.signalbox.core.dataset;
 
-import java.util.List;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Outcome;
@@ -10,6 +9,7 @@ import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Tick;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,7 +39,8 @@ public final class DatasetWaits {
     }
     Optional<Blocker> blocker = Readiness.ofTask(state, run, ref.task(), name);
     if (blocker.isPresent()) {
-      if (run.submission().origin().version() > 0 && state.jobs().get(run.spec().name()).isPresent()) {
+      if (run.submission().origin().version() > 0
+          && state.jobs().get(run.spec().name()).isPresent()) {
         BlockedWaits.alert(step, run.spec().name(), List.of(blocker.get()));
       }
       return;
@@ -50,7 +51,8 @@ public final class DatasetWaits {
   /** Ends a task's wait, with a note if its dataset is not ready. */
   static void end(Step<? extends DatasetView> step, Run run, int task, String note) {
     DatasetView state = step.state();
-    DataWindow window = DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    DataWindow window =
+        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
     Map<String, String> fields =
         awaited(run, task).flatMap(state.datasets()::get).stream()
             .flatMap(dataset -> dataset.updates().reversed().stream())
@@ -69,7 +71,8 @@ public final class DatasetWaits {
     rules.attemptEnded(task, Outcome.exited(0).with(fields).withMessage(note).silently(), 0);
   }
 
-  public static Optional<String> describe(DatasetView state, Run run, int task, Predicate<String> visible) {
+  public static Optional<String> describe(
+      DatasetView state, Run run, int task, Predicate<String> visible) {
     return awaited(run, task)
         .flatMap(name -> Readiness.ofTask(state, run, task, name))
         .map(
@@ -96,7 +99,8 @@ public final class DatasetWaits {
         .filter(
             _ ->
                 !Readiness.has(state, dataset, window, 0)
-                    && Readiness.offTimes(state, dataset).stream().noneMatch(OffTimes::isIncomplete))
+                    && Readiness.offTimes(state, dataset).stream()
+                        .noneMatch(OffTimes::isIncomplete))
         .map(
             first ->
                 "dataset "

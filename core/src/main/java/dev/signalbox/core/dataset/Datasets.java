@@ -1,11 +1,10 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.job.FullName;
-import java.util.Set;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Tick;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -196,7 +196,8 @@ public final class Datasets {
   }
 
   /** The dataset as it is after the update. Nothing is stored yet. */
-  Dataset updated(Announcement content, long timeMs, DatasetUpdate.Producer producer, boolean fresh) {
+  Dataset updated(
+      Announcement content, long timeMs, DatasetUpdate.Producer producer, boolean fresh) {
     List<DatasetUpdate> earlier = get(content.dataset()).map(Dataset::updates).orElse(List.of());
     int retained = Math.clamp(earlier.size() - (bytes > BYTES_MAX ? 2L : 0), 0, UPDATES_MAX - 1);
     List<DatasetUpdate> updates =
@@ -204,7 +205,10 @@ public final class Datasets {
     updates.add(
         new DatasetUpdate(
             content, earlier.isEmpty() ? 1 : earlier.getLast().number() + 1, timeMs, producer));
-    return new Dataset(updates, coverage(content.dataset()).with(content.window(), timeMs), fresh ? timeMs : get(content.dataset()).orElseThrow().freshMs());
+    return new Dataset(
+        updates,
+        coverage(content.dataset()).with(content.window(), timeMs),
+        fresh ? timeMs : get(content.dataset()).orElseThrow().freshMs());
   }
 
   /** The dataset to forget before another one is added. */
@@ -281,7 +285,13 @@ public final class Datasets {
   }
 
   public boolean isEmpty() {
-    return datasets.isEmpty() && inboxes.isEmpty() && limits.isEmpty() && reported.isEmpty() && holds.isEmpty() && offTimes.isEmpty() && profiles.isEmpty();
+    return datasets.isEmpty()
+        && inboxes.isEmpty()
+        && limits.isEmpty()
+        && reported.isEmpty()
+        && holds.isEmpty()
+        && offTimes.isEmpty()
+        && profiles.isEmpty();
   }
 
   /** Everything that a snapshot needs. */

@@ -1,14 +1,15 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.DatasetEdge;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobDatasets;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.machine.Step;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** Adds an update to the inboxes of the jobs that it triggers, within their limits. */
 final class Deliveries {
   private Deliveries() {}
@@ -17,13 +18,22 @@ final class Deliveries {
    * @param run null for an update from outside
    * @param before the dataset's windows before the update
    */
-  static void deliver(Step<? extends DatasetView> step, DatasetUpdate update, @Nullable Run run, Coverage before) {
+  static void deliver(
+      Step<? extends DatasetView> step, DatasetUpdate update, @Nullable Run run, Coverage before) {
     DatasetView state = step.state();
     List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
-    var shared = new Pending(update.dataset(), update.content().window(), List.of(update), 1, causes, update.producer().backfill());
+    var shared =
+        new Pending(
+            update.dataset(),
+            update.content().window(),
+            List.of(update),
+            1,
+            causes,
+            update.producer().backfill());
     for (String name : state.lineage().jobsOf(update.dataset(), DatasetEdge.Kind.ON)) {
       JobDatasets keys = state.jobs().get(name).orElseThrow().schedule().datasets();
-      boolean own = run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
+      boolean own =
+          run != null && run.submission().origin().version() > 0 && run.spec().name().equals(name);
       boolean cyclic = !own && causes.contains(name);
       boolean triggers = !own && !cyclic && (run == null || RunMetadata.triggers(run));
       // Even an update that starts no run can complete a window that other updates wait for.
@@ -50,10 +60,12 @@ final class Deliveries {
   }
 
   /** The times of the entries whose runs an update can complete without an entry of its own. */
-  private static DataWindow.Range reach(DatasetView state, JobDatasets keys, @Nullable DataWindow window, Coverage before) {
+  private static DataWindow.Range reach(
+      DatasetView state, JobDatasets keys, @Nullable DataWindow window, Coverage before) {
     long marginMs = Wakeups.longestWindowMs(state.datasets(), keys.trigger().datasets());
     if (window != null) {
-      return new DataWindow.Range(window.tick().fromMs() - marginMs, window.tick().toMs() + marginMs);
+      return new DataWindow.Range(
+          window.tick().fromMs() - marginMs, window.tick().toMs() + marginMs);
     }
     // The previous update without a window has covered all earlier times.
     return before.wholeMs() == 0
@@ -67,19 +79,30 @@ final class Deliveries {
     boolean onlyCounted = budgeted && budget.lacksBytes(before);
     Inbox inbox = before.with(before.entries().add(onlyCounted ? next.onlyCounted() : next));
     if (inbox.size() > Inbox.PENDING_MAX) {
-      return notify(step, withoutOldest(inbox, budgeted), "has more than " + Inbox.PENDING_MAX + " pending windows, so the oldest are dropped");
+      return notify(
+          step,
+          withoutOldest(inbox, budgeted),
+          "has more than " + Inbox.PENDING_MAX + " pending windows, so the oldest are dropped");
     }
     if (budgeted && inbox.size() > before.size() && budget.lacksEntries(before)) {
-      return notify(step, withoutOldest(inbox, true), "exceeds its namespace's limit of pending windows, so the oldest are dropped");
+      return notify(
+          step,
+          withoutOldest(inbox, true),
+          "exceeds its namespace's limit of pending windows, so the oldest are dropped");
     }
     return onlyCounted
-        ? notify(step, inbox, "exceeds its namespace's limit on the size of pending updates, so run.updates omits the new ones")
+        ? notify(
+            step,
+            inbox,
+            "exceeds its namespace's limit on the size of pending updates, so run.updates omits the new ones")
         : inbox;
   }
 
   private static Inbox withoutOldest(Inbox inbox, boolean byWindow) {
     return inbox.without(
-        (byWindow ? inbox.entries().all().withWindow() : inbox.byArrival().stream()).limit(1).toList());
+        (byWindow ? inbox.entries().all().withWindow() : inbox.byArrival().stream())
+            .limit(1)
+            .toList());
   }
 
   private static Inbox notify(Step<? extends DatasetView> step, Inbox inbox, String notice) {

@@ -1,8 +1,8 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.FullName;
 
 /**
  * A job's limit on the age of a dataset.

@@ -1,9 +1,9 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobDatasets;
@@ -73,7 +73,13 @@ public final class FreshnessAlerts {
           limit.job(),
           "dataset "
               + limit.name()
-              + state.lineage().producedBy(limit.name(), state.level().has(Feature.READINESS) ? FullName.sameNamespace(limit.job()) : _ -> true)
+              + state
+                  .lineage()
+                  .producedBy(
+                      limit.name(),
+                      state.level().has(Feature.READINESS)
+                          ? FullName.sameNamespace(limit.job())
+                          : _ -> true)
               + ", has not been updated for "
               + Spans.text(limit.maxAgeMs()));
     }

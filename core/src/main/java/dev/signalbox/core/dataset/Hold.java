@@ -3,6 +3,7 @@ package dev.signalbox.core.dataset;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A run's unfinished work on a dataset, which consumers of that window wait for.
  *
@@ -47,12 +48,14 @@ public record Hold(
   }
 
   Hold repairedFor(@Nullable DataWindow updated, long timeMs) {
-    return new Hold(dataset, window, run, job, phase, triggers, sinceUpdate, repaired.with(updated, timeMs));
+    return new Hold(
+        dataset, window, run, job, phase, triggers, sinceUpdate, repaired.with(updated, timeMs));
   }
 
   void write(ByteWriter out) {
     DataWindow.write(window, out.u8(KIND).string(dataset));
-    repaired.write(out.varint(run).string(job).u8(phase.ordinal()).bool(triggers).zigzag(sinceUpdate));
+    repaired.write(
+        out.varint(run).string(job).u8(phase.ordinal()).bool(triggers).zigzag(sinceUpdate));
   }
 
   static Hold read(ByteReader in) {

@@ -1,17 +1,18 @@
 package dev.signalbox.core.dataset;
 
-import java.util.stream.IntStream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.machine.Step;
-import java.util.stream.Stream;
 import dev.signalbox.core.run.TaskState;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Keeps the {@link Hold}s in step with the runs. */
 public final class HoldDecisions {
   private final Step<? extends DatasetView> step;
@@ -60,7 +61,15 @@ public final class HoldDecisions {
 
   private void add(String dataset, @Nullable DataWindow window) {
     var hold =
-        new Hold(dataset, window, run.id().value(), run.spec().name(), Hold.Phase.QUEUED, RunMetadata.triggers(run), -1, Coverage.NONE);
+        new Hold(
+            dataset,
+            window,
+            run.id().value(),
+            run.spec().name(),
+            Hold.Phase.QUEUED,
+            RunMetadata.triggers(run),
+            -1,
+            Coverage.NONE);
     if (!holds.has(hold)) {
       DatasetsChanged.store(step, run.state() == RunState.QUEUED ? hold : running(hold));
     }
@@ -128,7 +137,8 @@ public final class HoldDecisions {
     for (Hold hold : left) {
       DataWindow window = hold.window();
       boolean halfway = changedData || (lastsUntilEnd(hold) && run.attemptsTotal() > 0);
-      boolean explainsGap = window == null || !state.datasets().coverage(hold.dataset()).covers(window);
+      boolean explainsGap =
+          window == null || !state.datasets().coverage(hold.dataset()).covers(window);
       if (!isUnfinished(hold, changedData) || !(halfway || explainsGap)) {
         DatasetsChanged.remove(step, hold);
       } else {
@@ -141,13 +151,19 @@ public final class HoldDecisions {
 
   /** A success also repairs the datasets that it had no reason to update, as after a condition. */
   private List<Hold> repairedFailures(Origin origin) {
-    DataWindow window = DataWindow.ofRun(run.submission().effectiveParams(), state.level()).orElse(null);
-    Stream<Hold> ofWindow = origin.version() > 0 ? holds.failuresOf(run.spec().name(), window).stream() : Stream.empty();
+    DataWindow window =
+        DataWindow.ofRun(run.submission().effectiveParams(), state.level()).orElse(null);
+    Stream<Hold> ofWindow =
+        origin.version() > 0
+            ? holds.failuresOf(run.spec().name(), window).stream()
+            : Stream.empty();
     Stream<Hold> retried =
         RunMetadata.of(run).carryover().runs().stream()
             .flatMap(id -> holds.ofRun(id.value()).stream())
             .filter(hold -> hold.hasFailed() && Objects.equals(hold.window(), window));
-    return origin.scope() == Origin.Scope.PART ? List.of() : Stream.concat(ofWindow, retried).distinct().toList();
+    return origin.scope() == Origin.Scope.PART
+        ? List.of()
+        : Stream.concat(ofWindow, retried).distinct().toList();
   }
 
   private boolean isUnfinished(Hold hold, boolean changedData) {
@@ -158,7 +174,11 @@ public final class HoldDecisions {
     // An optional task may have failed, and another one may have written the dataset instead.
     return succeeded
         ? (outputs.remains(hold, 0, true)
-            && tasks().noneMatch(task -> run.task(task).state() == TaskState.SUCCEEDED && outputs.writes(task, hold, true)))
+            && tasks()
+                .noneMatch(
+                    task ->
+                        run.task(task).state() == TaskState.SUCCEEDED
+                            && outputs.writes(task, hold, true)))
         : (changedData || outputs.remains(hold, 0, true));
   }
 
@@ -175,7 +195,11 @@ public final class HoldDecisions {
   }
 
   private boolean hasUpdated(String dataset) {
-    return state.datasets().get(dataset).filter(each -> each.last().producer().run() == run.id().value()).isPresent();
+    return state
+        .datasets()
+        .get(dataset)
+        .filter(each -> each.last().producer().run() == run.id().value())
+        .isPresent();
   }
 
   private IntStream tasks() {

@@ -1,15 +1,16 @@
 package dev.signalbox.core.dataset;
 
-import java.util.Comparator;
+import dev.signalbox.core.collect.SortedTree;
 import dev.signalbox.core.job.FullName;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import dev.signalbox.core.collect.SortedTree;
-import java.util.stream.Stream;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** All {@link Hold}s with their indexes. Readers need the state's lock. */
 public final class Holds {
   /** Of one namespace. Beyond it, the oldest are forgotten. */
@@ -46,14 +47,18 @@ public final class Holds {
 
   List<Hold> ofRun(long run, String dataset) {
     return byRun
-        .from(each -> each.run() < run || (each.run() == run && each.dataset().compareTo(dataset) < 0))
+        .from(
+            each ->
+                each.run() < run || (each.run() == run && each.dataset().compareTo(dataset) < 0))
         .takeWhile(each -> each.run() == run && each.dataset().equals(dataset))
         .toList();
   }
 
   /** Those that can make a consumer of the window wait. A queued run needs a window for that. */
   Stream<Hold> on(String dataset, @Nullable DataWindow window) {
-    return Stream.concat(begunOn(dataset, window), Stream.ofNullable(window).flatMap(queued.getOrDefault(dataset, NONE)::overlapping));
+    return Stream.concat(
+        begunOn(dataset, window),
+        Stream.ofNullable(window).flatMap(queued.getOrDefault(dataset, NONE)::overlapping));
   }
 
   /** Those of running and failed runs that overlap the window or have none. All for null. */
@@ -73,7 +78,9 @@ public final class Holds {
     WindowIndex<Hold> index = failedByJob.getOrDefault(job, NONE);
     return (window == null
             ? index.withoutWindow()
-            : index.overlapping(window).filter(each -> window.matches(Objects.requireNonNull(each.window()))))
+            : index
+                .overlapping(window)
+                .filter(each -> window.matches(Objects.requireNonNull(each.window()))))
         .toList();
   }
 

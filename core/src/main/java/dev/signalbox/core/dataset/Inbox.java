@@ -1,12 +1,13 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.collect.SortedTree;
+import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.schedule.BackfillOrder;
 import java.util.Comparator;
-import dev.signalbox.core.registry.JobDatasets;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import dev.signalbox.core.collect.SortedTree;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of a job's dataset trigger. Immutable.
  *
@@ -19,7 +20,12 @@ import java.util.stream.Stream;
  * @param alerted the latest failed runs that a wait of the job has sent an alert about
  */
 public record Inbox(
-    String name, Entries entries, TriggeredRuns runs, boolean due, String notice, List<Long> alerted)
+    String name,
+    Entries entries,
+    TriggeredRuns runs,
+    boolean due,
+    String notice,
+    List<Long> alerted)
     implements DatasetRecord {
   /** Beyond it the oldest is dropped, with an alert. It holds two backfills of the largest size. */
   public static final int PENDING_MAX = 2 * BackfillOrder.TICKS_MAX;
@@ -57,11 +63,13 @@ public record Inbox(
   }
 
   /** The entries with their indexes. Those without a window are only in {@code all}. */
-  record Entries(WindowIndex<Entry> all, SortedTree<Entry> open, WindowIndex<Entry> held, long nextOrder) {
+  record Entries(
+      WindowIndex<Entry> all, SortedTree<Entry> open, WindowIndex<Entry> held, long nextOrder) {
     private static final Comparator<Entry> ARRIVAL = Comparator.comparingLong(Entry::order);
     static final Entries NONE =
         new Entries(
-            WindowIndex.empty(Entry::window, Comparator.comparing(entry -> entry.pending().dataset())),
+            WindowIndex.empty(
+                Entry::window, Comparator.comparing(entry -> entry.pending().dataset())),
             SortedTree.empty(ARRIVAL),
             WindowIndex.empty(Entry::heldWindow, ARRIVAL),
             0);
@@ -69,7 +77,8 @@ public record Inbox(
     Entries without(Entry entry) {
       return all.items()
           .find(entry)
-          .map(old -> new Entries(all.without(old), open.without(old), held.without(old), nextOrder))
+          .map(
+              old -> new Entries(all.without(old), open.without(old), held.without(old), nextOrder))
           .orElse(this);
     }
 
@@ -94,7 +103,8 @@ public record Inbox(
   }
 
   public Inbox {
-    alerted = List.copyOf(alerted.subList(Math.max(0, alerted.size() - ALERTED_MAX), alerted.size()));
+    alerted =
+        List.copyOf(alerted.subList(Math.max(0, alerted.size() - ALERTED_MAX), alerted.size()));
   }
 
   static Inbox empty(String job) {
@@ -139,7 +149,8 @@ public record Inbox(
 
   /** In the order of arrival. */
   List<Entry> consumedBy(Match match) {
-    return Stream.concat(withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))
+    return Stream.concat(
+            withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))
         .filter(entry -> match.consumes(entry.pending()))
         .sorted(Entries.ARRIVAL)
         .toList();
@@ -159,7 +170,8 @@ public record Inbox(
   }
 
   Inbox withAlerted(long run) {
-    return new Inbox(name, entries, runs, due, notice, Stream.concat(alerted.stream(), Stream.of(run)).toList());
+    return new Inbox(
+        name, entries, runs, due, notice, Stream.concat(alerted.stream(), Stream.of(run)).toList());
   }
 
   Inbox with(TriggeredRuns others) {

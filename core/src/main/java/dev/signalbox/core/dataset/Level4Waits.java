@@ -1,28 +1,32 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
-import dev.signalbox.core.schedule.Backfill;
-import java.util.Comparator;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.Dependency;
-import dev.signalbox.core.level.Feature;
-import java.util.stream.IntStream;
+import dev.signalbox.core.schedule.Tick;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
 import java.util.function.Predicate;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.machine.Step;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.schedule.Tick;
-/** The rules that {@link Readiness} replaces. Log entries of feature level 4 are applied by them. */
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules that {@link Readiness} replaces. Log entries of feature level 4 are applied by them.
+ */
 public final class Level4Waits {
   private Level4Waits() {}
 
   /** The longest window of the datasets. It depends on which was updated last. */
-  static DataWindow longest(Datasets datasets, DatasetCondition need, String updated, DataWindow own) {
+  static DataWindow longest(
+      Datasets datasets, DatasetCondition need, String updated, DataWindow own) {
     return need.datasets().stream()
         .map(name -> name.equals(updated) ? own : datasets.coverage(name).widen(own))
         .max(Comparator.comparingLong(DataWindow::lengthMs))
@@ -79,7 +83,11 @@ public final class Level4Waits {
                 state
                     .backfills()
                     .lacks(upstream, dependency, scheduledToo ? 0 : backfill.beganMs())
-                    .or(() -> scheduledToo ? state.plans().lacks(upstream, dependency) : Optional.empty())
+                    .or(
+                        () ->
+                            scheduledToo
+                                ? state.plans().lacks(upstream, dependency)
+                                : Optional.empty())
                     .stream())
         .findFirst()
         .or(
@@ -93,7 +101,8 @@ public final class Level4Waits {
   private static Optional<String> workOf(DatasetView state, String source, Dependency overlap) {
     Inbox inbox = state.datasets().inbox(source);
     RegisteredJob job = state.jobs().get(source).orElseThrow();
-    Predicate<@Nullable DataWindow> needed = window -> window != null && overlap.needs(window.tick());
+    Predicate<@Nullable DataWindow> needed =
+        window -> window != null && overlap.needs(window.tick());
     return state
         .backfills()
         .lacks(source, overlap, 0)

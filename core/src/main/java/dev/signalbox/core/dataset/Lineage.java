@@ -1,17 +1,17 @@
 package dev.signalbox.core.dataset;
 
-import java.util.Collections;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.TreeSet;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -63,7 +63,11 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     Set<String> producers = new LinkedHashSet<>(jobsOf(dataset, DatasetEdge.Kind.PRODUCES));
     boolean added = !producers.isEmpty();
     while (added) {
-      added = producers.addAll(jobs.callers().stream().filter(caller -> !Collections.disjoint(producers, jobs.subJobs(caller))).toList());
+      added =
+          producers.addAll(
+              jobs.callers().stream()
+                  .filter(caller -> !Collections.disjoint(producers, jobs.subJobs(caller)))
+                  .toList());
     }
     return producers;
   }
@@ -84,7 +88,10 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     Deque<String> open = new ArrayDeque<>(seen);
     while (!open.isEmpty()) {
       String next = open.remove();
-      edges.apply(next).filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES).forEach(edge -> outputs.add(edge.dataset()));
+      edges
+          .apply(next)
+          .filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES)
+          .forEach(edge -> outputs.add(edge.dataset()));
       jobs.subJobs(next).stream().filter(seen::add).forEach(open::add);
     }
     return outputs;
@@ -115,7 +122,10 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
 
   /** The datasets in the job's {@code on}. */
   List<String> triggersOf(String job) {
-    return ofJob(job).filter(edge -> edge.kind() == DatasetEdge.Kind.ON).map(DatasetEdge::dataset).toList();
+    return ofJob(job)
+        .filter(edge -> edge.kind() == DatasetEdge.Kind.ON)
+        .map(DatasetEdge::dataset)
+        .toList();
   }
 
   public Set<String> triggeredDirectlyBy(String job) {
@@ -147,7 +157,9 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     List<String> all = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);
     List<String> producers = all.stream().filter(visible).toList();
     if (producers.isEmpty()) {
-      return all.isEmpty() ? ", which no registered job produces" : ", produced in another namespace";
+      return all.isEmpty()
+          ? ", which no registered job produces"
+          : ", produced in another namespace";
     }
     return ", produced by job "
         + String.join(

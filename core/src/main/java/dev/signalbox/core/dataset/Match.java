@@ -1,17 +1,18 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
 import dev.signalbox.core.job.Bounds;
-import java.util.Comparator;
-import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.level.Feature;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Optional;
+import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunDetails;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A run that pending updates ask for.
  *
@@ -29,7 +30,11 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
     DatasetCondition trigger = job.schedule().datasets().trigger();
     return updated.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Match(null, trigger, trigger.datasets().stream().filter(name -> !updated.contains(name)).toList()));
+        : Optional.of(
+            new Match(
+                null,
+                trigger,
+                trigger.datasets().stream().filter(name -> !updated.contains(name)).toList()));
   }
 
   /** The run for an entry with a window. Several entries can ask for the same run. */
@@ -49,7 +54,8 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         window,
         need,
         need.datasets().stream()
-            .filter(name -> !(name.equals(updated) && isOwn) && !Readiness.has(state, name, window, 0))
+            .filter(
+                name -> !(name.equals(updated) && isOwn) && !Readiness.has(state, name, window, 0))
             .toList());
   }
 
@@ -57,15 +63,20 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
    * The longest window of the datasets, so that hourly updates add up to a daily one. It does not
    * depend on which update came last, and it joins the windows that the job has already run.
    */
-  private static DataWindow contiguous(DatasetView state, DatasetCondition need, Pending pending, Inbox inbox) {
+  private static DataWindow contiguous(
+      DatasetView state, DatasetCondition need, Pending pending, Inbox inbox) {
     DataWindow own = Objects.requireNonNull(pending.window());
     DataWindow window =
         need.datasets().stream()
             .map(name -> name.equals(pending.dataset()) ? own : enclosing(state, name, own))
             .min(DataWindow.PREFERRED)
             .orElse(own);
-    DataWindow aligned = inbox.runs().windows().align(window);
-    return aligned.includes(own) ? aligned : window;
+    // Aligning can move a short window near either end into the next or the previous run.
+    return Stream.of(window, window.shifted(-1), window.shifted(1))
+        .map(inbox.runs().windows()::align)
+        .filter(aligned -> aligned.includes(own))
+        .findFirst()
+        .orElse(window);
   }
 
   /** The dataset's window around this one. On a day off, it is the window that it would have. */
@@ -73,7 +84,12 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
     Coverage coverage = state.datasets().coverage(dataset);
     return coverage
         .enclosing(window)
-        .or(() -> coverage.projected(window).filter(_ -> !coverage.covers(window) && Readiness.has(state, dataset, window, 0)))
+        .or(
+            () ->
+                coverage
+                    .projected(window)
+                    .filter(
+                        _ -> !coverage.covers(window) && Readiness.has(state, dataset, window, 0)))
         .orElse(window);
   }
 

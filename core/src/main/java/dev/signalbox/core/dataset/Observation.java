@@ -1,11 +1,12 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.stream.IntStream;
+import dev.signalbox.core.job.Bounds;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * What one attempt has found out about a dataset.
  *
@@ -14,7 +15,13 @@ import java.util.stream.Stream;
  * @param rows in the whole dataset, or -1
  * @param rowsWritten by the attempt, or -1
  */
-public record Observation(String dataset, String description, List<Column> columns, long rows, long rowsWritten, List<Result> checks) {
+public record Observation(
+    String dataset,
+    String description,
+    List<Column> columns,
+    long rows,
+    long rowsWritten,
+    List<Result> checks) {
   public static final int DESCRIPTION_CHARS_MAX = 2_000;
 
   /** The type may be empty. */
@@ -33,7 +40,10 @@ public record Observation(String dataset, String description, List<Column> colum
   /** Throws an {@link IllegalArgumentException} with a message for users. */
   public Observation {
     if (!Bounds.isName(dataset) || description.length() > DESCRIPTION_CHARS_MAX) {
-      throw new IllegalArgumentException("a description has at most " + DESCRIPTION_CHARS_MAX + " characters, and its dataset needs a valid name");
+      throw new IllegalArgumentException(
+          "a description has at most "
+              + DESCRIPTION_CHARS_MAX
+              + " characters, and its dataset needs a valid name");
     }
     columns = List.copyOf(columns);
     checks = List.copyOf(checks);
@@ -60,7 +70,10 @@ public record Observation(String dataset, String description, List<Column> colum
 
   /** From a list that alternates between names and types. */
   public Observation withColumns(List<String> namesAndTypes) {
-    List<Column> all = IntStream.range(0, namesAndTypes.size() / 2).mapToObj(i -> new Column(namesAndTypes.get(2 * i), namesAndTypes.get(2 * i + 1))).toList();
+    List<Column> all =
+        IntStream.range(0, namesAndTypes.size() / 2)
+            .mapToObj(i -> new Column(namesAndTypes.get(2 * i), namesAndTypes.get(2 * i + 1)))
+            .toList();
     return new Observation(dataset, description, all, rows, rowsWritten, checks);
   }
 
@@ -86,8 +99,14 @@ public record Observation(String dataset, String description, List<Column> colum
   }
 
   void write(ByteWriter out) {
-    out.string(dataset).string(description).list(columns, (each, to) -> to.string(each.name).string(each.type));
-    out.zigzag(rows).zigzag(rowsWritten).list(checks, (each, to) -> to.string(each.name).u8(each.status.ordinal()).string(each.message));
+    out.string(dataset)
+        .string(description)
+        .list(columns, (each, to) -> to.string(each.name).string(each.type));
+    out.zigzag(rows)
+        .zigzag(rowsWritten)
+        .list(
+            checks,
+            (each, to) -> to.string(each.name).u8(each.status.ordinal()).string(each.message));
   }
 
   static Observation read(ByteReader in) {

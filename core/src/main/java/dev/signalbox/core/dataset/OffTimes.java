@@ -2,12 +2,13 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import java.util.List;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
-import dev.signalbox.core.machine.Step;
-import java.util.stream.Stream;
 import dev.signalbox.core.registry.Window;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * The times that a producer's schedule has no window for, such as weekends. The leader computes
  * them around the windows that the job has updated, because {@code core} does not evaluate cron.
@@ -50,7 +51,9 @@ public record OffTimes(
     if (old == null) {
       long firstMs = dataset.coverage().series().getFirst().first().tick().fromMs();
       long fromMs = Math.max(firstMs, startMs - EARLIER_WINDOWS_MAX * window.lengthMs()) - 1;
-      next = new OffTimes(job.name(), window.unitMs(), fromMs, fromMs, window.tick().toMs(), List.of());
+      next =
+          new OffTimes(
+              job.name(), window.unitMs(), fromMs, fromMs, window.tick().toMs(), List.of());
     } else if (startMs <= old.fromMs) {
       // Doubling the range keeps a newest-first backfill from restarting the search each time.
       long fromMs = Math.min(startMs - 1, 2 * old.fromMs - old.wantedMs);
@@ -88,7 +91,10 @@ public record OffTimes(
       return;
     }
     List<DataWindow> all =
-        Stream.concat(old.spans.stream(), found.spans().stream()).distinct().sorted(DataWindow.ORDER).toList();
+        Stream.concat(old.spans.stream(), found.spans().stream())
+            .distinct()
+            .sorted(DataWindow.ORDER)
+            .toList();
     DatasetsChanged.store(
         step,
         new OffTimes(
@@ -129,6 +135,11 @@ public record OffTimes(
 
   static OffTimes read(ByteReader in) {
     return new OffTimes(
-        in.string(), in.varint(), in.zigzag(), in.zigzag(), in.zigzag(), in.list(DataWindow::readPresent));
+        in.string(),
+        in.varint(),
+        in.zigzag(),
+        in.zigzag(),
+        in.zigzag(),
+        in.list(DataWindow::readPresent));
   }
 }

@@ -1,8 +1,9 @@
 package dev.signalbox.core.dataset;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The merged updates of one dataset and window that a job has not consumed.
  *
@@ -33,7 +34,9 @@ public record Pending(
         dataset,
         window,
         // The list must stay the latest updates, also if the later ones are only counted.
-        later.updates.isEmpty() ? List.of() : Stream.concat(updates.stream(), later.updates.stream()).toList(),
+        later.updates.isEmpty()
+            ? List.of()
+            : Stream.concat(updates.stream(), later.updates.stream()).toList(),
         count + later.count,
         Stream.concat(later.causes.stream(), causes.stream()).toList(),
         backfill && later.backfill);

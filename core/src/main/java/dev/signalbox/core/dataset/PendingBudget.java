@@ -1,11 +1,12 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
 import dev.signalbox.core.job.FullName;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+
 /**
  * Measures the pending updates of each namespace's jobs, and of the whole cluster. An update that
  * several inboxes share counts once.
@@ -31,7 +32,8 @@ final class PendingBudget {
     void count(Inbox.Entry entry, int change) {
       entries += change;
       for (DatasetUpdate update : entry.pending().updates()) {
-        Integer after = references.merge(update, change, (old, by) -> old + by == 0 ? null : old + by);
+        Integer after =
+            references.merge(update, change, (old, by) -> old + by == 0 ? null : old + by);
         if (after == null || after == change) {
           bytes += change * update.bytes();
         }
@@ -45,13 +47,17 @@ final class PendingBudget {
   void change(Inbox before, Inbox after) {
     Usage own = usageOf(before);
     List<Inbox.Entry> removed = new ArrayList<>();
-    before.entries().all().items().compare(
-        after.entries().all().items(),
-        removed::add,
-        added -> {
-          own.count(added, 1);
-          cluster.count(added, 1);
-        });
+    before
+        .entries()
+        .all()
+        .items()
+        .compare(
+            after.entries().all().items(),
+            removed::add,
+            added -> {
+              own.count(added, 1);
+              cluster.count(added, 1);
+            });
     for (Inbox.Entry entry : removed) {
       own.count(entry, -1);
       cluster.count(entry, -1);
@@ -65,7 +71,8 @@ final class PendingBudget {
 
   boolean lacksEntries(Inbox inbox) {
     return inbox.size() > SHORT_INBOX
-        && (usageOf(inbox).entries >= ENTRIES_MAX || cluster.entries >= (long) CLUSTER_FACTOR * ENTRIES_MAX);
+        && (usageOf(inbox).entries >= ENTRIES_MAX
+            || cluster.entries >= (long) CLUSTER_FACTOR * ENTRIES_MAX);
   }
 
   private Usage usageOf(Inbox inbox) {

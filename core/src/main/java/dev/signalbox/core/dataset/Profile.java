@@ -1,25 +1,27 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.alert.AlertsChanged;
-import java.util.ArrayList;
-import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.alert.Incident;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.signalbox.core.run.Run;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskDatasets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What tasks have found out about a dataset.
  *
  * @param schema has the latest known description and columns
  * @param history the latest row counts and check results, oldest first
  */
-public record Profile(String name, Observation schema, List<Entry> history) implements DatasetRecord {
+public record Profile(String name, Observation schema, List<Entry> history)
+    implements DatasetRecord {
   static final int KIND = 9;
 
   private static final int HISTORY_MAX = 50;
@@ -28,7 +30,8 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
   private static final long BYTES_MAX = 16L * 1024 * 1024;
 
   /** The observation of one attempt. */
-  public record Entry(long timeMs, long run, String job, @Nullable DataWindow window, Observation observed) {}
+  public record Entry(
+      long timeMs, long run, String job, @Nullable DataWindow window, Observation observed) {}
 
   public Profile {
     history = List.copyOf(history);
@@ -36,7 +39,11 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
 
   /** The results of the last attempt that has run checks. */
   public List<Observation.Result> latestChecks() {
-    return history.reversed().stream().map(entry -> entry.observed().checks()).filter(checks -> !checks.isEmpty()).findFirst().orElse(List.of());
+    return history.reversed().stream()
+        .map(entry -> entry.observed().checks())
+        .filter(checks -> !checks.isEmpty())
+        .findFirst()
+        .orElse(List.of());
   }
 
   public boolean isFailing() {
@@ -48,9 +55,11 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
   }
 
   /** Stores an attempt's observations, and alerts about failed checks and new warnings. */
-  public static void record(Step<? extends DatasetView> step, Run run, int task, List<Observation> observations) {
+  public static void record(
+      Step<? extends DatasetView> step, Run run, int task, List<Observation> observations) {
     DatasetView state = step.state();
-    DataWindow window = DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    DataWindow window =
+        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
     List<String> problems = new ArrayList<>();
     for (Observation observed : observations) {
       String name = TaskDatasets.fullName(run, task, observed.dataset());
@@ -58,35 +67,64 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
       Profile old = known.orElse(new Profile(name, Observation.of(observed.dataset()), List.of()));
       observed.checks().stream()
           .filter(old::isNews)
-          .forEach(check -> problems.add(name + ", " + check.name() + ": " + check.message() + (check.status() == Observation.Status.WARNING ? " (warning)" : "")));
+          .forEach(
+              check ->
+                  problems.add(
+                      name
+                          + ", "
+                          + check.name()
+                          + ": "
+                          + check.message()
+                          + (check.status() == Observation.Status.WARNING ? " (warning)" : "")));
       long usedBytes = state.datasets().profileBytes(name);
-      Profile next = old.with(new Entry(state.clockMs(), run.id().value(), run.spec().name(), window, observed), usedBytes > BYTES_MAX);
-      if (usedBytes <= 2 * BYTES_MAX || (known.isPresent() && next.schema.bytes() <= old.schema.bytes())) {
+      Profile next =
+          old.with(
+              new Entry(state.clockMs(), run.id().value(), run.spec().name(), window, observed),
+              usedBytes > BYTES_MAX);
+      if (usedBytes <= 2 * BYTES_MAX
+          || (known.isPresent() && next.schema.bytes() <= old.schema.bytes())) {
         DatasetsChanged.store(step, next);
       }
     }
     if (!problems.isEmpty() && run.submission().origin().version() > 0) {
-      var incident = new Incident(AlertEvent.CHECK, run.spec().name(), run.id().value(), state.clockMs(), Bounds.message(String.join("; ", problems)));
-      state.jobs().get(run.spec().name()).ifPresent(job -> step.emit(new AlertsChanged(state.alerts().about(job, incident, state.timeMs()))));
+      var incident =
+          new Incident(
+              AlertEvent.CHECK,
+              run.spec().name(),
+              run.id().value(),
+              state.clockMs(),
+              Bounds.message(String.join("; ", problems)));
+      state
+          .jobs()
+          .get(run.spec().name())
+          .ifPresent(
+              job ->
+                  step.emit(
+                      new AlertsChanged(state.alerts().about(job, incident, state.timeMs()))));
     }
   }
 
   private boolean isNews(Observation.Result check) {
     return check.status() == Observation.Status.FAILED
         || (check.status() == Observation.Status.WARNING
-            && latestChecks().stream().noneMatch(old -> old.name().equals(check.name()) && old.status() == check.status()));
+            && latestChecks().stream()
+                .noneMatch(
+                    old -> old.name().equals(check.name()) && old.status() == check.status()));
   }
 
   private Profile with(Entry entry, boolean shrinks) {
     Observation observed = entry.observed();
     List<Entry> entries = new ArrayList<>(history);
     if (!observed.measurements().equals(Observation.of(observed.dataset()))) {
-      entries.add(new Entry(entry.timeMs(), entry.run(), entry.job(), entry.window(), observed.measurements()));
+      entries.add(
+          new Entry(
+              entry.timeMs(), entry.run(), entry.job(), entry.window(), observed.measurements()));
     }
     // Row counts must not push out the last results, which decide the dataset's state.
     int limit = shrinks ? Math.max(2, history.size() - 1) : HISTORY_MAX;
     while (entries.size() > limit) {
-      boolean onlyChecks = entries.stream().skip(1).allMatch(each -> each.observed().checks().isEmpty());
+      boolean onlyChecks =
+          entries.stream().skip(1).allMatch(each -> each.observed().checks().isEmpty());
       entries.remove(onlyChecks && !entries.getFirst().observed().checks().isEmpty() ? 1 : 0);
     }
     var latest =
@@ -105,7 +143,8 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
     out.list(
         history,
         (entry, to) -> {
-          DataWindow.write(entry.window(), to.varint(entry.timeMs()).varint(entry.run()).string(entry.job()));
+          DataWindow.write(
+              entry.window(), to.varint(entry.timeMs()).varint(entry.run()).string(entry.job()));
           entry.observed().write(to);
         });
   }
@@ -114,6 +153,13 @@ public record Profile(String name, Observation schema, List<Entry> history) impl
     return new Profile(
         in.string(),
         Observation.read(in),
-        in.list(from -> new Entry(from.varint(), from.varint(), from.word(), DataWindow.read(from).orElse(null), Observation.read(from))));
+        in.list(
+            from ->
+                new Entry(
+                    from.varint(),
+                    from.varint(),
+                    from.word(),
+                    DataWindow.read(from).orElse(null),
+                    Observation.read(from))));
   }
 }

@@ -1,42 +1,42 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.DatasetCondition;
+import dev.signalbox.core.registry.JobDatasets;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.schedule.Dependency;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.Tick;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import dev.signalbox.core.registry.DatasetCondition;
-import dev.signalbox.core.schedule.Dependency;
-import dev.signalbox.core.level.Feature;
-import java.util.function.Function;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import dev.signalbox.core.registry.JobDatasets;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import dev.signalbox.core.schedule.Plan;
-import java.util.function.Predicate;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.registry.Schedule;
 import java.util.Set;
-import java.util.stream.Stream;
-import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.schedule.Tick;
 import java.util.TreeMap;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rule for every wait: a window is ready when each input covers it, and no run that will still
  * change an input for that window is active, pending or failed halfway.
  *
- * <p>Work upstream of a triggered producer counts too, because it will trigger that producer.
- * Where the consumer or a run has no window, there may always be a next run. Such a run therefore
- * counts only until the dataset's next update, unless the inputs would be inconsistent without it.
+ * <p>Work upstream of a triggered producer counts too, because it will trigger that producer. Where
+ * the consumer or a run has no window, there may always be a next run. Such a run therefore counts
+ * only until the dataset's next update, unless the inputs would be inconsistent without it.
  */
 public final class Readiness {
   private final DatasetView state;
@@ -59,7 +59,8 @@ public final class Readiness {
   static List<Blocker> ofMatch(DatasetView state, RegisteredJob job, Match match) {
     JobDatasets keys = job.schedule().datasets();
     var rule = new Readiness(state, job.name(), 0, keys.byWindow() ? match.required() : List.of());
-    List<Blocker> blockers = rule.of(match.need(), match.window(), name -> !match.absent().contains(name));
+    List<Blocker> blockers =
+        rule.of(match.need(), match.window(), name -> !match.absent().contains(name));
     return blockers.isEmpty() ? rule.ofAlternatives(keys.trigger(), match) : blockers;
   }
 
@@ -73,19 +74,23 @@ public final class Readiness {
     List<Blocker> blockers = new ArrayList<>();
     var rule = new Readiness(state, job.name(), 0, need.datasets());
     for (String upstream : job.schedule().after().jobs()) {
-      rule.ofJob(upstream, Dependency.of(tick, job.schedule(), state.level()), backfill).ifPresent(blockers::add);
+      rule.ofJob(upstream, Dependency.of(tick, job.schedule(), state.level()), backfill)
+          .ifPresent(blockers::add);
     }
     DataWindow window = DataWindow.of(tick).orElse(null);
     // A scheduled run fails instead of waiting for data from before the dataset's first window.
     Predicate<String> present =
-        name -> has(state, name, window, tick.timeMs()) || (!backfill && state.tooEarly(name, tick).isPresent());
+        name ->
+            has(state, name, window, tick.timeMs())
+                || (!backfill && state.tooEarly(name, tick).isPresent());
     blockers.addAll(rule.of(need, window, present));
     return blockers;
   }
 
   /** What a {@code wait-for} task waits for. */
   static Optional<Blocker> ofTask(DatasetView state, Run run, int task, String dataset) {
-    DataWindow window = DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    DataWindow window =
+        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
     String job = run.submission().origin().version() > 0 ? run.spec().name() : "";
     return new Readiness(state, job, run.id().value(), List.of())
         .of(dataset, window, has(state, dataset, window, RunMetadata.firstCreatedMs(run)));
@@ -94,17 +99,24 @@ public final class Readiness {
   /** Whether the dataset covers the window or, without one, has been updated since this time. */
   static boolean has(DatasetView state, String dataset, @Nullable DataWindow window, long sinceMs) {
     return state.datasets().has(dataset, window, sinceMs)
-        || (window != null && state.datasets().coverage(dataset).covers(window, offTimes(state, dataset)));
+        || (window != null
+            && state.datasets().coverage(dataset).covers(window, offTimes(state, dataset)));
   }
 
   /** The off times of each schedule that leads to the dataset. Empty if any time can have data. */
   static List<OffTimes> offTimes(DatasetView state, String dataset) {
     List<OffTimes> all = new ArrayList<>();
     Lineage lineage = state.lineage();
-    for (String source : state.datasets().hasOffTimes() ? lineage.upstreamOf(List.of(dataset), "") : Set.<String>of()) {
-      Schedule schedule = state.jobs().get(source).map(RegisteredJob::schedule).orElse(Schedule.NONE);
+    for (String source :
+        state.datasets().hasOffTimes()
+            ? lineage.upstreamOf(List.of(dataset), "")
+            : Set.<String>of()) {
+      Schedule schedule =
+          state.jobs().get(source).map(RegisteredJob::schedule).orElse(Schedule.NONE);
       Optional<OffTimes> known = state.datasets().offTimes(source);
-      boolean external = schedule.datasets().trigger().datasets().stream().anyMatch(name -> lineage.producersOf(name).isEmpty());
+      boolean external =
+          schedule.datasets().trigger().datasets().stream()
+              .anyMatch(name -> lineage.producersOf(name).isEmpty());
       if (external || (!schedule.isNone() && known.isEmpty())) {
         return List.of();
       }
@@ -113,7 +125,8 @@ public final class Readiness {
     return all;
   }
 
-  private List<Blocker> of(DatasetCondition need, @Nullable DataWindow window, Predicate<String> present) {
+  private List<Blocker> of(
+      DatasetCondition need, @Nullable DataWindow window, Predicate<String> present) {
     Map<String, Optional<Blocker>> known = new TreeMap<>();
     Function<String, Optional<Blocker>> blocker =
         dataset -> known.computeIfAbsent(dataset, name -> of(name, window, present.test(name)));
@@ -147,20 +160,36 @@ public final class Readiness {
     Optional<Blocker> pending = Optional.empty();
     while (!open.isEmpty()) {
       Source source = open.remove();
-      Optional<Hold> hold = first(state.datasets().holds().on(source.dataset(), source.window()).filter(each -> counts(each, source, input, present)));
+      Optional<Hold> hold =
+          first(
+              state
+                  .datasets()
+                  .holds()
+                  .on(source.dataset(), source.window())
+                  .filter(each -> counts(each, source, input, present)));
       if (hold.isPresent()) {
         return hold.map(each -> blocker(each, input, window));
       }
       for (String name : lineage.producersOf(source.dataset())) {
         RegisteredJob producer = state.jobs().get(name).orElseThrow();
-        if (pending.isEmpty() && isPending(producer, source, input) && !waitsForConsumer(producer)) {
-          pending = Optional.of(new Blocker(Blocker.Kind.PENDING, input, name, 0, describe(input, window)));
+        if (pending.isEmpty()
+            && isPending(producer, source, input)
+            && !waitsForConsumer(producer)) {
+          pending =
+              Optional.of(
+                  new Blocker(Blocker.Kind.PENDING, input, name, 0, describe(input, window)));
         }
         List<String> upstream = producer.schedule().datasets().trigger().datasets();
-        if (!upstream.isEmpty() && !name.equals(consumer) && (window != null || isBranch(name, input))) {
+        if (!upstream.isEmpty()
+            && !name.equals(consumer)
+            && (window != null || isBranch(name, input))) {
           DataWindow own = source.window();
-          DataWindow wide = own == null ? null : state.datasets().coverage(source.dataset()).widen(own);
-          upstream.stream().map(each -> new Source(each, wide, false)).filter(seen::add).forEach(open::add);
+          DataWindow wide =
+              own == null ? null : state.datasets().coverage(source.dataset()).widen(own);
+          upstream.stream()
+              .map(each -> new Source(each, wide, false))
+              .filter(seen::add)
+              .forEach(open::add);
         }
       }
     }
@@ -203,13 +232,16 @@ public final class Readiness {
         Match.withoutWindow(producer, inbox).filter(Match::isComplete).isPresent()
             || inbox.runs().live().stream()
                 .filter(run -> window == null || run.window() == null)
-                .flatMap(run -> state.datasets().holds().ofRun(run.run(), source.dataset()).stream())
+                .flatMap(
+                    run -> state.datasets().holds().ofRun(run.run(), source.dataset()).stream())
                 .anyMatch(hold -> hold.phase() == Hold.Phase.QUEUED);
     if (unwindowed && isBranch(producer.name(), input)) {
       return true;
     }
     if (window == null) {
-      return inbox.size() > 0 && isBranch(producer.name(), input) && inbox.open().anyMatch(entry -> Match.of(state, producer, entry).isComplete());
+      return inbox.size() > 0
+          && isBranch(producer.name(), input)
+          && inbox.open().anyMatch(entry -> Match.of(state, producer, entry).isComplete());
     }
     Stream<Tick> due =
         state.plans().get(producer.name()).filter(plan -> !plan.paused()).stream()
@@ -217,10 +249,16 @@ public final class Readiness {
             .takeWhile(tick -> tick.timeMs() <= state.clockMs());
     Stream<Tick> backfilled =
         state.backfills().live().stream()
-            .filter(each -> each.job().equals(producer.name()) && (source.direct() || each.order().triggers()))
+            .filter(
+                each ->
+                    each.job().equals(producer.name())
+                        && (source.direct() || each.order().triggers()))
             .flatMap(each -> each.notStarted().stream());
-    return Stream.concat(due, backfilled).anyMatch(tick -> DataWindow.of(tick).filter(window::overlaps).isPresent())
-        || inbox.overlapping(window).anyMatch(entry -> Match.of(state, producer, entry).isComplete());
+    return Stream.concat(due, backfilled)
+            .anyMatch(tick -> DataWindow.of(tick).filter(window::overlaps).isPresent())
+        || inbox
+            .overlapping(window)
+            .anyMatch(entry -> Match.of(state, producer, entry).isComplete());
   }
 
   /**
@@ -230,7 +268,9 @@ public final class Readiness {
   private boolean isBranch(String job, String input) {
     List<String> own = lineage.triggersOf(job);
     List<String> others = joined.stream().filter(name -> !name.equals(input)).toList();
-    return !own.isEmpty() && !others.isEmpty() && !Collections.disjoint(lineage.originsOf(own, job), lineage.originsOf(others, job));
+    return !own.isEmpty()
+        && !others.isEmpty()
+        && !Collections.disjoint(lineage.originsOf(own, job), lineage.originsOf(others, job));
   }
 
   /** Waiting for work that waits for the consumer would never end. */
@@ -238,18 +278,24 @@ public final class Readiness {
     JobDatasets keys = producer.schedule().datasets();
     return producer.name().equals(consumer)
         || producer.schedule().after().jobs().contains(consumer)
-        || comesFromConsumer(Stream.concat(keys.trigger().datasets().stream(), keys.after().stream()).toList());
+        || comesFromConsumer(
+            Stream.concat(keys.trigger().datasets().stream(), keys.after().stream()).toList());
   }
 
   private boolean waitsForConsumer(Hold hold) {
     Run run = state.runs().get(hold.run());
     return run != null
-        && comesFromConsumer(IntStream.range(0, run.tasks().size()).mapToObj(task -> DatasetWaits.awaited(run, task)).flatMap(Optional::stream).toList());
+        && comesFromConsumer(
+            IntStream.range(0, run.tasks().size())
+                .mapToObj(task -> DatasetWaits.awaited(run, task))
+                .flatMap(Optional::stream)
+                .toList());
   }
 
   private boolean comesFromConsumer(List<String> datasets) {
     return lineage.upstreamOf(datasets, "").contains(consumer)
-        || datasets.stream().anyMatch(name -> !state.datasets().holds().ofRun(ownRun, name).isEmpty());
+        || datasets.stream()
+            .anyMatch(name -> !state.datasets().holds().ofRun(ownRun, name).isEmpty());
   }
 
   /**
@@ -266,10 +312,15 @@ public final class Readiness {
         .flatMap(entry -> entry.pending().updates().stream())
         .map(update -> update.producer().run())
         .distinct()
-        .flatMap(run -> trigger.datasets().stream().flatMap(name -> holds.ofRun(run, name).stream()))
+        .flatMap(
+            run -> trigger.datasets().stream().flatMap(name -> holds.ofRun(run, name).stream()))
         .filter(hold -> hold.window() == null || window == null || window.overlaps(hold.window()))
-        .filter(hold -> !hold.hasFailed() || (window != null && state.datasets().coverage(hold.dataset()).covers(window)))
-        .filter(hold -> counts(hold, new Source(hold.dataset(), window, true), hold.dataset(), true))
+        .filter(
+            hold ->
+                !hold.hasFailed()
+                    || (window != null && state.datasets().coverage(hold.dataset()).covers(window)))
+        .filter(
+            hold -> counts(hold, new Source(hold.dataset(), window, true), hold.dataset(), true))
         .limit(1)
         .map(hold -> blocker(hold, hold.dataset(), window))
         .toList();
@@ -281,27 +332,53 @@ public final class Readiness {
       return backfill ? Optional.empty() : ofPreviousRun();
     }
     Optional<Hold> hold =
-        first(state.datasets().holds().onWholeJob(job).filter(each -> needed.needs(Objects.requireNonNull(each.window()).tick())));
+        first(
+            state
+                .datasets()
+                .holds()
+                .onWholeJob(job)
+                .filter(each -> needed.needs(Objects.requireNonNull(each.window()).tick())));
     Optional<String> gap = state.plans().lacks(job, needed);
     return hold.filter(each -> gap.isPresent() || each.phase() != Hold.Phase.FAILED_EARLY)
         .map(each -> blocker(each, "", null))
         .or(() -> gap.map(text -> new Blocker(Blocker.Kind.NO_DATA, "", job, 0, text)))
-        .or(() -> state.backfills().lacks(job, needed, backfill ? 0 : Long.MAX_VALUE).map(text -> new Blocker(Blocker.Kind.PENDING, "", job, 0, text)));
+        .or(
+            () ->
+                state
+                    .backfills()
+                    .lacks(job, needed, backfill ? 0 : Long.MAX_VALUE)
+                    .map(text -> new Blocker(Blocker.Kind.PENDING, "", job, 0, text)));
   }
 
   private Optional<Blocker> ofPreviousRun() {
     Plan plan = state.plans().get(consumer).orElseThrow();
     boolean failed = !state.plans().lastLives(plan);
     return plan.lacksLast(state.level())
-        .map(text -> new Blocker(failed ? Blocker.Kind.FAILED : Blocker.Kind.NO_DATA, "", consumer, plan.lastRun(), text));
+        .map(
+            text ->
+                new Blocker(
+                    failed ? Blocker.Kind.FAILED : Blocker.Kind.NO_DATA,
+                    "",
+                    consumer,
+                    plan.lastRun(),
+                    text));
   }
 
   private static Blocker blocker(Hold hold, String input, @Nullable DataWindow window) {
     String detail =
         input.isEmpty()
-            ? "r%d of %s for %s".formatted(hold.run(), hold.job(), Instant.ofEpochMilli(Objects.requireNonNull(hold.window()).tick().timeMs()))
+            ? "r%d of %s for %s"
+                .formatted(
+                    hold.run(),
+                    hold.job(),
+                    Instant.ofEpochMilli(Objects.requireNonNull(hold.window()).tick().timeMs()))
             : describe(input, window);
-    return new Blocker(hold.hasFailed() ? Blocker.Kind.FAILED : Blocker.Kind.ACTIVE, input, hold.job(), hold.run(), detail);
+    return new Blocker(
+        hold.hasFailed() ? Blocker.Kind.FAILED : Blocker.Kind.ACTIVE,
+        input,
+        hold.job(),
+        hold.run(),
+        detail);
   }
 
   private static String describe(String dataset, @Nullable DataWindow window) {

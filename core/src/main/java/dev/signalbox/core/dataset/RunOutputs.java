@@ -1,23 +1,24 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.Action;
-import java.util.stream.Collectors;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.DatasetEdge;
-import java.util.stream.IntStream;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Upstream;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import dev.signalbox.core.job.Repeat;
-import dev.signalbox.core.run.Run;
 import java.util.Set;
-import java.util.stream.Stream;
-import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.run.TaskState;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import dev.signalbox.core.run.Upstream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /** Predicts which datasets the tasks of a run write, and for which windows. */
 final class RunOutputs {
   private final DatasetView state;
@@ -36,12 +37,15 @@ final class RunOutputs {
   /** Those that the task is known to write, and those that it may announce. */
   Stream<String> possible(int task) {
     TaskSpec spec = run.taskSpec(task);
-    // A task that repeats is a stream of announcements, and its consumers must not wait for its end.
+    // A task that repeats is a stream of announcements, and its consumers must not wait for its
+    // end.
     boolean announces = spec.action() instanceof Action.Program && !repeats(task);
     return announces ? Stream.concat(known(task), reported(task).stream()) : known(task);
   }
 
-  /** Those that the task declares, its tables, and the outputs of a job that it has yet to start. */
+  /**
+   * Those that the task declares, its tables, and the outputs of a job that it has yet to start.
+   */
   Stream<String> known(int task) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> own = TaskDatasets.produces(run, task);
@@ -52,7 +56,8 @@ final class RunOutputs {
   }
 
   boolean repeats(int task) {
-    return !run.taskSpec(task).get(TaskOption.REPEAT).equals(Repeat.NONE) || run.taskSpec(task).isRound();
+    return !run.taskSpec(task).get(TaskOption.REPEAT).equals(Repeat.NONE)
+        || run.taskSpec(task).isRound();
   }
 
   /** What earlier runs of the task's job have reported, if a job waits for it. */
@@ -73,7 +78,8 @@ final class RunOutputs {
   /** Whether a retry of the run would not have to run the task. */
   boolean isDone(int task) {
     TaskState now = run.task(task).state();
-    return now == TaskState.SUCCEEDED || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
+    return now == TaskState.SUCCEEDED
+        || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
   }
 
   /** Whether the task writes what the hold is about. */
@@ -87,6 +93,10 @@ final class RunOutputs {
     int count = run.tasks().size();
     return IntStream.rangeClosed(1, count)
         .map(offset -> (after + offset) % count)
-        .anyMatch(task -> run.task(task).state() != TaskState.SUCCEEDED && writes(task, hold, surely) && !isDone(task));
+        .anyMatch(
+            task ->
+                run.task(task).state() != TaskState.SUCCEEDED
+                    && writes(task, hold, surely)
+                    && !isDone(task));
   }
 }

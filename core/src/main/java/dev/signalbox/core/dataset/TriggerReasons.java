@@ -1,14 +1,15 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.registry.DatasetCondition;
+import dev.signalbox.core.registry.RegisteredJob;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import dev.signalbox.core.registry.RegisteredJob;
 import java.util.Set;
-import dev.signalbox.core.machine.StateView;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+
 /** Explains why a job's trigger has not started a run. Callers need the state's lock. */
 public final class TriggerReasons {
   private static final int WINDOWS_MAX = 10;
@@ -34,7 +35,10 @@ public final class TriggerReasons {
     int examined = 0;
     for (; examined < latest.size() && shown.size() < WINDOWS_MAX; examined++) {
       Inbox.Entry entry = latest.get(examined);
-      shown.add(entry.window() == null ? Match.withoutWindow(job, inbox).orElseThrow() : Match.of(state, job, entry));
+      shown.add(
+          entry.window() == null
+              ? Match.withoutWindow(job, inbox).orElseThrow()
+              : Match.of(state, job, entry));
     }
     if (shown.isEmpty() && !trigger.isNone()) {
       shown.add(new Match(null, trigger, trigger.datasets()));
@@ -48,7 +52,8 @@ public final class TriggerReasons {
       }
     }
     if (examined < latest.size()) {
-      reasons.add("also has " + (latest.size() - examined) + " earlier pending windows of its datasets");
+      reasons.add(
+          "also has " + (latest.size() - examined) + " earlier pending windows of its datasets");
     }
     if (!inbox.notice().isEmpty()) {
       reasons.add(inbox.notice());
@@ -59,12 +64,20 @@ public final class TriggerReasons {
   /** The first input that the job's pending updates wait for. */
   public Optional<String> first() {
     Stream<Match> windows =
-        inbox.entries().all().withWindow().limit(WINDOWS_MAX).map(entry -> Match.of(state, job, entry));
-    return Stream.concat(Match.withoutWindow(job, inbox).stream(), windows).flatMap(this::waits).findFirst();
+        inbox
+            .entries()
+            .all()
+            .withWindow()
+            .limit(WINDOWS_MAX)
+            .map(entry -> Match.of(state, job, entry));
+    return Stream.concat(Match.withoutWindow(job, inbox).stream(), windows)
+        .flatMap(this::waits)
+        .findFirst();
   }
 
   private Stream<String> waits(Match match) {
-    return Readiness.ofMatch(state, job, match).stream().map(each -> each.advise(job.name(), state.lineage(), visible));
+    return Readiness.ofMatch(state, job, match).stream()
+        .map(each -> each.advise(job.name(), state.lineage(), visible));
   }
 
   private String obstacle(Match match) {
@@ -83,6 +96,10 @@ public final class TriggerReasons {
     }
     return state.liveRuns() >= StateView.LIVE_RUNS_MAX
         ? "room below the cluster's limit of live runs"
-        : state.lines().quotas().lacksForRun(job.name()).orElse("room in its queue " + job.spec().queue());
+        : state
+            .lines()
+            .quotas()
+            .lacksForRun(job.name())
+            .orElse("room in its queue " + job.spec().queue());
   }
 }

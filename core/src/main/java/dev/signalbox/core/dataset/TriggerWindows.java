@@ -1,25 +1,28 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
+import dev.signalbox.core.schedule.Tick;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.registry.Schedule;
-import java.util.stream.Stream;
-import dev.signalbox.core.schedule.Tick;
-import java.util.stream.LongStream;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
 /** The windows for which a job without a schedule can be run or backfilled. */
 public final class TriggerWindows {
   private TriggerWindows() {}
 
   /** Whether the job gets its windows from its datasets. */
   public static boolean applyTo(Schedule schedule) {
-    return schedule.isNone() && !schedule.datasets().trigger().isNone() && schedule.datasets().byWindow();
+    return schedule.isNone()
+        && !schedule.datasets().trigger().isNone()
+        && schedule.datasets().byWindow();
   }
 
   /** The schedules that lead to the job's datasets. Any thread may call this. */
@@ -35,22 +38,44 @@ public final class TriggerWindows {
    * The windows that the trigger would give its runs, by their scheduled times. Any thread may call
    * this.
    *
-   * @param planned the times of the {@link #sources} in the range, which add the windows without data
+   * @param planned the times of the {@link #sources} in the range, which add the windows without
+   *     data
    */
-  public static List<Tick> between(Datasets datasets, RegisteredJob job, BackfillRange range, List<Tick> planned) {
-    List<Coverage> inputs = job.schedule().datasets().trigger().datasets().stream().map(datasets::coverage).toList();
-    List<DataWindow> expected = planned.stream().flatMap(tick -> DataWindow.of(tick).stream()).toList();
+  public static List<Tick> between(
+      Datasets datasets, RegisteredJob job, BackfillRange range, List<Tick> planned) {
+    List<Coverage> inputs =
+        job.schedule().datasets().trigger().datasets().stream().map(datasets::coverage).toList();
+    List<DataWindow> expected =
+        planned.stream().flatMap(tick -> DataWindow.of(tick).stream()).toList();
     Stream<DataWindow> usual =
-        inputs.stream().flatMap(input -> input.series().stream().max(Comparator.comparingLong(Coverage.Series::count)).stream()).map(Coverage.Series::first);
+        inputs.stream()
+            .flatMap(
+                input ->
+                    input.series().stream()
+                        .max(Comparator.comparingLong(Coverage.Series::count))
+                        .stream())
+            .map(Coverage.Series::first);
     boolean allKnown = inputs.stream().noneMatch(input -> input.series().isEmpty());
-    long longestMs = Stream.concat(usual, allKnown ? Stream.empty() : expected.stream()).mapToLong(DataWindow::lengthMs).max().orElse(0);
+    long longestMs =
+        Stream.concat(usual, allKnown ? Stream.empty() : expected.stream())
+            .mapToLong(DataWindow::lengthMs)
+            .max()
+            .orElse(0);
     // Months and days differ a little in length, and the windows after a weekend are longer.
     Predicate<DataWindow> longEnough = window -> 4 * window.lengthMs() > 3 * longestMs;
     Stream<DataWindow> known =
-        inputs.stream().flatMap(input -> input.series().stream()).filter(series -> longEnough.test(series.first())).flatMap(series -> within(series, range));
+        inputs.stream()
+            .flatMap(input -> input.series().stream())
+            .filter(series -> longEnough.test(series.first()))
+            .flatMap(series -> within(series, range));
     Map<DataWindow.Range, DataWindow> distinct = new LinkedHashMap<>();
     Stream.concat(known, expected.stream().filter(longEnough))
-        .forEach(window -> distinct.merge(window.range(window.unitMs()), window, BinaryOperator.minBy(DataWindow.PREFERRED)));
+        .forEach(
+            window ->
+                distinct.merge(
+                    window.range(window.unitMs()),
+                    window,
+                    BinaryOperator.minBy(DataWindow.PREFERRED)));
     Coverage earlier = datasets.inbox(job.name()).runs().windows();
     return distinct.values().stream()
         .map(window -> inputs.size() > 1 ? earlier.align(window) : window)
@@ -62,7 +87,11 @@ public final class TriggerWindows {
   private static Stream<DataWindow> within(Coverage.Series series, BackfillRange range) {
     DataWindow first = series.first();
     long from = Math.max(0, Math.ceilDiv(range.fromMs() - first.tick().timeMs(), first.lengthMs()));
-    long to = Math.min(series.count() - 1, Math.floorDiv(range.toMs() - first.tick().timeMs(), first.lengthMs()));
-    return LongStream.rangeClosed(from, Math.min(to, from + BackfillOrder.TICKS_MAX)).mapToObj(first::shifted);
+    long to =
+        Math.min(
+            series.count() - 1,
+            Math.floorDiv(range.toMs() - first.tick().timeMs(), first.lengthMs()));
+    return LongStream.rangeClosed(from, Math.min(to, from + BackfillOrder.TICKS_MAX))
+        .mapToObj(first::shifted);
   }
 }

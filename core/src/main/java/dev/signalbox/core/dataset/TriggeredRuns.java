@@ -1,12 +1,13 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a job remembers of the runs that its trigger has started.
  *

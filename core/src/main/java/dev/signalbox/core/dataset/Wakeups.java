@@ -1,30 +1,30 @@
 package dev.signalbox.core.dataset;
 
-import java.util.ArrayList;
-import dev.signalbox.core.schedule.Backfill;
-import dev.signalbox.core.run.Cause;
-import java.util.Collection;
-import dev.signalbox.core.registry.DatasetEdge;
-import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.RegistryEvent;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.schedule.Tick;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.registry.RegistryEvent;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.schedule.ScheduleEvent;
 import java.util.Set;
-import dev.signalbox.core.machine.Step;
-import java.util.stream.Stream;
-import dev.signalbox.core.run.TaskRef;
-import dev.signalbox.core.schedule.Tick;
 import java.util.TreeSet;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what one command has changed, and then checks the waits that this can end. It runs last,
@@ -85,9 +85,11 @@ public final class Wakeups {
       case ScheduleEvent.BackfillRan e -> {
         Backfill backfill = state.backfills().get(e.backfill()).orElseThrow();
         scheduledJobs.add(backfill.job());
-        workChanged(backfill.job(), Change.of(backfill.next().flatMap(DataWindow::of).orElse(null), false));
+        workChanged(
+            backfill.job(), Change.of(backfill.next().flatMap(DataWindow::of).orElse(null), false));
       }
-      case ScheduleEvent.BackfillChanged e -> state.backfills().get(e.backfill()).map(Backfill::job).ifPresent(this::jobChanged);
+      case ScheduleEvent.BackfillChanged e ->
+          state.backfills().get(e.backfill()).map(Backfill::job).ifPresent(this::jobChanged);
       case RegistryEvent.JobsChanged e -> {
         e.jobs().forEach(job -> jobChanged(job.name()));
         e.gone().forEach(this::jobChanged);
@@ -99,7 +101,9 @@ public final class Wakeups {
   private void before(DatasetsChanged change) {
     switch (change.record()) {
       case Hold hold -> {
-        if (change.removed() || hold.hasFailed() || (hold.phase() == Hold.Phase.RUNNING && hold.sinceUpdate() < 0)) {
+        if (change.removed()
+            || hold.hasFailed()
+            || (hold.phase() == Hold.Phase.RUNNING && hold.sinceUpdate() < 0)) {
           changed(hold, hold.hasFailed() && !change.removed());
         }
       }
@@ -108,9 +112,11 @@ public final class Wakeups {
         changed(List.of(dataset.name()), Change.of(window, false));
       }
       case OffTimes times -> {
-        List<DataWindow> old = state.datasets().offTimes(times.name()).map(OffTimes::spans).orElse(List.of());
+        List<DataWindow> old =
+            state.datasets().offTimes(times.name()).map(OffTimes::spans).orElse(List.of());
         boolean same = !change.removed() && old.equals(times.spans());
-        workChanged(times.name(), same ? new Change(new DataWindow.Range(0, 0), false) : Change.ANYTHING);
+        workChanged(
+            times.name(), same ? new Change(new DataWindow.Range(0, 0), false) : Change.ANYTHING);
       }
       case ReportedUse use -> jobChanged(use.name());
       case Inbox inbox -> {
@@ -137,7 +143,8 @@ public final class Wakeups {
 
   private void jobChanged(String job) {
     workChanged(job, Change.ANYTHING);
-    if (state.plans().get(job).filter(Plan::waits).isPresent() || !state.backfills().live().isEmpty()) {
+    if (state.plans().get(job).filter(Plan::waits).isPresent()
+        || !state.backfills().live().isEmpty()) {
       scheduledJobs.add(job);
     }
     scheduledJobs.addAll(state.plans().followersOf(job));
@@ -210,7 +217,8 @@ public final class Wakeups {
     }
     // The rule widens a window on its way upstream, so a change can concern its neighbors here.
     long marginMs = triggered.isEmpty() ? 0 : 2 * longestWindowMs(state.datasets(), datasets);
-    var times = new DataWindow.Range(change.times().from() - marginMs, change.times().to() + marginMs);
+    var times =
+        new DataWindow.Range(change.times().from() - marginMs, change.times().to() + marginMs);
     for (String job : triggered) {
       Inbox inbox = state.datasets().inbox(job);
       Inbox woken =
@@ -243,12 +251,14 @@ public final class Wakeups {
               List<Blocker> blockers = Readiness.ofTick(state, job, tick, false);
               BlockedWaits.alert(step, job.name(), blockers);
               Plan plan = state.plans().get(job.name()).orElseThrow();
-              if (plan.waiting().held() && (blockers.isEmpty() || state.plans().lacks(plan).isPresent())) {
+              if (plan.waiting().held()
+                  && (blockers.isEmpty() || state.plans().lacks(plan).isPresent())) {
                 step.emit(new ScheduleEvent.TickHeld(job.name(), false));
               }
             });
     for (Backfill backfill : BlockedWaits.waitingBackfills(state, job.name())) {
-      BlockedWaits.alert(step, job.name(), Readiness.ofTick(state, job, backfill.next().orElseThrow(), true));
+      BlockedWaits.alert(
+          step, job.name(), Readiness.ofTick(state, job, backfill.next().orElseThrow(), true));
     }
   }
 }

@@ -1,11 +1,12 @@
 package dev.signalbox.core.dataset;
 
-import java.util.Comparator;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.signalbox.core.collect.SortedTree;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** An immutable set whose items can be found by their windows. An item may have no window. */
 final class WindowIndex<T> {
   /** Two windows that overlap by their local dates are closer than this. */

@@ -49,7 +49,11 @@ public final class ActionCodec {
       case Action.Sql sql -> writeSql(sql, out);
       case Action.Copy copy -> writeSql(copy.sql(), out);
       case Action.Checks own ->
-          out.uses(Feature.CHECKS).u8(CHECKS).string(own.datasource()).string(own.setup()).list(own.checks(), Check::write);
+          out.uses(Feature.CHECKS)
+              .u8(CHECKS)
+              .string(own.datasource())
+              .string(own.setup())
+              .list(own.checks(), Check::write);
       case Action.Fake(String script) -> out.u8(FAKE).string(script);
       case Action.NestedJob job -> writeJob(job, out);
       case Action.DetachedJob job -> writeJob(new Action.NestedJob(job.name(), job.params()), out);

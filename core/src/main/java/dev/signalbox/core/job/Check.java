@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+
 /**
  * A condition on a table that a task has written.
  *
@@ -14,7 +15,8 @@ import java.util.TreeSet;
  * @param where a SQL condition that selects the rows; empty for all
  * @param warning whether a failure is only reported
  */
-public record Check(String name, String table, String dataset, Rule rule, String where, boolean warning) {
+public record Check(
+    String name, String table, String dataset, Rule rule, String where, boolean warning) {
   /** Of one task. */
   public static final int COUNT_MAX = 50;
 
@@ -41,9 +43,12 @@ public record Check(String name, String table, String dataset, Rule rule, String
     String rows = count + (count == 1 ? " row" : " rows");
     return switch (rule) {
       case Rows(long min, long _) when count < min -> Optional.of(rows + ", fewer than " + min);
-      case Rows(long _, long max) -> Optional.of(rows + ", more than " + max).filter(_ -> count > max);
+      case Rows(long _, long max) ->
+          Optional.of(rows + ", more than " + max).filter(_ -> count > max);
       case NotNull _ -> Optional.of(rows + " with NULL").filter(_ -> count > 0);
-      case Unique _ -> Optional.of(count + (count == 1 ? " repeated value" : " repeated values")).filter(_ -> count > 0);
+      case Unique _ ->
+          Optional.of(count + (count == 1 ? " repeated value" : " repeated values"))
+              .filter(_ -> count > 0);
       case Query _ -> Optional.of("its query returns " + rows).filter(_ -> count > 0);
     };
   }
@@ -55,10 +60,14 @@ public record Check(String name, String table, String dataset, Rule rule, String
     for (int i = 0; i < checks.size(); i++) {
       Check check = checks.get(i);
       if (tables.add(check.table)) {
-        sql.append("SELECT checked.*, 0 AS %s%d FROM %s checked WHERE 1 = 0;\n".formatted(COLUMNS_OUTPUT, i, check.table));
+        sql.append(
+            "SELECT checked.*, 0 AS %s%d FROM %s checked WHERE 1 = 0;\n"
+                .formatted(COLUMNS_OUTPUT, i, check.table));
       }
       String label = check.name.replaceAll("[^\\w ,.-]", "");
-      sql.append("SELECT '%s' AS check_name, count(*) AS %s%d FROM %s;\n".formatted(label, COUNT_OUTPUT, i, check.countedRows()));
+      sql.append(
+          "SELECT '%s' AS check_name, count(*) AS %s%d FROM %s;\n"
+              .formatted(label, COUNT_OUTPUT, i, check.countedRows()));
     }
     return sql.toString();
   }
@@ -68,10 +77,12 @@ public record Check(String name, String table, String dataset, Rule rule, String
     String selected = table + " WHERE (" + (where.isEmpty() ? "1 = 1" : where + "\n") + ")";
     return switch (rule) {
       case Rows _ -> selected;
-      case NotNull(List<String> columns) -> selected + " AND (" + String.join(" IS NULL OR ", columns) + " IS NULL)";
+      case NotNull(List<String> columns) ->
+          selected + " AND (" + String.join(" IS NULL OR ", columns) + " IS NULL)";
       case Unique(List<String> columns) ->
           "(SELECT count(*) AS copies FROM %s AND %s IS NOT NULL GROUP BY %s HAVING count(*) > 1) repeated"
-              .formatted(selected, String.join(" IS NOT NULL AND ", columns), String.join(", ", columns));
+              .formatted(
+                  selected, String.join(" IS NOT NULL AND ", columns), String.join(", ", columns));
       case Query(String sql) -> "(\n" + sql.strip().replaceFirst(";$", "") + "\n) violations";
     };
   }

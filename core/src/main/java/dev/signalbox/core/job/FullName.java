@@ -1,6 +1,7 @@
 package dev.signalbox.core.job;
 
 import java.util.function.Predicate;
+
 /**
  * The name by which all of the cluster knows a job or a queue: {@code team-a/nightly}, and {@code
  * nightly} alone if it belongs to the namespace {@code default}. So each has one name only, and

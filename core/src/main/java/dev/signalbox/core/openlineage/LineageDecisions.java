@@ -1,10 +1,10 @@
 package dev.signalbox.core.openlineage;
 
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetEdge;

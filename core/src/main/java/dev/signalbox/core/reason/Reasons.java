@@ -256,7 +256,8 @@ public final class Reasons {
       case Action.Probe probe ->
           "waits for %s; %s checks every %s and writes the results to the task's log"
               .formatted(wait.subject(), worker, Spans.text(probe.everyMs()));
-      default -> DatasetWaits.describe(state, run, task, visible).orElse("waits for " + wait.subject());
+      default ->
+          DatasetWaits.describe(state, run, task, visible).orElse("waits for " + wait.subject());
     };
   }
 

@@ -30,7 +30,8 @@ public enum AlertEvent {
   /** Whether a subscription includes this event. Failures imply the others that need a person. */
   public boolean isIn(List<AlertEvent> subscribed) {
     return subscribed.contains(this)
-        || (List.of(APPROVAL, STALE, BLOCKED, CHECK).contains(this) && subscribed.contains(FAILURE));
+        || (List.of(APPROVAL, STALE, BLOCKED, CHECK).contains(this)
+            && subscribed.contains(FAILURE));
   }
 
   /** The feature that has added the event, if level 2 did not have it. */

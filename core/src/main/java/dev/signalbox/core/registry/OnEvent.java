@@ -1,9 +1,5 @@
 package dev.signalbox.core.registry;
 
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
@@ -16,7 +12,11 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

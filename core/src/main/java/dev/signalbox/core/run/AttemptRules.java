@@ -96,7 +96,10 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     int tries = Adoption.tries(run.task(task));
     boolean retries =
-        tries < spec.attemptsMax() && hasRoom() && !codes.noRetry().contains(exitCode) && !hasFailedCheck(spec, outcome);
+        tries < spec.attemptsMax()
+            && hasRoom()
+            && !codes.noRetry().contains(exitCode)
+            && !hasFailedCheck(spec, outcome);
     if (retries
         && context.level().has(Feature.COMMITTED_SQL)
         && CommittedSql.lostItsRows(spec, outcome)) {
@@ -118,7 +121,9 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   }
 
   private static boolean explainsSuccess(TaskSpec spec) {
-    return spec.isApproval() || spec.action() instanceof Action.Checks || spec.action() instanceof Action.DatasetWait;
+    return spec.isApproval()
+        || spec.action() instanceof Action.Checks
+        || spec.action() instanceof Action.DatasetWait;
   }
 
   /** The queries have run without an error, so another attempt would find the same rows. */

@@ -1,7 +1,8 @@
 package dev.signalbox.core.run;
 
-import java.util.stream.IntStream;
 import dev.signalbox.core.job.TaskOption;
+import java.util.stream.IntStream;
+
 /** Recognizes the scheduled runs that only looked for events to send, and found none. */
 public final class Polls {
   /** The output in which a task records how many runs its events have started. Absent for none. */
@@ -25,6 +26,10 @@ public final class Polls {
 
   private static boolean hasDoneNothing(Run run, int task) {
     return run.task(task).attempts().stream()
-        .allMatch(attempt -> sends(run, task) && attempt.state() == AttemptState.SUCCEEDED && !attempt.values().has(STARTED_OUTPUT));
+        .allMatch(
+            attempt ->
+                sends(run, task)
+                    && attempt.state() == AttemptState.SUCCEEDED
+                    && !attempt.values().has(STARTED_OUTPUT));
   }
 }

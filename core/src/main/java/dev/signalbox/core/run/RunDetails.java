@@ -128,7 +128,9 @@ public record RunDetails(
                 List.of(map.getOrDefault("dataset.causes", "").split(" ", -1))),
         map.containsKey("dataset.triggers"),
         map.containsKey("dataset.backfill"),
-        produces == null ? null : new Delegated(List.of(produces.split(" ", -1)), withPrefix(DELEGATED_PARAM, map)),
+        produces == null
+            ? null
+            : new Delegated(List.of(produces.split(" ", -1)), withPrefix(DELEGATED_PARAM, map)),
         withPrefix(APPEND, map),
         zone,
         Carryover.NONE);
@@ -165,7 +167,18 @@ public record RunDetails(
 
     private RunDetails build() {
       return new RunDetails(
-          kind, trigger, latest, time, commit, updates, startsDownstream, afterBackfill, delegated, appends, zone, carryover);
+          kind,
+          trigger,
+          latest,
+          time,
+          commit,
+          updates,
+          startsDownstream,
+          afterBackfill,
+          delegated,
+          appends,
+          zone,
+          carryover);
     }
   }
 }

@@ -1,6 +1,5 @@
 package dev.signalbox.core.run;
 
-import java.util.TreeMap;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Records how a run was started in its {@link RunDetails}, and gives tasks {@code run.NAME}. */
@@ -55,7 +55,9 @@ public final class RunMetadata {
 
   /** Warns in a run that starts although it still waits for this. */
   public static Submission released(Submission run, Optional<String> wait) {
-    return wait.map(text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text))))).orElse(run);
+    return wait.map(
+            text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text)))))
+        .orElse(run);
   }
 
   public static String releaseWarning(String wait) {

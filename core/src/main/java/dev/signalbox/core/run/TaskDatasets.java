@@ -1,16 +1,16 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
-import java.util.stream.IntStream;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Decides when a task's end updates the datasets that it produces. */

@@ -1,8 +1,7 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.job.FullName;
-import java.util.function.Predicate;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
@@ -20,6 +19,7 @@ import dev.signalbox.core.run.Submission;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Starts runs for past ticks. As with schedules, one log entry both consumes a tick and starts its
@@ -103,7 +103,11 @@ public final class BackfillDecisions {
               .jobs()
               .get(other.job())
               .map(RegisteredJob::schedule)
-              .map(own -> own.isNone() && step.state().level().has(Feature.READINESS) ? own.datasets().trigger().datasets() : own.datasets().after())
+              .map(
+                  own ->
+                      own.isNone() && step.state().level().has(Feature.READINESS)
+                          ? own.datasets().trigger().datasets()
+                          : own.datasets().after())
               .orElse(List.of());
       if (step.state().jobs().needs(other.job()).contains(cancelled.job())
           || step.state().sourcesOf(datasets).contains(cancelled.job())) {
@@ -127,9 +131,14 @@ public final class BackfillDecisions {
     beginNext(step, number, true);
   }
 
-  private static boolean beginNext(Step<? extends ScheduleView> step, long number, boolean released) {
+  private static boolean beginNext(
+      Step<? extends ScheduleView> step, long number, boolean released) {
     ScheduleView state = step.state();
-    Optional<Backfill> found = state.backfills().get(number).filter(each -> released ? each.next().isPresent() : mayGoOn(state, each));
+    Optional<Backfill> found =
+        state
+            .backfills()
+            .get(number)
+            .filter(each -> released ? each.next().isPresent() : mayGoOn(state, each));
     if (found.isEmpty() || state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
       return false;
     }
@@ -153,7 +162,9 @@ public final class BackfillDecisions {
             new Origin(job.latest().number(), null, number)
                 .withStartedBy(backfill.order().startedBy()));
     if (released || backfill.order().ignoresInputs()) {
-      submission = RunMetadata.released(submission, state.waitOf(backfill, FullName.sameNamespace(job.name()), false));
+      submission =
+          RunMetadata.released(
+              submission, state.waitOf(backfill, FullName.sameNamespace(job.name()), false));
     }
     step.submit(
         backfill.order().triggers() ? RunMetadata.triggering(submission) : submission,
@@ -173,12 +184,15 @@ public final class BackfillDecisions {
   }
 
   /** Describes what the backfill's next run waits for. The text names only the visible jobs. */
-  public static Optional<String> waitsFor(ScheduleView state, Backfill backfill, Predicate<String> visible) {
+  public static Optional<String> waitsFor(
+      ScheduleView state, Backfill backfill, Predicate<String> visible) {
     Tick tick = backfill.next().orElse(null);
     if (tick == null) {
       return Optional.empty();
     }
-    return (backfill.order().ignoresInputs() ? Optional.<String>empty() : state.waitOf(backfill, visible, true))
+    return (backfill.order().ignoresInputs()
+            ? Optional.<String>empty()
+            : state.waitOf(backfill, visible, true))
         .or(
             () ->
                 state

@@ -68,11 +68,13 @@ public record BackfillOrder(
   }
 
   public BackfillOrder withTriggers() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, true, ignoresInputs);
+    return new BackfillOrder(
+        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, true, ignoresInputs);
   }
 
   public BackfillOrder ignoringInputs() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true);
+    return new BackfillOrder(
+        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true);
   }
 
   BackfillOrder withoutTicks() {

@@ -8,7 +8,8 @@ import java.util.Optional;
 public record BackfillRange(long fromMs, long toMs) {
   /** What is wrong with it, for people; empty if it can be. */
   public Optional<String> problem(Schedule schedule, long nowMs) {
-    if (schedule.isNone() && (schedule.datasets().trigger().isNone() || !schedule.datasets().byWindow())) {
+    if (schedule.isNone()
+        && (schedule.datasets().trigger().isNone() || !schedule.datasets().byWindow())) {
       return Optional.of("the job has no schedule, so it has no past times to backfill");
     }
     if (toMs < fromMs) {

@@ -1,7 +1,5 @@
 package dev.signalbox.core.schedule;
 
-import java.util.function.Function;
-import java.util.Set;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -15,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

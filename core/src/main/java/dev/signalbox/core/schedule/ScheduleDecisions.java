@@ -1,7 +1,6 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.job.FullName;
-import java.util.function.Predicate;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
@@ -18,6 +17,7 @@ import dev.signalbox.core.submission.JobLimits;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.value.TimeZoneRules;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -90,7 +90,8 @@ public final class ScheduleDecisions {
   }
 
   /** What keeps a job's schedule from starting runs on time, including a quota. */
-  public static Delay delay(ScheduleView state, String job, long clockMs, Predicate<String> visible) {
+  public static Delay delay(
+      ScheduleView state, String job, long clockMs, Predicate<String> visible) {
     Delay delay = state.plans().delay(job, clockMs, plan -> state.waitOf(plan, visible, true));
     boolean waits =
         state.plans().get(job).filter(plan -> plan.waits() && !plan.paused()).isPresent();
@@ -118,14 +119,17 @@ public final class ScheduleDecisions {
   }
 
   /** Starts the next tick's run. If there is no capacity for the run, the tick stays due. */
-  private static boolean run(Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
+  private static boolean run(
+      Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
     ScheduleView state = step.state();
     if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().lastLives(plan)) {
       return false;
     }
     Optional<String> lack = state.waitOf(plan, FullName.sameNamespace(plan.job()), false);
     long timeoutMs = plan.schedule().after().timeoutMs();
-    if (lack.isPresent() && !released && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
+    if (lack.isPresent()
+        && !released
+        && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
       markWaiting(step, plan, job, lack.get());
       // Plans itself notices when upstream schedules move on. Other inputs report their changes.
       if (!plan.waiting().held() && state.plans().lacks(plan).isEmpty()) {
@@ -157,7 +161,8 @@ public final class ScheduleDecisions {
     }
     RunId id =
         step.submit(
-            released ? RunMetadata.released(submission, lack) : submission, run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
+            released ? RunMetadata.released(submission, lack) : submission,
+            run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
     lack.map(what -> timedOut(state, timeoutMs) + what)
         .or(() -> tooEarly(state, plan))
         .filter(_ -> !released && state.run(id).isPresent())

@@ -1,10 +1,10 @@
 package dev.signalbox.core.schedule;
 
-import java.util.function.Predicate;
 import dev.signalbox.core.submission.SubmissionView;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The part of the state that this package reads. */
 public interface ScheduleView extends SubmissionView {

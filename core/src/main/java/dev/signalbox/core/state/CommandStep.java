@@ -1,18 +1,16 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.dataset.Inspection;
-import dev.signalbox.core.dataset.Profile;
-import java.util.stream.Stream;
-import dev.signalbox.core.machine.ClusterEvent;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.dataset.HoldDecisions;
-import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.dataset.Wakeups;
 import dev.signalbox.core.access.Bindings;
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetDecisions;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.HoldDecisions;
+import dev.signalbox.core.dataset.Inspection;
+import dev.signalbox.core.dataset.Profile;
+import dev.signalbox.core.dataset.Wakeups;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
@@ -31,6 +29,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.ScheduleDecisions;
@@ -43,6 +42,7 @@ import dev.signalbox.core.validation.Variables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the events of one command, and lets each feature react to those of the others. */
@@ -98,7 +98,10 @@ final class CommandStep implements Step<State> {
   @Override
   public Run emit(RunEvent event) {
     events.add(new Event.OfRun(event));
-    int tasksBefore = event instanceof RunEvent.TasksMade ? state.run(event.run()).orElseThrow().tasks().size() : 0;
+    int tasksBefore =
+        event instanceof RunEvent.TasksMade
+            ? state.run(event.run()).orElseThrow().tasks().size()
+            : 0;
     Run run = state.evolve(event);
     Effect.of(event, run)
         .filter(_ -> !run.taskSpec(RunEvolution.taskOf(event)).startsRun())
@@ -107,8 +110,12 @@ final class CommandStep implements Step<State> {
       attemptEnded(run, end);
     }
     if (event instanceof RunEvent.TaskEnded end) {
-      List<String> updated = DatasetDecisions.taskEnded(this, run, end.task(), reportOf(run, end.task()));
-      LineageDecisions.updated(this, run, updated.stream().map(name -> TaskDatasets.fullName(run, end.task(), name)).toList());
+      List<String> updated =
+          DatasetDecisions.taskEnded(this, run, end.task(), reportOf(run, end.task()));
+      LineageDecisions.updated(
+          this,
+          run,
+          updated.stream().map(name -> TaskDatasets.fullName(run, end.task(), name)).toList());
     }
     if (run.state().terminal()) {
       LineageDecisions.updated(this, run, DatasetDecisions.produceDelegated(this, run));
@@ -127,7 +134,8 @@ final class CommandStep implements Step<State> {
   }
 
   private void attemptEnded(Run run, RunEvent.AttemptEnded end) {
-    TaskStateDecisions.after(state, run, end.task(), end.outcome()).forEach(next -> emit(new TaskStateStored(next)));
+    TaskStateDecisions.after(state, run, end.task(), end.outcome())
+        .forEach(next -> emit(new TaskStateStored(next)));
     DatasetReport own = reportOf(run, end.task());
     if (!own.observations().isEmpty()) {
       Profile.record(this, run, end.task(), own.observations());
@@ -162,8 +170,8 @@ final class CommandStep implements Step<State> {
   }
 
   /**
-   * Judges the checks of the attempt that is about to end, and notes its dataset report. The report's
-   * updates count only if the recorded outcome is a success.
+   * Judges the checks of the attempt that is about to end, and notes its dataset report. The
+   * report's updates count only if the recorded outcome is a success.
    */
   AttemptCommand.ReportEnded report(AttemptCommand.ReportEnded end) {
     reporter = end.key();
@@ -175,7 +183,10 @@ final class CommandStep implements Step<State> {
     }
     Inspection inspected = Inspection.of(run.taskSpec(task), end.outcome());
     if (!inspected.observations().isEmpty()) {
-      report = report.with(Stream.concat(report.observations().stream(), inspected.observations().stream()).toList());
+      report =
+          report.with(
+              Stream.concat(report.observations().stream(), inspected.observations().stream())
+                  .toList());
     }
     return end.with(inspected.outcome(), report);
   }

@@ -1,6 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.dataset.Level4Waits;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
@@ -12,6 +11,7 @@ import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.dataset.DatasetView;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.Level4Waits;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;

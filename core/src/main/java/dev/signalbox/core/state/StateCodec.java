@@ -1,6 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.dataset.DatasetCodec;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
@@ -12,6 +11,7 @@ import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.dataset.DatasetCodec;
 import dev.signalbox.core.dataset.DatasetRecord;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.job.Assets;

@@ -1,11 +1,11 @@
 package dev.signalbox.core.submission;
 
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;

@@ -1,22 +1,25 @@
 package dev.signalbox.core.submission;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.value.TypedValue;
 import java.util.List;
 import java.util.Map;
-import dev.signalbox.core.text.Quoting;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import dev.signalbox.core.value.TypedValue;
+import java.util.stream.Stream;
+
 /**
  * An event that a task sends by writing an output.
  *
  * @param id each job starts one run for an event with this id, as long as request ids are retained
  */
 public record TaskEvent(String event, String id, Map<String, String> fields) {
-  /** The output's name. A task may write it many times, so each value has this name with a suffix. */
+  /**
+   * The output's name. A task may write it many times, so each value has this name with a suffix.
+   */
   public static final String OUTPUT = "signalbox_event";
 
   private static final List<String> KEYS = List.of("event", "id", "fields");
@@ -32,7 +35,8 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
     }
     for (Map.Entry<String, String> field : fields.entrySet()) {
       if (!Bounds.isVariable(field.getKey()) || field.getValue().indexOf('\0') >= 0) {
-        throw new IllegalArgumentException(Quoting.quote(field.getKey()) + " is not a field name, or has a NUL character");
+        throw new IllegalArgumentException(
+            Quoting.quote(field.getKey()) + " is not a field name, or has a NUL character");
       }
     }
   }
@@ -43,7 +47,11 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
 
   /** The events among these outputs, in order. Throws like the constructor. */
   public static List<TaskEvent> in(Map<String, String> outputs) {
-    return new TreeMap<>(outputs).entrySet().stream().filter(output -> isOutput(output.getKey())).flatMap(output -> parse(output.getValue().strip(), 0)).toList();
+    return new TreeMap<>(outputs)
+        .entrySet().stream()
+            .filter(output -> isOutput(output.getKey()))
+            .flatMap(output -> parse(output.getValue().strip(), 0))
+            .toList();
   }
 
   /** The rows of a SQL result arrive joined by commas, or as a JSON array of strings. */
@@ -57,11 +65,16 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
         throw new IllegalArgumentException("an event has only the keys " + String.join(", ", KEYS));
       }
       String fields = members.getOrDefault("fields", "");
-      return Stream.of(new TaskEvent(members.getOrDefault("event", ""), members.getOrDefault("id", ""), fields.isEmpty() ? Map.of() : members(fields)));
+      return Stream.of(
+          new TaskEvent(
+              members.getOrDefault("event", ""),
+              members.getOrDefault("id", ""),
+              fields.isEmpty() ? Map.of() : members(fields)));
     }
     return JsonArray.items(text.startsWith("[") ? text : "[" + text + "]")
         .filter(_ -> depth < 3)
-        .orElseThrow(() -> new IllegalArgumentException("it is not a JSON object, or an array of those"))
+        .orElseThrow(
+            () -> new IllegalArgumentException("it is not a JSON object, or an array of those"))
         .stream()
         .flatMap(item -> parse(item.strip(), depth + 1));
   }
@@ -69,8 +82,11 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
   private static Map<String, String> members(String object) {
     Map<String, String> members =
         new TreeMap<>(
-            JsonArray.fields(object).filter(_ -> object.startsWith("{")).orElseThrow(() -> new IllegalArgumentException("\"fields\" must be an object")));
-    members.replaceAll((_, json) -> TypedValue.ofJson(json).isNullOrEmpty() ? "" : TypedValue.ofJson(json).text());
+            JsonArray.fields(object)
+                .filter(_ -> object.startsWith("{"))
+                .orElseThrow(() -> new IllegalArgumentException("\"fields\" must be an object")));
+    members.replaceAll(
+        (_, json) -> TypedValue.ofJson(json).isNullOrEmpty() ? "" : TypedValue.ofJson(json).text());
     return members;
   }
 

@@ -1,32 +1,33 @@
 package dev.signalbox.core.submission;
 
-import java.util.ArrayList;
-import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
-import java.util.List;
-import java.util.Map;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.OnEvent;
-import java.util.Optional;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Polls;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
-import java.nio.charset.StandardCharsets;
-import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.TaskDatasets;
-import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.Values;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * Starts the runs for a task's events, in the log entry that also stores its state. If one cannot
  * start, the attempt fails and stores no state, so the next attempt sends the events again. Their
@@ -37,7 +38,11 @@ public final class TaskEvents {
     private static final long serialVersionUID = 1;
 
     Unsendable(TaskEvent event, String why) {
-      super("event " + event.event() + " with id " + Quoting.quote(event.id()) + ": " + why, null, false, false);
+      super(
+          "event " + event.event() + " with id " + Quoting.quote(event.id()) + ": " + why,
+          null,
+          false,
+          false);
     }
   }
 
@@ -46,7 +51,12 @@ public final class TaskEvents {
   private TaskEvents() {}
 
   /** Returns the outcome to record: with the number of started runs, or a failure. */
-  public static Outcome send(Step<? extends SubmissionView> step, Run run, int task, List<TaskEvent> events, Outcome outcome) {
+  public static Outcome send(
+      Step<? extends SubmissionView> step,
+      Run run,
+      int task,
+      List<TaskEvent> events,
+      Outcome outcome) {
     if (events.isEmpty() || outcome.state() != AttemptState.SUCCEEDED) {
       return outcome;
     }
@@ -60,44 +70,61 @@ public final class TaskEvents {
       for (Start start : starts) {
         started += submit(step, start) ? 1 : 0;
       }
-      return started == 0 ? outcome : outcome.with(outcome.values().with(Values.of(Map.of(Polls.STARTED_OUTPUT, Integer.toString(started)))));
+      return started == 0
+          ? outcome
+          : outcome.with(
+              outcome
+                  .values()
+                  .with(Values.of(Map.of(Polls.STARTED_OUTPUT, Integer.toString(started)))));
     } catch (Unsendable e) {
       return Outcome.failed(ErrorCode.TASK_EVENT_FAILED, String.valueOf(e.getMessage()));
     }
   }
 
-  private static List<Start> startsOf(Step<? extends SubmissionView> step, Run run, int task, TaskEvent event) throws Unsendable {
+  private static List<Start> startsOf(
+      Step<? extends SubmissionView> step, Run run, int task, TaskEvent event) throws Unsendable {
     if (!run.taskSpec(task).get(TaskOption.SENDS).contains(event.event())) {
       throw new Unsendable(event, "add its name to the task's \"sends\"");
     }
     String sender = TaskDatasets.job(run, task);
-    List<RegisteredJob> jobs = step.state().jobs().listeningTo(event.event()).stream().filter(job -> FullName.sameNamespace(sender).test(job.name())).toList();
+    List<RegisteredJob> jobs =
+        step.state().jobs().listeningTo(event.event()).stream()
+            .filter(job -> FullName.sameNamespace(sender).test(job.name()))
+            .toList();
     if (jobs.isEmpty()) {
-      throw new Unsendable(event, "no job in namespace " + FullName.namespace(sender) + " has it in \"on\"");
+      throw new Unsendable(
+          event, "no job in namespace " + FullName.namespace(sender) + " has it in \"on\"");
     }
     List<Start> starts = new ArrayList<>();
     for (RegisteredJob job : jobs) {
       JobSpec spec = job.spec();
       try {
-        if (job.schedule().on().holdsFor(spec, Values.of(event.fields()), step.context().variables())) {
+        if (job.schedule()
+            .on()
+            .holdsFor(spec, Values.of(event.fields()), step.context().variables())) {
           starts.add(new Start(event, submission(job, spec, event, sender)));
         }
       } catch (ExpressionException e) {
-        throw new Unsendable(event, "the condition of " + job.name() + " cannot be evaluated: " + e.getMessage());
+        throw new Unsendable(
+            event, "the condition of " + job.name() + " cannot be evaluated: " + e.getMessage());
       }
     }
     return starts;
   }
 
-  private static Submission submission(RegisteredJob job, JobSpec spec, TaskEvent event, String sender) throws Unsendable {
+  private static Submission submission(
+      RegisteredJob job, JobSpec spec, TaskEvent event, String sender) throws Unsendable {
     String key = event.event() + " " + job.name() + " " + event.id();
     Submission next =
         Submission.of(spec)
             .withParams(OnEvent.paramsFor(spec, event.fields()))
             .withPriority(job.priority())
-            .withRequestId("event-" + Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, 32))
+            .withRequestId(
+                "event-" + Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8)).substring(0, 32))
             .withOrigin(Origin.ofVersion(job.latest().number()).withStartedBy("job " + sender));
-    Optional<String> problem = JobParameters.problem(spec, next.params()).or(() -> SubmissionCheck.check(next).stream().findFirst().map(Object::toString));
+    Optional<String> problem =
+        JobParameters.problem(spec, next.params())
+            .or(() -> SubmissionCheck.check(next).stream().findFirst().map(Object::toString));
     if (problem.isPresent()) {
       throw new Unsendable(event, job.name() + " cannot run with its fields: " + problem.get());
     }
@@ -105,12 +132,14 @@ public final class TaskEvents {
   }
 
   /** Returns false for a repeated id, whatever fields the event had before. */
-  private static boolean submit(Step<? extends SubmissionView> step, Start start) throws Unsendable {
+  private static boolean submit(Step<? extends SubmissionView> step, Start start)
+      throws Unsendable {
     if (step.state().requests().find(start.run().requestKey(), step.state().timeMs()).isPresent()) {
       return false;
     }
     if (RunDecisions.submit(step, start.run()) instanceof Decision.Rejected rejected) {
-      throw new Unsendable(start.event(), DetachedJobs.refusal(start.run().spec().name(), rejected));
+      throw new Unsendable(
+          start.event(), DetachedJobs.refusal(start.run().spec().name(), rejected));
     }
     return true;
   }

@@ -49,7 +49,8 @@ final class OpenLineageTest {
             Outcome.exited(0),
             0,
             0,
-            new DatasetReport(List.of("in"), List.of(Announcement.of("out"))), List.of()));
+            new DatasetReport(List.of("in"), List.of(Announcement.of("out"))),
+            List.of()));
     story.assign(run, 1);
     State restored = StateBytes.read(StateBytes.of(story.state));
     Command end = new AttemptCommand.ReportEnded(story.key(run, 1), Outcome.exited(1), 0, 0);

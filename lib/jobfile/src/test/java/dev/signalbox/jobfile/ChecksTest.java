@@ -1,17 +1,17 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.dataset.Announcement;
-import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.dataset.DatasetReport;
-import java.util.List;
-import java.util.Map;
-import dev.signalbox.core.dataset.Observation;
-import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.dataset.Profile;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.Observation;
+import dev.signalbox.core.dataset.Profile;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.run.Outcome;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,7 +41,17 @@ class ChecksTest {
     assertThat(driver.running()).containsExactly("orders-checks");
     driver.end(
         "orders-checks",
-        Outcome.exited(0).with(Map.of("signalbox_columns_0", "[\"id\",\"INTEGER\"]", "signalbox_check_0", "" + repeated, "signalbox_check_1", "" + rows, "signalbox_check_2", "" + nulls)));
+        Outcome.exited(0)
+            .with(
+                Map.of(
+                    "signalbox_columns_0",
+                    "[\"id\",\"INTEGER\"]",
+                    "signalbox_check_0",
+                    "" + repeated,
+                    "signalbox_check_1",
+                    "" + rows,
+                    "signalbox_check_2",
+                    "" + nulls)));
   }
 
   private Profile profile() {
@@ -54,15 +64,22 @@ class ChecksTest {
     driver.register(JOB);
     load(3, 1, 0);
     assertThat(driver.run().message())
-        .isEqualTo("task orders-checks: SB-TASK-418: shop.orders, unique id: 3 repeated values; shop.orders, rows: 1 row, fewer than 2");
+        .isEqualTo(
+            "task orders-checks: SB-TASK-418: shop.orders, unique id: 3 repeated values; shop.orders, rows: 1 row, fewer than 2");
     assertThat(data.count("orders")).isZero();
     assertThat(profile().isFailing()).isTrue();
-    assertThat(data.alerts(AlertEvent.CHECK)).singleElement().asString().contains("orders, unique id: 3 repeated values");
+    assertThat(data.alerts(AlertEvent.CHECK))
+        .singleElement()
+        .asString()
+        .contains("orders, unique id: 3 repeated values");
     load(0, 2, 0);
     assertThat(data.count("orders")).isOne();
     assertThat(profile().isFailing()).isFalse();
-    assertThat(profile().history()).extracting(entry -> entry.observed().rows()).containsExactly(1L, 2L);
-    assertThat(profile().schema().columns()).containsExactly(new Observation.Column("id", "INTEGER"));
+    assertThat(profile().history())
+        .extracting(entry -> entry.observed().rows())
+        .containsExactly(1L, 2L);
+    assertThat(profile().schema().columns())
+        .containsExactly(new Observation.Column("id", "INTEGER"));
     assertThat(driver.running()).containsExactly("report");
   }
 
@@ -72,7 +89,8 @@ class ChecksTest {
     driver.register(JOB);
     load(0, 5, 1);
     load(0, 5, 4);
-    assertThat(driver.task("orders-checks").message()).isEqualTo("warning: shop.orders, not-null shop, day: 4 rows with NULL");
+    assertThat(driver.task("orders-checks").message())
+        .isEqualTo("warning: shop.orders, not-null shop, day: 4 rows with NULL");
     assertThat(data.count("orders")).isEqualTo(2);
     assertThat(data.alerts(AlertEvent.CHECK)).hasSize(1);
   }
@@ -91,7 +109,8 @@ class ChecksTest {
     driver.register("{name: c, script: x, on: {all: orders}}");
     data.run("load", 1);
     var end = new AttemptCommand.ReportEnded(driver.key("orders"), Outcome.exited(0), 0, 0);
-    driver.apply(end.with(end.outcome(), new DatasetReport(List.of(), List.of(Announcement.of("orders")))));
+    driver.apply(
+        end.with(end.outcome(), new DatasetReport(List.of(), List.of(Announcement.of("orders")))));
     driver.succeed("orders-checks");
     assertThat(data.live()).isEmpty();
     assertThat(data.reasons("c")).singleElement().asString().contains("r1 of load has failed");
@@ -99,7 +118,8 @@ class ChecksTest {
 
   @Test
   void aLoopIsCheckedOnceAfterItsItems() {
-    driver.submit("tasks: {t: {script: x, for-each: [x, y], produces: a, checks: {a: [{rows: {max: 9}}]}}}");
+    driver.submit(
+        "tasks: {t: {script: x, for-each: [x, y], produces: a, checks: {a: [{rows: {max: 9}}]}}}");
     driver.succeed("t.x", "t.y");
     assertThat(data.count("a")).isZero();
     driver.output("t-checks", "signalbox_check_0", "9");
@@ -124,6 +144,7 @@ class ChecksTest {
         "{t: [{unique: id}]}, optional: true"
       })
   void invalidChecksAreRejected(String checks) {
-    assertThat(JobDriver.read("{script: x, checks: " + checks + "}")).isInstanceOf(JobFile.Result.Bad.class);
+    assertThat(JobDriver.read("{script: x, checks: " + checks + "}"))
+        .isInstanceOf(JobFile.Result.Bad.class);
   }
 }

@@ -2,19 +2,19 @@ package dev.signalbox.jobfile;
 
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.AlertCommand;
-import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Tick;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -56,11 +56,16 @@ record DatasetDriver(JobDriver driver) {
   /** Starts a registered job for a day of February, or for no window with 0. */
   RunId run(String job, int day) {
     return driver.submit(
-        Submission.of(driver.state.jobs().get(job).orElseThrow().spec()).withParams(day == 0 ? Map.of() : day(day).params()).withOrigin(Origin.ofVersion(1)));
+        Submission.of(driver.state.jobs().get(job).orElseThrow().spec())
+            .withParams(day == 0 ? Map.of() : day(day).params())
+            .withOrigin(Origin.ofVersion(1)));
   }
 
   void subscribe() {
-    driver.apply(new AlertCommand.ConfigureAlerts(List.of(new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 0))));
+    driver.apply(
+        new AlertCommand.ConfigureAlerts(
+            List.of(
+                new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 0))));
   }
 
   List<String> alerts(AlertEvent event) {
@@ -97,7 +102,8 @@ record DatasetDriver(JobDriver driver) {
   }
 
   List<String> reasons(String job) {
-    return new TriggerReasons(driver.state, driver.state.jobs().get(job).orElseThrow(), _ -> true).all();
+    return new TriggerReasons(driver.state, driver.state.jobs().get(job).orElseThrow(), _ -> true)
+        .all();
   }
 
   /** The job, the date of its window, and each update's dataset and number. */

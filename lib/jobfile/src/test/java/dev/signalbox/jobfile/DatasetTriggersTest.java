@@ -176,7 +176,8 @@ class DatasetTriggersTest {
             Outcome.exited(0),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("b"))), List.of()));
+            new DatasetReport(List.of(), List.of(Announcement.of("b"))),
+            List.of()));
     assertThat(data.drain()).containsExactly("q b1");
     assertThat(data.reasons("p")).last().asString().startsWith("ignored update 2 of dataset a");
     assertThat(data.reasons("q"))
@@ -259,8 +260,7 @@ class DatasetTriggersTest {
     driver.succeed("a");
     assertThat(data.live()).containsExactly("job 2026-02-01");
     driver.exit("b", exitCode);
-    assertThat(data.drain())
-        .isEqualTo(exitCode == 0 ? List.of("c 2026-02-01 a2 b2") : List.of());
+    assertThat(data.drain()).isEqualTo(exitCode == 0 ? List.of("c 2026-02-01 a2 b2") : List.of());
   }
 
   @Test

@@ -49,7 +49,8 @@ class DatasetUpdatesTest {
             Outcome.exited(0),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("a"))), List.of());
+            new DatasetReport(List.of(), List.of(Announcement.of("a"))),
+            List.of());
     driver.apply(end);
     driver.apply(end);
     assertThat(data.drain()).containsExactly("c a1 b1");
@@ -64,8 +65,9 @@ class DatasetUpdatesTest {
             Outcome.exited(1),
             0,
             0,
-            new DatasetReport(List.of(), List.of(Announcement.of("b"))), List.of()));
-    assertThat(driver.state.datasets().isEmpty()).isTrue();
+            new DatasetReport(List.of(), List.of(Announcement.of("b"))),
+            List.of()));
+    assertThat(driver.state.datasets().after("")).isEmpty();
   }
 
   @ParameterizedTest

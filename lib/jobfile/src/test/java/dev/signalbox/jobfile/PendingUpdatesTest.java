@@ -1,23 +1,23 @@
 package dev.signalbox.jobfile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.stream.IntStream;
-import java.time.LocalDate;
-import java.util.Map;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.LocalDate;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class PendingUpdatesTest {
   private static final String FIELD = "x".repeat(4_000);
@@ -26,7 +26,10 @@ class PendingUpdatesTest {
   private static void update(State state, int day) {
     DataWindow window = DataWindow.ofDay(LocalDate.ofEpochDay(day), 0);
     var content = new Announcement("a", window, Map.of("files", FIELD));
-    state.apply(state.index() + 1, state.timeMs(), new ChangeDatasets(new DatasetRequest.Announce(content, "test", "")));
+    state.apply(
+        state.index() + 1,
+        state.timeMs(),
+        new ChangeDatasets(new DatasetRequest.Announce(content, "test", "")));
   }
 
   private static JobDriver withPausedConsumers(FeatureLevel level, int count) {
@@ -54,7 +57,8 @@ class PendingUpdatesTest {
     assertThat(snapshotBytes(driver.state)).isLessThan(220 * FIELD.length());
     driver.apply(new RegistryCommand.PauseJob("c7", false));
     assertThat(new DatasetDriver(driver).live()).containsExactly("c7 1970-01-01 a1");
-    assertThat(RunMetadata.of(driver.state.runs().firstEntry().getValue()).updates().json()).contains(FIELD);
+    assertThat(RunMetadata.of(driver.state.runs().firstEntry().getValue()).updates().json())
+        .contains(FIELD);
   }
 
   @Test
@@ -63,10 +67,12 @@ class PendingUpdatesTest {
     IntStream.range(0, 12_000).forEach(day -> update(driver.state, day));
     assertThat(snapshotBytes(driver.state)).isBetween(30_000_000, 34_000_000);
     assertThat(driver.state.datasets().inbox("c1").updateCount()).isEqualTo(12_000);
-    assertThat(new DatasetDriver(driver).reasons("c1").getLast()).contains("run.updates omits the new ones");
+    assertThat(new DatasetDriver(driver).reasons("c1").getLast())
+        .contains("run.updates omits the new ones");
     driver.apply(new ChangeDatasets(new DatasetRequest.Discard("c0")));
     driver.apply(new ChangeDatasets(new DatasetRequest.Discard("c1")));
     IntStream.range(0, 200).forEach(day -> update(driver.state, day));
-    assertThat(new DatasetDriver(driver).reasons("c1")).noneMatch(reason -> reason.contains("omits"));
+    assertThat(new DatasetDriver(driver).reasons("c1"))
+        .noneMatch(reason -> reason.contains("omits"));
   }
 }

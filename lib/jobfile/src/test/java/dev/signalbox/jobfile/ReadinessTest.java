@@ -1,36 +1,37 @@
 package dev.signalbox.jobfile;
 
-import dev.signalbox.core.registry.AlertEvent;
-import dev.signalbox.core.schedule.BackfillOrder;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.dataset.DatasetCalendar;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.dataset.Freshness;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.job.FullName;
-import java.util.List;
-import java.util.Map;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import java.util.stream.Stream;
 import dev.signalbox.core.run.Submission;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.dataset.TriggerReasons;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases of the readiness rule that the generated test in {@code sim} does not have. */
 class ReadinessTest {
-  private static final String LOAD = "{name: load, tasks: {a: {script: x, produces: a}, b: {needs: a, script: x, produces: b}}}";
+  private static final String LOAD =
+      "{name: load, tasks: {a: {script: x, produces: a}, b: {needs: a, script: x, produces: b}}}";
 
   private final JobDriver driver = new JobDriver();
   private final DatasetDriver data = new DatasetDriver(driver);
@@ -60,14 +61,16 @@ class ReadinessTest {
 
   @Test
   void withoutWindowsAConsumerGetsBothInputsOfOneRun() {
-    driver.register("{name: load, tasks: {a: {script: x, produces: a}, b: {needs: a, when: all-done, script: x, produces: b}}}");
+    driver.register(
+        "{name: load, tasks: {a: {script: x, produces: a}, b: {needs: a, when: all-done, script: x, produces: b}}}");
     job("c", "on: {all: [a, b]}");
     data.run("load", 0);
     driver.exit("a", 1);
     driver.succeed("b");
     data.run("load", 0);
     driver.succeed("a");
-    assertThat(data.reasons("c")).containsExactly("waits for dataset b, which r2 of load will still change");
+    assertThat(data.reasons("c"))
+        .containsExactly("waits for dataset b, which r2 of load will still change");
     driver.succeed("b");
     assertThat(data.drain()).containsExactly("c a1 b1 b2");
   }
@@ -90,7 +93,8 @@ class ReadinessTest {
     data.update("a");
     data.update("a");
     driver.succeed(data.oldest());
-    assertThat(data.drain()).containsExactlyInAnyOrder("chain b1", "middle a2", "both a1 a2 b1 b2", "chain b2");
+    assertThat(data.drain())
+        .containsExactlyInAnyOrder("chain b1", "middle a2", "both a1 a2 b1 b2", "chain b2");
   }
 
   @ParameterizedTest
@@ -104,7 +108,8 @@ class ReadinessTest {
     data.subscribe();
     failHalfway(1);
     data.update("a", 1);
-    String wait = "dataset b for 2026-02-01T00:00:00Z to 2026-02-02T00:00:00Z, which r4 of load has failed to complete";
+    String wait =
+        "dataset b for 2026-02-01T00:00:00Z to 2026-02-02T00:00:00Z, which r4 of load has failed to complete";
     String reason = "waits for " + wait + "; retry that run, or run: signalbox job release c";
     assertThat(data.reasons("c")).containsExactly(reason);
     assertThat(data.alerts(AlertEvent.BLOCKED)).hasSize(2).contains("c: " + reason);
@@ -127,7 +132,8 @@ class ReadinessTest {
 
   @Test
   void aRunThatFailsBeforeItWritesBlocksNothingThatIsComplete() {
-    driver.register("{name: load, tasks: {get: {script: x}, a: {needs: get, script: x, produces: a}}}");
+    driver.register(
+        "{name: load, tasks: {get: {script: x}, a: {needs: get, script: x, produces: a}}}");
     job("c", "on: {all: [a, b]}");
     data.update("a", 1);
     data.run("load", 1);
@@ -138,7 +144,8 @@ class ReadinessTest {
 
   @Test
   void aFallbackForAnOptionalTaskCompletesTheDataset() {
-    driver.register("{name: load, tasks: {main: {script: x, optional: true, produces: a}, spare: {needs: main, when: any-failed, script: x, produces: a}}}");
+    driver.register(
+        "{name: load, tasks: {main: {script: x, optional: true, produces: a}, spare: {needs: main, when: any-failed, script: x, produces: a}}}");
     job("c", "on: {all: a}");
     data.run("load", 1);
     driver.exit("main", 1);
@@ -148,7 +155,8 @@ class ReadinessTest {
 
   @Test
   void aRunThatWaitsForItsOwnConsumerDoesNotHoldThatBack() {
-    driver.register("{name: load, tasks: {a: {script: x, produces: a}, w: {needs: a, wait-for: {dataset: b}}, again: {needs: w, script: x, produces: a}}}");
+    driver.register(
+        "{name: load, tasks: {a: {script: x, produces: a}, w: {needs: a, wait-for: {dataset: b}}, again: {needs: w, script: x, produces: a}}}");
     job("c", "on: {all: a}, produces: b");
     data.run("load", 1);
     driver.succeed("a");
@@ -159,7 +167,8 @@ class ReadinessTest {
   @ParameterizedTest
   @ValueSource(strings = {"datasets: b", "jobs: load"})
   void aBackfillWaitsBehindAFailedCorrectionUntilItIsReleased(String after) {
-    driver.register(LOAD.replace("tasks:", "schedule: {cron: '0 0 * * *', end: 2026-02-10}, tasks:"));
+    driver.register(
+        LOAD.replace("tasks:", "schedule: {cron: '0 0 * * *', end: 2026-02-10}, tasks:"));
     job("c", "schedule: '0 0 * * *', after: {" + after + "}");
     data.subscribe();
     loadWhole(1);
@@ -184,10 +193,13 @@ class ReadinessTest {
     failHalfway(28);
     long nowMs = driver.state.clockMs();
     long dueMs = nowMs + 3_600_000;
-    driver.apply(new ScheduleCommand.PlanTicks("c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
+    driver.apply(
+        new ScheduleCommand.PlanTicks(
+            "c", nowMs, List.of(new Tick(dueMs, dueMs - 86_400_000, 0)), dueMs));
     driver.pass(3_600_000);
     data.run("w", 28);
-    assertThat(driver.state.nextDueMs().orElse(Long.MAX_VALUE)).isGreaterThan(driver.state.timeMs());
+    assertThat(driver.state.nextDueMs().orElse(Long.MAX_VALUE))
+        .isGreaterThan(driver.state.timeMs());
     assertThat(data.alerts(AlertEvent.BLOCKED)).hasSize(2);
     release("w", false);
     assertThat(driver.task("w").message()).startsWith("started without waiting for dataset b");
@@ -201,7 +213,13 @@ class ReadinessTest {
     job("c", "namespace: beta, on: {all: [alpha/a, b]}");
     data.subscribe();
     data.update("beta/b", 1);
-    Supplier<List<String>> reasons = () -> new TriggerReasons(driver.state, driver.state.jobs().get("beta/c").orElseThrow(), FullName.sameNamespace("beta/c")).all();
+    Supplier<List<String>> reasons =
+        () ->
+            new TriggerReasons(
+                    driver.state,
+                    driver.state.jobs().get("beta/c").orElseThrow(),
+                    FullName.sameNamespace("beta/c"))
+                .all();
     assertThat(reasons.get()).singleElement().asString().endsWith("produced in another namespace");
     data.run("alpha/secret", 1);
     driver.exit("secret", 1);
@@ -217,7 +235,10 @@ class ReadinessTest {
     data.run("load", 6);
     driver.succeed("load");
     RegisteredJob load = driver.state.jobs().get("load").orElseThrow();
-    driver.apply(new ChangeDatasets(new ScheduleTimes(load.schedule()).offTimes(driver.state.datasets().offTimes("load").orElseThrow(), 1)));
+    driver.apply(
+        new ChangeDatasets(
+            new ScheduleTimes(load.schedule())
+                .offTimes(driver.state.datasets().offTimes("load").orElseThrow(), 1)));
     data.update("parts", "2026-02-07T00:00Z", "2026-02-07T12:00Z");
     assertThat(data.live()).isEmpty();
     data.update("parts", "2026-02-07T12:00Z", "2026-02-08T00:00Z");
@@ -231,7 +252,8 @@ class ReadinessTest {
   @Test
   void runsForABackfillOrAnEarlierWindowAreNotTheLatest() throws Exception {
     job("load", "schedule: '0 0 * * *', produces: a");
-    driver.register("{name: c, on: {all: a}, command: [x, '${run.latest}', '${run.updates.0.backfill:-no}']}");
+    driver.register(
+        "{name: c, on: {all: a}, command: [x, '${run.latest}', '${run.updates.0.backfill:-no}']}");
     var order = new BackfillOrder("", "load", "", 1, false, List.of(DatasetDriver.day(5)));
     driver.apply(new ScheduleCommand.BeginBackfill(order.withTriggers()));
     driver.succeed(data.oldest());
@@ -284,7 +306,9 @@ class ReadinessTest {
   @Test
   void aWindowDateAloneIsThatDay() {
     job("c", "on: {all: a}");
-    driver.submit(Submission.of(JobDriver.parse("{script: x, produces: a}")).withParams(Map.of("window_date", "2026-02-03")));
+    driver.submit(
+        Submission.of(JobDriver.parse("{script: x, produces: a}"))
+            .withParams(Map.of("window_date", "2026-02-03")));
     driver.succeed("job");
     assertThat(data.drain()).containsExactly("c 2026-02-03 a1");
   }

@@ -1,23 +1,23 @@
 package dev.signalbox.jobfile;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.run.Cause;
-import dev.signalbox.core.text.JsonArray;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.run.StateKey;
-import java.util.stream.Stream;
-import dev.signalbox.core.submission.TaskEvent;
-import org.junit.jupiter.api.Test;
+import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.signalbox.core.submission.TaskEvent;
+import dev.signalbox.core.text.JsonArray;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,14 +27,20 @@ class TaskEventsTest {
   private final JobDriver driver = new JobDriver();
   private final DatasetDriver data = new DatasetDriver(driver);
 
-  /** Runs the poller once on its schedule. It sends an event for each id, and remembers the last. */
+  /**
+   * Runs the poller once on its schedule. It sends an event for each id, and remembers the last.
+   */
   private Run poll(String event, String... ids) {
     long knownMs = driver.state.plans().get("poll").orElseThrow().knownMs();
-    driver.apply(new ScheduleCommand.PlanTicks("poll", knownMs, List.of(new Tick(knownMs + 1_000, knownMs, 0)), knownMs + 1_000));
+    driver.apply(
+        new ScheduleCommand.PlanTicks(
+            "poll", knownMs, List.of(new Tick(knownMs + 1_000, knownMs, 0)), knownMs + 1_000));
     driver.current = new RunId(driver.state.nextRun());
     driver.pass(1_000);
-    Outcome outcome = Outcome.exited(0).with(Map.of("last", ids.length == 0 ? "" : ids[ids.length - 1]));
-    List<TaskEvent> events = Stream.of(ids).map(id -> new TaskEvent(event, id, Map.of("n", id, "other", "x"))).toList();
+    Outcome outcome =
+        Outcome.exited(0).with(Map.of("last", ids.length == 0 ? "" : ids[ids.length - 1]));
+    List<TaskEvent> events =
+        Stream.of(ids).map(id -> new TaskEvent(event, id, Map.of("n", id, "other", "x"))).toList();
     var end = new AttemptCommand.ReportEnded(driver.key("poll"), outcome, 0, 0).sending(events);
     driver.apply(end);
     driver.apply(end);
@@ -42,13 +48,16 @@ class TaskEventsTest {
   }
 
   private void register(String consumerKeys) {
-    driver.register("{name: poll, schedule: {every: 1s}, script: x, state: {last: 0}, sends: [found, unheard]}");
+    driver.register(
+        "{name: poll, schedule: {every: 1s}, script: x, state: {last: 0}, sends: [found, unheard]}");
     driver.register("{name: load, script: x, params: {n: {type: integer}}, " + consumerKeys + "}");
     driver.register("{name: load, namespace: other, script: x, on: found}");
   }
 
   private List<String> started() {
-    return driver.state.runs().values().stream().map(run -> run.spec().name() + " " + run.submission().params()).toList();
+    return driver.state.runs().values().stream()
+        .map(run -> run.spec().name() + " " + run.submission().params())
+        .toList();
   }
 
   private Optional<String> stored() {
@@ -90,8 +99,10 @@ class TaskEventsTest {
   @Test
   void outputsAreReadAsObjectsArraysAndSqlRows() {
     String one = "{\"event\": \"e\", \"id\": 7, \"fields\": {\"a\": null}}";
-    for (String two : List.of(one + "," + one, "[" + one + "," + one + "]", JsonArray.of(List.of(one, one)))) {
-      assertThat(TaskEvent.in(Map.of("signalbox_event_1", two, "signalbox_event_2", "", "rows", "1")))
+    for (String two :
+        List.of(one + "," + one, "[" + one + "," + one + "]", JsonArray.of(List.of(one, one)))) {
+      assertThat(
+              TaskEvent.in(Map.of("signalbox_event_1", two, "signalbox_event_2", "", "rows", "1")))
           .hasSize(2)
           .containsOnly(new TaskEvent("e", "7", Map.of("a", "")));
     }

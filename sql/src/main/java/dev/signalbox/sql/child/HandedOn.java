@@ -1,11 +1,9 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Check;
 import dev.signalbox.core.text.JsonArray;
-import java.util.Locale;
-import java.util.stream.Stream;
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.database.RefusedException;
 import java.io.IOException;
@@ -13,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What a program hands on to later tasks: the columns that it calls {@code values.NAME}. Several
@@ -22,7 +22,8 @@ import java.util.TreeMap;
  */
 final class HandedOn {
   private static final String PREFIX = "values.";
-  private static final List<String> ANNOUNCEMENTS = List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
+  private static final List<String> ANNOUNCEMENTS =
+      List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
 
   /** The columns of checked tables are listed only if they fit beside the counts, also in a pod. */
   private static final int COLUMNS_BYTES_MAX = 2_500;
@@ -56,8 +57,11 @@ final class HandedOn {
   }
 
   private void describe(String output, List<Column> columns) {
-    String json = JsonArray.of(columns.stream().flatMap(each -> Stream.of(each.name(), each.type())).toList());
-    if (Bounds.bytes(json) + values.values().stream().mapToInt(Bounds::bytes).sum() <= COLUMNS_BYTES_MAX) {
+    String json =
+        JsonArray.of(
+            columns.stream().flatMap(each -> Stream.of(each.name(), each.type())).toList());
+    if (Bounds.bytes(json) + values.values().stream().mapToInt(Bounds::bytes).sum()
+        <= COLUMNS_BYTES_MAX) {
       values.put(output, json);
     }
   }
@@ -71,7 +75,9 @@ final class HandedOn {
         String text = values.remove(name);
         if (text != null) {
           String typed = name.endsWith(":") ? ":" : "";
-          values.put("%s_%04x%x%s".formatted(name.replace(":", ""), values.size(), text.hashCode(), typed), text);
+          values.put(
+              "%s_%04x%x%s".formatted(name.replace(":", ""), values.size(), text.hashCode(), typed),
+              text);
         }
       }
     }

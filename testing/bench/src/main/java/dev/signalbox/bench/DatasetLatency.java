@@ -1,6 +1,5 @@
 package dev.signalbox.bench;
 
-import java.time.LocalDate;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.Job;
@@ -12,6 +11,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.UpdateDatasetRequest;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Gatherers;
@@ -35,7 +35,8 @@ final class DatasetLatency {
       Figure alone = trigger(server, "dataset_trigger_p50");
       Figure pending = besidePendingWindows(server);
       addJobs(server);
-      return List.of(alone, pending, trigger(server, "dataset_trigger_10k_jobs_p50"), lineage(server));
+      return List.of(
+          alone, pending, trigger(server, "dataset_trigger_10k_jobs_p50"), lineage(server));
     }
   }
 
@@ -81,10 +82,16 @@ final class DatasetLatency {
 
   /** Each consumer lacks its second input. The two datasets are updated in turns. */
   private static Figure besidePendingWindows(BenchServer server) {
-    apply(server, List.of(document("few", "on: {all: [few, late]}"), document("many", "on: {all: [many, late]}")));
+    apply(
+        server,
+        List.of(
+            document("few", "on: {all: [few, late]}"),
+            document("many", "on: {all: [many, late]}")));
     var datasets = DatasetServiceGrpc.newBlockingStub(server.channel());
     var _ =
-        Stream.concat(IntStream.range(0, 100).mapToObj(day -> update("few", day)), IntStream.range(0, 10_000).mapToObj(day -> update("many", day)))
+        Stream.concat(
+                IntStream.range(0, 100).mapToObj(day -> update("few", day)),
+                IntStream.range(0, 10_000).mapToObj(day -> update("many", day)))
             .gather(Gatherers.mapConcurrent(32, datasets::update))
             .toList();
     double[][] ms = new double[2][SAMPLES];
@@ -97,11 +104,22 @@ final class DatasetLatency {
         ms[side][i] = (System.nanoTime() - beganNs) / 1e6;
       }
     }
-    return new Figure("dataset_update_10k_pending_p50", median(ms[1]), "ms", median(ms[0]), "beside 100 pending windows", "<= 1.5x", median(ms[1]) <= 1.5 * median(ms[0]));
+    return new Figure(
+        "dataset_update_10k_pending_p50",
+        median(ms[1]),
+        "ms",
+        median(ms[0]),
+        "beside 100 pending windows",
+        "<= 1.5x",
+        median(ms[1]) <= 1.5 * median(ms[0]));
   }
 
   private static UpdateDatasetRequest update(String dataset, int day) {
-    return UpdateDatasetRequest.newBuilder().setDataset(dataset).setWindowStart(LocalDate.ofEpochDay(day).toString()).setWindowEnd(LocalDate.ofEpochDay(day + 1L).toString()).build();
+    return UpdateDatasetRequest.newBuilder()
+        .setDataset(dataset)
+        .setWindowStart(LocalDate.ofEpochDay(day).toString())
+        .setWindowEnd(LocalDate.ofEpochDay(day + 1L).toString())
+        .build();
   }
 
   /** Each job needs two earlier datasets. All datasets are updated first, so that none starts. */

@@ -41,7 +41,8 @@ final class DatasetJobs {
             end.outcome(),
             end.startedMs(),
             end.random(),
-            new DatasetReport(List.of(), List.of(Announcement.of(ANNOUNCED))), List.of())
+            new DatasetReport(List.of(), List.of(Announcement.of(ANNOUNCED))),
+            List.of())
         : command;
   }
 

@@ -173,8 +173,7 @@ final class DatasetTriggerRules {
   void checkPending(State state) {
     subscribers.forEach(
         (job, subscriber) -> {
-          long stored =
-              state.datasets().inbox(job).updateCount();
+          long stored = state.datasets().inbox(job).updateCount();
           Violation.unless(
               stored == subscriber.pending.size(),
               "I14",

@@ -1,9 +1,8 @@
 package dev.signalbox.sim;
 
-import java.util.function.Consumer;
-import dev.signalbox.sim.readiness.ReadinessSimulation;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.sim.machine.Mismatch;
+import dev.signalbox.sim.readiness.ReadinessSimulation;
 import dev.signalbox.sim.recovery.RecoverySimulation;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +37,7 @@ public final class Main {
 
   /** The option that selects a simulation of the state machine alone, or empty. */
   private String model = "";
+
   private Workload workload = Workload.RUNS;
 
   private Main() {}
@@ -58,7 +59,14 @@ public final class Main {
     try {
       for (int i = 0; i < args.length; i++) {
         String option = args[i];
-        if (List.of("--trace", "--cluster", "--flow", "--quotas", "--datasets", "--recovery", "--readiness")
+        if (List.of(
+                "--trace",
+                "--cluster",
+                "--flow",
+                "--quotas",
+                "--datasets",
+                "--recovery",
+                "--readiness")
             .contains(option)) {
           model = List.of("--recovery", "--readiness").contains(option) ? option : model;
           verbose |= option.equals("--trace");
@@ -143,7 +151,10 @@ public final class Main {
       List<String> lines = new ArrayList<>();
       try {
         Consumer<String> trace = verbose ? System.out::println : lines::add;
-        var _ = model.equals("--recovery") ? new RecoverySimulation(each, FeatureLevel.CURRENT, trace).run() : new ReadinessSimulation(each, FeatureLevel.CURRENT, trace).run();
+        var _ =
+            model.equals("--recovery")
+                ? new RecoverySimulation(each, FeatureLevel.CURRENT, trace).run()
+                : new ReadinessSimulation(each, FeatureLevel.CURRENT, trace).run();
       } catch (Mismatch e) {
         lines.forEach(System.out::println);
         System.out.printf(

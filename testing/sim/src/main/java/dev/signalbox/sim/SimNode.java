@@ -220,7 +220,13 @@ final class SimNode implements Served {
         case AttemptCommand.ReportStarted(AttemptKey key, long startedMs) ->
             new AttemptCommand.ReportStarted(checker.liveKey(key), startedMs);
         case AttemptCommand.ReportEnded end ->
- new AttemptCommand.ReportEnded(checker.liveKey(end.key()), end.outcome(), end.startedMs(), end.random(), end.datasets(), end.events());
+            new AttemptCommand.ReportEnded(
+                checker.liveKey(end.key()),
+                end.outcome(),
+                end.startedMs(),
+                end.random(),
+                end.datasets(),
+                end.events());
         default -> command;
       };
     }

@@ -1,15 +1,15 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.level.FeatureLevel;
-import java.util.List;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.sim.readiness.ReadinessSimulation;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(1_800)
@@ -30,8 +30,17 @@ class ReadinessSimulationTest {
   @Tag("slow")
   void consumersReadOnlyCompleteDataAndEachReadyWindowRunsOnce() {
     assertThat(run(0, 60))
-        .contains("TRIGGERED by DATASET", "TRIGGERED by BACKFILL", "SCHEDULED by SCHEDULE", "SCHEDULED by BACKFILL")
-        .contains("SCHEDULED by SCHEDULE after a job", "wait-for", "correction", "retry", "behind a failure");
+        .contains(
+            "TRIGGERED by DATASET",
+            "TRIGGERED by BACKFILL",
+            "SCHEDULED by SCHEDULE",
+            "SCHEDULED by BACKFILL")
+        .contains(
+            "SCHEDULED by SCHEDULE after a job",
+            "wait-for",
+            "correction",
+            "retry",
+            "behind a failure");
   }
 
   @Test
@@ -43,7 +52,8 @@ class ReadinessSimulationTest {
   @Test
   @Tag("slow")
   void theRulesOfLevel4DifferFromTheModel() {
-    Set<String> wanted = new TreeSet<>(List.of("incomplete", "half-written", "mixed", "contiguous"));
+    Set<String> wanted =
+        new TreeSet<>(List.of("incomplete", "half-written", "mixed", "contiguous"));
     for (long seed = 0; seed < 500 && !wanted.isEmpty(); seed++) {
       try {
         new ReadinessSimulation(seed, FeatureLevel.L4, _ -> {}).run();

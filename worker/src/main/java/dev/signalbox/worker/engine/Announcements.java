@@ -1,16 +1,16 @@
 package dev.signalbox.worker.engine;
 
-import java.util.ArrayList;
-import dev.signalbox.core.dataset.Observation;
-import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.Observation;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.output.Mask;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,8 @@ public final class Announcements {
 
   private record Item(Announcement update, Observation observed) {
     static Item of(String dataset) {
-      return new Item(Announcement.of(dataset), Observation.of(dataset.substring(dataset.indexOf('/') + 1)));
+      return new Item(
+          Announcement.of(dataset), Observation.of(dataset.substring(dataset.indexOf('/') + 1)));
     }
   }
 
@@ -61,7 +62,8 @@ public final class Announcements {
       var _ = in(Map.of(name, json));
       var _ = TaskEvent.in(Map.of(name, json));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException((isUpdate(name) ? OUTPUT : TaskEvent.OUTPUT) + ": " + e.getMessage(), e);
+      throw new IllegalArgumentException(
+          (isUpdate(name) ? OUTPUT : TaskEvent.OUTPUT) + ": " + e.getMessage(), e);
     }
     boolean plain = name.equals(OUTPUT) || name.equals(TaskEvent.OUTPUT);
     values.put(plain ? "%s_%04x".formatted(name, values.size()) : name, json);
@@ -95,7 +97,11 @@ public final class Announcements {
             .flatMap(value -> parse(value.getValue().strip(), 0))
             .toList();
     return new DatasetReport(List.of(), items.stream().map(Item::update).distinct().toList())
-        .with(items.stream().map(Item::observed).filter(each -> !each.equals(Observation.of(each.dataset()))).toList());
+        .with(
+            items.stream()
+                .map(Item::observed)
+                .filter(each -> !each.equals(Observation.of(each.dataset())))
+                .toList());
   }
 
   /** The ordinary outputs. */
@@ -137,12 +143,14 @@ public final class Announcements {
       throw new IllegalArgumentException("the key \"dataset\" is missing");
     }
     String fields = members.getOrDefault("fields", "");
-    var update = new Announcement(
-        dataset,
-        DataWindow.parse(
-                members.getOrDefault("window_start", ""), members.getOrDefault("window_end", ""))
-            .orElse(null),
-        fields.isEmpty() ? Map.of() : members(fields));
+    var update =
+        new Announcement(
+            dataset,
+            DataWindow.parse(
+                    members.getOrDefault("window_start", ""),
+                    members.getOrDefault("window_end", ""))
+                .orElse(null),
+            fields.isEmpty() ? Map.of() : members(fields));
     return new Item(update, observation(Item.of(dataset).observed(), members));
   }
 
@@ -157,9 +165,12 @@ public final class Announcements {
       JsonArray.fields(columns)
           .filter(_ -> columns.startsWith("{"))
           .orElseThrow(() -> new IllegalArgumentException("\"columns\" must map names to types"))
-          .forEach((name, type) -> namesAndTypes.addAll(List.of(name, text(TypedValue.ofJson(type)))));
+          .forEach(
+              (name, type) -> namesAndTypes.addAll(List.of(name, text(TypedValue.ofJson(type)))));
     }
-    return none.withDescription(members.getOrDefault("description", "")).withColumns(namesAndTypes).withRows(rows.isEmpty() ? -1 : Long.parseLong(rows), -1);
+    return none.withDescription(members.getOrDefault("description", ""))
+        .withColumns(namesAndTypes)
+        .withRows(rows.isEmpty() ? -1 : Long.parseLong(rows), -1);
   }
 
   private static Map<String, String> members(String object) {

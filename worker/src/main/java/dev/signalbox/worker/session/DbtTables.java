@@ -1,34 +1,35 @@
 package dev.signalbox.worker.session;
 
-import java.util.ArrayList;
-import dev.signalbox.core.job.Bounds;
-import java.util.regex.Matcher;
-import dev.signalbox.core.dataset.Observation;
-import java.util.regex.Pattern;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.Observation;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.text.JsonArray;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Collects the tables and test results that a dbt attempt lists at the end of its log. Task outputs are too small
- * for them.
+ * Collects the tables and test results that a dbt attempt lists at the end of its log. Task outputs
+ * are too small for them.
  */
 final class DbtTables {
   private static final String READ = "[dbt.tables] read ";
   private static final String BUILT = "[dbt.tables] built ";
   private static final String END = "[dbt.tables] total: ";
 
-  private static final Pattern OBSERVED = Pattern.compile("\\[dbt\\.tables] (about|columns|rows|test) (.*)", Pattern.DOTALL);
+  private static final Pattern OBSERVED =
+      Pattern.compile("\\[dbt\\.tables] (about|columns|rows|test) (.*)", Pattern.DOTALL);
 
   /** Limits the size of the report. The runner lists test results first, so they fit. */
   private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
@@ -56,7 +57,10 @@ final class DbtTables {
       List<String> items = JsonArray.items(observed.group(2).strip()).orElse(List.of());
       if (items.size() > 1) {
         TableDataset.name(source, items.getFirst())
-            .map(name -> observation(Observation.of(name), observed.group(1), items.subList(1, items.size())))
+            .map(
+                name ->
+                    observation(
+                        Observation.of(name), observed.group(1), items.subList(1, items.size())))
             .ifPresent(observations::add);
       }
     }
@@ -72,7 +76,11 @@ final class DbtTables {
           none.with(
               new Observation.Result(
                   first,
-                  items.lastIndexOf("pass") == 1 ? Observation.Status.PASSED : items.lastIndexOf("warn") == 1 ? Observation.Status.WARNING : Observation.Status.FAILED,
+                  items.lastIndexOf("pass") == 1
+                      ? Observation.Status.PASSED
+                      : items.lastIndexOf("warn") == 1
+                          ? Observation.Status.WARNING
+                          : Observation.Status.FAILED,
                   items.size() > 2 ? items.get(2) : ""));
     };
   }
@@ -102,7 +110,8 @@ final class DbtTables {
         Stream.concat(end.datasets().updates().stream(), others.stream().map(Announcement::of))
             .toList();
     try {
-      return end.with(end.outcome(), new DatasetReport(List.copyOf(reads), updates).with(observations));
+      return end.with(
+          end.outcome(), new DatasetReport(List.copyOf(reads), updates).with(observations));
     } catch (IllegalArgumentException e) {
       return EndReports.refused(end, e.getMessage() + "; split the task with \"select\"");
     }

@@ -1,8 +1,5 @@
 package dev.signalbox.worker.session;
 
-import java.util.List;
-import java.util.Map;
-import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
@@ -10,8 +7,11 @@ import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.engine.Announcements;
+import java.util.List;
+import java.util.Map;
 
 /** Builds the report of an attempt's end. */
 final class EndReports {
@@ -43,13 +43,19 @@ final class EndReports {
 
   /** What to report to a cluster whose feature level has rejected this report. */
   static AttemptCommand.ReportEnded reduced(AttemptCommand.ReportEnded end, String why) {
-    return end.datasets().observations().isEmpty() ? refused(end, why) : end.with(end.outcome(), end.datasets().with(List.of()));
+    return end.datasets().observations().isEmpty()
+        ? refused(end, why)
+        : end.with(end.outcome(), end.datasets().with(List.of()));
   }
 
-  /** A success whose updates or events cannot be recorded is a failure, because jobs wait for them. */
+  /**
+   * A success whose updates or events cannot be recorded is a failure, because jobs wait for them.
+   */
   static AttemptCommand.ReportEnded refused(AttemptCommand.ReportEnded end, String why) {
     String what = end.events().isEmpty() ? "dataset updates" : "events";
-    Outcome failed = Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's " + what + ": " + why);
+    Outcome failed =
+        Outcome.failed(
+            ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's " + what + ": " + why);
     Outcome told =
         end.outcome().silent()
             ? failed.silently()

@@ -101,7 +101,9 @@ public final class BackfillCommand extends ClientCommand {
       description = "Allow times before the start of a cron schedule.")
   private boolean beforeStart;
 
-  @Option(names = "--ignore-inputs", description = "Do not wait for the jobs and datasets that the job depends on.")
+  @Option(
+      names = "--ignore-inputs",
+      description = "Do not wait for the jobs and datasets that the job depends on.")
   private boolean ignoreInputs;
 
   @Option(
@@ -182,7 +184,8 @@ public final class BackfillCommand extends ClientCommand {
             backfill,
             () ->
                 (dryRun ? text().wouldRun(backfill) : text().begun(backfill))
-                    + BackfillText.unready(backfill) + BackfillText.triggered(backfill, downstream));
+                    + BackfillText.unready(backfill)
+                    + BackfillText.triggered(backfill, downstream));
     return ExitCode.SUCCEEDED;
   }
 

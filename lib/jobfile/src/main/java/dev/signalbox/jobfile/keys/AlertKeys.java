@@ -19,7 +19,7 @@ final class AlertKeys {
       TABLE.key(
           "on",
           Type.anyOf(EVENT, EVENT.list()).as(AlertEvent.USUAL, AlertKeys::events),
-          "The events that trigger an alert. `failure` includes `approval`. Default: `[failure, recovery]`.");
+          "The events that trigger an alert. `failure` includes `approval`, `stale`, `blocked` and `check`. Default: `[failure, recovery]`.");
   private static final Key<Void, List<String>> TO =
       TABLE
           .key(

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -99,6 +100,14 @@ public final class CopyKeys {
     }
     return task.withAction(task.action() instanceof Action.Sql sql ? sql.into(copy) : task.action())
         .withFiles(task.files().withArtifacts(artifacts));
+  }
+
+  /** The value of the task's {@code datasource}. A task that loads a file has none. */
+  static @Nullable String source(TaskSpec task) {
+    String name = Datasource.of(task);
+    return (name.isEmpty() || (task.action() instanceof Action.Copy copy && copy.loadsFile()))
+        ? null
+        : name;
   }
 
   private static void check(CopySpec copy, Fields map) {

@@ -1,7 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
 import dev.signalbox.core.dataset.Observation;
-import java.util.Optional;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
@@ -16,6 +15,7 @@ import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The keys that name datasets, and the events that a task sends. */
@@ -58,26 +58,48 @@ public final class DatasetKeys {
 
   static Key<TaskSpec, Map<String, String>> descriptions(KeyTable<TaskSpec> table) {
     return table
-        .key("descriptions", Type.STRING.map().as(Map.<String, String>of(), DatasetKeys::readDescriptions), "Maps datasets that the task produces to a text for their pages.")
-        .maps(task -> task.get(TaskOption.DESCRIPTIONS), (task, texts) -> task.with(TaskOption.DESCRIPTIONS, texts));
+        .key(
+            "descriptions",
+            Type.STRING.map().as(Map.<String, String>of(), DatasetKeys::readDescriptions),
+            "Maps datasets that the task produces to a text for their pages.")
+        .maps(
+            task -> task.get(TaskOption.DESCRIPTIONS),
+            (task, texts) -> task.with(TaskOption.DESCRIPTIONS, texts));
   }
 
   private static Optional<Map<String, String>> readDescriptions(Fields task, String key) {
-    List<YamlNode.Entry> entries = task.node(key).orElse(null) instanceof YamlNode.Mapping map ? map.entries() : List.of();
+    List<YamlNode.Entry> entries =
+        task.node(key).orElse(null) instanceof YamlNode.Mapping map ? map.entries() : List.of();
     Map<String, String> texts = new TreeMap<>();
     entries.stream()
-        .filter(entry -> Bounds.isName(entry.key().text()) && entry.value() instanceof YamlNode.Scalar text && text.text().length() <= Observation.DESCRIPTION_CHARS_MAX)
+        .filter(
+            entry ->
+                Bounds.isName(entry.key().text())
+                    && entry.value() instanceof YamlNode.Scalar text
+                    && text.text().length() <= Observation.DESCRIPTION_CHARS_MAX)
         .forEach(entry -> texts.put(entry.key().text(), entry.value().text().strip()));
     if (texts.isEmpty() || texts.size() != entries.size()) {
-      task.report(key, ErrorCode.JOB_INVALID_VALUE, "must map dataset names to texts of at most " + Observation.DESCRIPTION_CHARS_MAX + " characters");
+      task.report(
+          key,
+          ErrorCode.JOB_INVALID_VALUE,
+          "must map dataset names to texts of at most "
+              + Observation.DESCRIPTION_CHARS_MAX
+              + " characters");
     }
     return Optional.of(texts);
   }
 
   static Key<TaskSpec, List<String>> sends(KeyTable<TaskSpec> table) {
     return table
-        .key("sends", Type.oneOrMore(name -> !name.isNull() && Bounds.isName(name.text()), "event names, such as file-arrived"), "The [events](../guides/polling.md) that the task may send.")
-        .maps(task -> task.get(TaskOption.SENDS), (task, names) -> task.with(TaskOption.SENDS, names));
+        .key(
+            "sends",
+            Type.oneOrMore(
+                name -> !name.isNull() && Bounds.isName(name.text()),
+                "event names, such as file-arrived"),
+            "The [events](../guides/polling.md) that the task may send.")
+        .maps(
+            task -> task.get(TaskOption.SENDS),
+            (task, names) -> task.with(TaskOption.SENDS, names));
   }
 
   private static TaskSpec add(TaskSpec task, DatasetUse use) {

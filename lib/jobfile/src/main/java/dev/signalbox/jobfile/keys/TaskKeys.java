@@ -192,7 +192,7 @@ public final class TaskKeys {
               text(Datasource.BYTES_MAX),
               "The [database](../guides/data-sources.md) for `sql`: `default` (a DuckDB file on the server), the name of a data source, or a URL. Other tasks get its URL in `SIGNALBOX_DATASOURCE`.")
           .byDefault(Datasource.DEFAULT)
-          .from(TaskKeys::datasource);
+          .from(CopyKeys::source);
   public static final Key<TaskSpec, String> SETUP =
       TABLE
           .key(
@@ -350,7 +350,8 @@ public final class TaskKeys {
   public static final Key<TaskSpec, List<String>> PRODUCES = DatasetKeys.produces(TABLE);
   public static final Key<TaskSpec, List<String>> READS = DatasetKeys.reads(TABLE);
   public static final Key<TaskSpec, Object> CHECKS = CheckKeys.checks(TABLE);
-  public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS = DatasetKeys.descriptions(TABLE);
+  public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS =
+      DatasetKeys.descriptions(TABLE);
   public static final Key<TaskSpec, List<String>> SENDS = DatasetKeys.sends(TABLE);
   static final Key<TaskSpec, PoolUse> POOL =
       option(
@@ -478,13 +479,6 @@ public final class TaskKeys {
     return Optional.of(task.variables(key, YamlJson.flattenValues(node), Bounds.PARAMS_MAX));
   }
 
-  private static @Nullable String datasource(TaskSpec task) {
-    String name = Datasource.of(task);
-    return (name.isEmpty() || (task.action() instanceof Action.Copy copy && copy.loadsFile()))
-        ? null
-        : name;
-  }
-
   private static Object items(FanOut each) {
     return each.over().isEmpty() ? each.items() : "${" + each.over() + "}";
   }
@@ -493,7 +487,9 @@ public final class TaskKeys {
     if (!task.files().sqlFile().isEmpty()) {
       return SQL_SOURCE.write(task.files().sqlFile());
     }
-    return task.action() instanceof Action.Database database && !database.loadsFile() && !(database instanceof Action.Checks)
+    return task.action() instanceof Action.Database database
+            && !database.loadsFile()
+            && !(database instanceof Action.Checks)
         ? database.sql().text()
         : null;
   }

@@ -57,7 +57,9 @@ public enum TaskKind {
   /** The keys that several kinds share, and the error for any other. */
   private enum Group {
     PROGRAM(Group.PROCESS + " repeat checks sends", ""),
-    CHECKS("datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container", "\"checks\" alone"),
+    CHECKS(
+        "datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container",
+        "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     CALL("params wait", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
@@ -141,7 +143,8 @@ public enum TaskKind {
       case SCRIPT -> new Action.Script(TaskKeys.SCRIPT.get(fields));
       case PYTHON, DBT -> PythonKeys.read(fields, job);
       case SQL, QUERY -> sql(fields);
-      case CHECKS -> CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
+      case CHECKS ->
+          CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
       case LOAD -> CopySpec.LOAD;
       case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
       case NESTED_JOB, DETACHED_JOB -> call(fields, namespace);

@@ -53,7 +53,7 @@ public final class TriggerKeys {
       ON.key(
               "windows",
               Type.BOOLEAN,
-              "Whether updates are [matched by their windows](../guides/datasets.md#windows). If false, they are merged.")
+              "Whether updates are [matched by their windows](../reference/datasets.md#coverage). If false, they are merged.")
           .byDefault(true);
 
   private TriggerKeys() {}

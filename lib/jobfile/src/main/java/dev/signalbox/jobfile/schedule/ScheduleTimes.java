@@ -106,7 +106,9 @@ public final class ScheduleTimes {
     Tick sample = tick(Instant.ofEpochMilli(known.knownMs()));
     Instant time = Instant.ofEpochMilli(known.knownMs() + sample.timeMs() - sample.toMs());
     Optional<Tick> last = before(time.plusMillis(1)).map(this::tick);
-    for (int i = 0; i < OFF_TICKS_MAX && last.filter(each -> each.toMs() > known.knownMs()).isPresent(); i++) {
+    for (int i = 0;
+        i < OFF_TICKS_MAX && last.filter(each -> each.toMs() > known.knownMs()).isPresent();
+        i++) {
       last = before(Instant.ofEpochMilli(last.get().timeMs())).map(this::tick);
     }
     time = last.map(each -> Instant.ofEpochMilli(each.timeMs())).orElse(time);
@@ -124,7 +126,8 @@ public final class ScheduleTimes {
     }
     // A schedule whose windows do not advance leaves nothing further out.
     long reachedMs = untilMs > known.knownMs() ? untilMs : known.wantedMs() + SEARCH_AHEAD_MS;
-    return new DatasetRequest.RecordOffTimes(known.name(), version, known.knownMs(), reachedMs, spans);
+    return new DatasetRequest.RecordOffTimes(
+        known.name(), version, known.knownMs(), reachedMs, spans);
   }
 
   /**

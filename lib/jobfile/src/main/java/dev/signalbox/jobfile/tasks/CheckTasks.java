@@ -1,17 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
 import dev.signalbox.core.job.Action;
-import java.util.ArrayList;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Check;
-import java.util.Collections;
-import java.util.stream.Collectors;
 import dev.signalbox.core.job.DatasetUse;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -19,6 +11,14 @@ import dev.signalbox.jobfile.keys.CheckKeys;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns the {@code checks} beside another action into a task of their own. So any kind of task can
@@ -37,12 +37,15 @@ final class CheckTasks {
       return;
     }
     if (task.get(TaskOption.OPTIONAL) || !task.get(TaskOption.TEARS_DOWN).isEmpty()) {
-      TaskKeys.CHECKS.reject(fields, "cannot be used with \"optional\" or \"tears-down\"; give the checks a task of their own");
+      TaskKeys.CHECKS.reject(
+          fields,
+          "cannot be used with \"optional\" or \"tears-down\"; give the checks a task of their own");
     }
     String source = TaskKeys.DATASOURCE.get(fields);
     String setup = "";
     if (task.action() instanceof Action.Database own) {
-      boolean elsewhere = !own.target().datasource().isEmpty() && !own.target().datasource().equals(source);
+      boolean elsewhere =
+          !own.target().datasource().isEmpty() && !own.target().datasource().equals(source);
       source = elsewhere ? own.target().datasource() : source;
       setup = elsewhere ? "" : own.sql().setup();
     }
@@ -64,7 +67,13 @@ final class CheckTasks {
             .with(TaskOption.DATASETS, new DatasetUse(List.of(), withheld));
     // The data source may take its login from the environment.
     boolean sameLogin = task.action() instanceof Action.Database && task.fanOut().isNone();
-    byTask.put(task.name(), new Added(sameLogin ? added.withEnv(task.env()).withWorkdir(task.workdir()).withLimits(task.limits()) : added, fields));
+    byTask.put(
+        task.name(),
+        new Added(
+            sameLogin
+                ? added.withEnv(task.env()).withWorkdir(task.workdir()).withLimits(task.limits())
+                : added,
+            fields));
   }
 
   /** Adds each task of checks after its task. Whatever needs that task needs its checks too. */
@@ -77,14 +86,26 @@ final class CheckTasks {
     for (TaskSpec task : tasks) {
       all.add(
           task.withNeeds(
-              task.needs().stream().flatMap(need -> byTask.containsKey(need) ? Stream.of(need, need + SUFFIX) : Stream.of(need)).toArray(String[]::new)));
+              task.needs().stream()
+                  .flatMap(
+                      need ->
+                          byTask.containsKey(need)
+                              ? Stream.of(need, need + SUFFIX)
+                              : Stream.of(need))
+                  .toArray(String[]::new)));
       Added added = byTask.get(task.name());
       if (added != null) {
         String name = added.checks().name();
         if (names.contains(name) || !Bounds.isName(name)) {
-          TaskKeys.CHECKS.reject(added.fields(), "needs the task name " + Problems.quote(name) + ", which is taken or too long");
-        } else if (tasks.stream().anyMatch(other -> other.needs().contains(task.name()) && startsAfterOneSuccess(other))) {
-          TaskKeys.CHECKS.reject(added.fields(), "would not delay a later task that needs only one success; give the checks a task of their own");
+          TaskKeys.CHECKS.reject(
+              added.fields(),
+              "needs the task name " + Problems.quote(name) + ", which is taken or too long");
+        } else if (tasks.stream()
+            .anyMatch(
+                other -> other.needs().contains(task.name()) && startsAfterOneSuccess(other))) {
+          TaskKeys.CHECKS.reject(
+              added.fields(),
+              "would not delay a later task that needs only one success; give the checks a task of their own");
         }
         all.add(added.checks());
       }
@@ -94,6 +115,8 @@ final class CheckTasks {
   }
 
   private static boolean startsAfterOneSuccess(TaskSpec task) {
-    return !Collections.disjoint(task.when().rules(), List.of(TriggerRule.ANY_SUCCEEDED, TriggerRule.FIRST_SUCCEEDED, TriggerRule.FIRST_DONE));
+    return !Collections.disjoint(
+        task.when().rules(),
+        List.of(TriggerRule.ANY_SUCCEEDED, TriggerRule.FIRST_SUCCEEDED, TriggerRule.FIRST_DONE));
   }
 }

@@ -1,6 +1,5 @@
 package dev.signalbox.jobfile.tasks;
 
-import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -12,6 +11,7 @@ import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
@@ -84,7 +84,8 @@ public final class TaskListReader {
       String task = name.isEmpty() ? "unnamed" : name;
       // The task is named after its job, so it is renamed with that.
       TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
-      return checks.addTo(List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));
+      return checks.addTo(
+          List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));
     }
     if (mayBeEmpty) {
       return List.of(TaskSpec.of("nothing", new Action.Script("true")));

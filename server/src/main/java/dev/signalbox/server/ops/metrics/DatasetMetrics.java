@@ -1,8 +1,8 @@
 package dev.signalbox.server.ops.metrics;
 
-import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.Freshness;
+import dev.signalbox.core.dataset.Inbox;
 import dev.signalbox.server.platform.metrics.Scrape;
 import java.util.Comparator;
 import java.util.List;
@@ -30,10 +30,7 @@ final class DatasetMetrics {
     scrape.gauge(
         "signalbox_dataset_pending_updates",
         "Updates that have not started a run yet, counted for each job.",
-        datasets
-            .inboxes()
-            .mapToLong(Inbox::updateCount)
-            .sum());
+        datasets.inboxes().mapToLong(Inbox::updateCount).sum());
     // Half of the remaining series are left for the jobs.
     List<Freshness> shown =
         strictest.values().stream()
@@ -47,10 +44,24 @@ final class DatasetMetrics {
       ages.add(Math.max(0, nowMs - limit.sinceMs()) / 1e3, "dataset", limit.name());
       limits.add(limit.maxAgeMs() / 1e3, "dataset", limit.name());
     }
-    List<Freshness> others = datasets.limits().filter(limit -> !limit.isOwners()).sorted(urgency).toList();
+    List<Freshness> others =
+        datasets.limits().filter(limit -> !limit.isOwners()).sorted(urgency).toList();
     long room = scrape.room() / 2;
-    var overdue = scrape.gauges("signalbox_dataset_overdue_seconds", "How far a dataset's age exceeds the limit that a job of another namespace sets.");
-    others.stream().limit(room).forEach(limit -> overdue.add(Math.max(0, nowMs - limit.dueMs()) / 1e3, "dataset", limit.name(), "job_name", limit.job()));
-    scrape.omitted("dataset", strictest.size() - shown.size() + (int) Math.max(0, others.size() - room));
+    var overdue =
+        scrape.gauges(
+            "signalbox_dataset_overdue_seconds",
+            "How far a dataset's age exceeds the limit that a job of another namespace sets.");
+    others.stream()
+        .limit(room)
+        .forEach(
+            limit ->
+                overdue.add(
+                    Math.max(0, nowMs - limit.dueMs()) / 1e3,
+                    "dataset",
+                    limit.name(),
+                    "job_name",
+                    limit.job()));
+    scrape.omitted(
+        "dataset", strictest.size() - shown.size() + (int) Math.max(0, others.size() - room));
   }
 }

@@ -1,6 +1,5 @@
 package dev.signalbox.server.ops.metrics;
 
-import java.util.EnumSet;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.run.AttemptState;
@@ -12,6 +11,7 @@ import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
 import dev.signalbox.server.platform.runtime.DurationHistogram;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.OffTimes;
-import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
@@ -241,7 +241,8 @@ public final class Leader {
 
   /** For how long nothing will be due, but not longer than this; at least a moment. */
   public long idleMs(long maxMs) {
-    if (!state.plans().wanting(1).isEmpty() || state.datasets().incompleteOffTimes().findAny().isPresent()) {
+    if (!state.plans().wanting(1).isEmpty()
+        || state.datasets().incompleteOffTimes().findAny().isPresent()) {
       return MOMENT_MS;
     }
     OptionalLong due = state.nextDueMs();
@@ -278,7 +279,9 @@ public final class Leader {
       for (OffTimes known : state.datasets().incompleteOffTimes().limit(1).toList()) {
         RegisteredJob job = state.jobs().get(known.name()).orElseThrow();
         findingOffTimes = true;
-        propose(new ChangeDatasets(new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
+        propose(
+            new ChangeDatasets(
+                new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
       }
     }
   }

@@ -31,7 +31,8 @@ public record RunFilter(
       Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION)));
 
   /** The causes that lists and statistics show unless others are asked for. */
-  public static final Set<Cause> LISTED = Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION, Cause.EMPTY_POLL)));
+  public static final Set<Cause> LISTED =
+      Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION, Cause.EMPTY_POLL)));
 
   public static final RunFilter ALL = of(NameFilter.ANY, Set.of(), TimeRange.ALL);
 

@@ -1,8 +1,8 @@
 package dev.signalbox.server.raft.search;
 
-import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 

@@ -114,7 +114,9 @@ public final class ListQueries {
     if (!causes.isEmpty()) {
       return causes;
     }
-    return request.getSessions() ? EnumSet.complementOf(EnumSet.of(Cause.EMPTY_POLL)) : RunFilter.LISTED;
+    return request.getSessions()
+        ? EnumSet.complementOf(EnumSet.of(Cause.EMPTY_POLL))
+        : RunFilter.LISTED;
   }
 
   private static long backfill(String id) {

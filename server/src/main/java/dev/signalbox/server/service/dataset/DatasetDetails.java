@@ -1,20 +1,20 @@
 package dev.signalbox.server.service.dataset;
 
-import dev.signalbox.core.dataset.DatasetCalendar;
-import dev.signalbox.core.registry.DatasetEdge;
-import dev.signalbox.core.dataset.Observation;
-import java.util.Optional;
-import dev.signalbox.core.dataset.Profile;
-import dev.signalbox.core.run.RunId;
-import java.util.stream.Stream;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetObservation;
+import dev.signalbox.core.dataset.DatasetCalendar;
+import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.dataset.Observation;
+import dev.signalbox.core.dataset.Profile;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
-import dev.signalbox.server.rpc.Caller;
-import dev.signalbox.server.raft.replica.ReplicatedState;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Adds a dataset's description, columns, check results and calendar to its message. */
 record DatasetDetails(Caller caller, ReplicatedState replica) {
@@ -22,7 +22,11 @@ record DatasetDetails(Caller caller, ReplicatedState replica) {
     String name = info.getName();
     replica.state().datasets().profile(name).ifPresent(profile -> add(profile, info));
     declaredDescription(name).ifPresent(info::setDescription);
-    replica.read(state -> DatasetCalendar.of(state, name)).forEach((day, status) -> info.addCalendarBuilder().setDate(day.toString()).setState(status.name()));
+    replica
+        .read(state -> DatasetCalendar.of(state, name))
+        .forEach(
+            (day, status) ->
+                info.addCalendarBuilder().setDate(day.toString()).setState(status.name()));
   }
 
   private Optional<String> declaredDescription(String name) {
@@ -30,27 +34,43 @@ record DatasetDetails(Caller caller, ReplicatedState replica) {
     return lineage.jobsOf(name, DatasetEdge.Kind.PRODUCES).stream()
         .flatMap(job -> lineage.jobs().get(job).stream())
         .flatMap(job -> job.spec().tasks().stream())
-        .flatMap(task -> Stream.ofNullable(task.get(TaskOption.DESCRIPTIONS).get(name.substring(name.indexOf('/') + 1))))
+        .flatMap(
+            task ->
+                Stream.ofNullable(
+                    task.get(TaskOption.DESCRIPTIONS).get(name.substring(name.indexOf('/') + 1))))
         .findFirst();
   }
 
   private void add(Profile profile, DatasetInfo.Builder info) {
     info.setDescription(profile.schema().description());
-    profile.schema().columns().forEach(column -> info.addColumnsBuilder().setName(column.name()).setType(column.type()));
+    profile
+        .schema()
+        .columns()
+        .forEach(column -> info.addColumnsBuilder().setName(column.name()).setType(column.type()));
     for (Profile.Entry entry : profile.history().reversed()) {
-      DatasetObservation.Builder message = info.addObservationsBuilder().setTime(RunMessages.time(entry.timeMs()));
+      DatasetObservation.Builder message =
+          info.addObservationsBuilder().setTime(RunMessages.time(entry.timeMs()));
       Observation observed = entry.observed();
       if (Roles.sees(caller, entry.job())) {
         message.setRun(new RunId(entry.run()).toString());
       }
-      Optional.ofNullable(entry.window()).ifPresent(window -> message.setWindowStart(window.start()).setWindowEnd(window.end()));
+      Optional.ofNullable(entry.window())
+          .ifPresent(window -> message.setWindowStart(window.start()).setWindowEnd(window.end()));
       if (observed.rows() >= 0) {
         message.setRows(observed.rows());
       }
       if (observed.rowsWritten() >= 0) {
         message.setRowsWritten(observed.rowsWritten());
       }
-      observed.checks().forEach(check -> message.addChecksBuilder().setName(check.name()).setState(check.status().name()).setMessage(check.message()));
+      observed
+          .checks()
+          .forEach(
+              check ->
+                  message
+                      .addChecksBuilder()
+                      .setName(check.name())
+                      .setState(check.status().name())
+                      .setMessage(check.message()));
     }
   }
 }

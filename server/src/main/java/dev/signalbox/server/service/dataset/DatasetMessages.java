@@ -1,16 +1,16 @@
 package dev.signalbox.server.service.dataset;
 
-import dev.signalbox.core.dataset.Profile;
-import dev.signalbox.core.auth.Role;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Dataset;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.RunId;
@@ -36,7 +36,9 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
   }
 
   boolean exists(String name) {
-    return datasets.get(name).isPresent() || datasets.profile(name).isPresent() || lineage.ofDataset(name).findAny().isPresent();
+    return datasets.get(name).isPresent()
+        || datasets.profile(name).isPresent()
+        || lineage.ofDataset(name).findAny().isPresent();
   }
 
   /** The visible names that follow this one, in order. */
@@ -66,7 +68,10 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
   Stream<Freshness> limits(String name) {
     boolean owner = Roles.has(caller, Role.RUNNER, name);
     return datasets.limits(name).stream()
-        .filter(limit -> limit.isOwners() || Roles.has(caller, owner ? Role.RUNNER : Role.VIEWER, limit.job()));
+        .filter(
+            limit ->
+                limit.isOwners()
+                    || Roles.has(caller, owner ? Role.RUNNER : Role.VIEWER, limit.job()));
   }
 
   String state(String name) {
@@ -120,7 +125,7 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
             .setTime(RunMessages.time(update.timeMs()))
             .putAllFields(update.content().fields())
             .setBackfill(producer.backfill())
-.setAuthor(producer.author());
+            .setAuthor(producer.author());
     DataWindow window = update.content().window();
     if (window != null) {
       info.setWindowStart(window.start()).setWindowEnd(window.end());

@@ -1,26 +1,25 @@
 package dev.signalbox.server.service.dataset;
 
-import dev.signalbox.core.dataset.BlockedWaits;
-import dev.signalbox.core.dataset.TriggerReasons;
-import dev.signalbox.server.raft.replica.ReadBarrier;
-import dev.signalbox.api.v1.ReleaseWaitsResponse;
-import dev.signalbox.api.v1.ReleaseWaitsRequest;
 import dev.signalbox.api.v1.DatasetInfo;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DeleteDatasetResponse;
 import dev.signalbox.api.v1.GetDatasetRequest;
 import dev.signalbox.api.v1.ListDatasetsRequest;
 import dev.signalbox.api.v1.ListDatasetsResponse;
+import dev.signalbox.api.v1.ReleaseWaitsRequest;
+import dev.signalbox.api.v1.ReleaseWaitsResponse;
 import dev.signalbox.api.v1.TriggerRequest;
 import dev.signalbox.api.v1.TriggerStatus;
 import dev.signalbox.api.v1.UpdateDatasetRequest;
 import dev.signalbox.api.v1.UpdateDatasetResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.BlockedWaits;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.Freshness;
+import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -29,6 +28,7 @@ import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReadBarrier;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
@@ -67,10 +67,7 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
             .namesAfter(request.getPageToken())
             .filter(Roles.listed(caller, ListQueries.namespace(request.getNamespace())))
             .filter(name -> name.toLowerCase(Locale.ROOT).contains(search))
-            .filter(
-                name ->
-                    !request.getStale()
-                        || messages.limits(name).anyMatch(Freshness::stale))
+            .filter(name -> !request.getStale() || messages.limits(name).anyMatch(Freshness::stale))
             .limit(size + 1L)
             .toList();
     return ListDatasetsResponse.newBuilder()
@@ -81,7 +78,8 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
 
   private DatasetInfo get(Caller caller, GetDatasetRequest request) {
     String name = existing(caller, Role.VIEWER, request.getDataset());
-    DatasetInfo.Builder info = DatasetMessages.of(caller, runs.replica()).info(name, true).toBuilder();
+    DatasetInfo.Builder info =
+        DatasetMessages.of(caller, runs.replica()).info(name, true).toBuilder();
     new DatasetDetails(caller, runs.replica()).addTo(info);
     return info.build();
   }
@@ -126,9 +124,12 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
     State state = runs.replica().state();
     return TriggerStatus.newBuilder()
         .setCondition(job.schedule().datasets().trigger().toString())
-        .setPending(
-            state.datasets().inbox(job.name()).updateCount())
-        .addAllReasons(runs.replica().read(locked -> new TriggerReasons(locked, job, name -> Roles.sees(caller, name)).all()))
+        .setPending(state.datasets().inbox(job.name()).updateCount())
+        .addAllReasons(
+            runs.replica()
+                .read(
+                    locked ->
+                        new TriggerReasons(locked, job, name -> Roles.sees(caller, name)).all()))
         .build();
   }
 
@@ -145,15 +146,21 @@ public record DatasetService(RunFinder runs, Proposals proposals) {
     } catch (IllegalArgumentException e) {
       throw new ServiceException(ErrorCode.DATASET_INVALID, String.valueOf(e.getMessage()));
     }
-    var release = new DatasetRequest.Release(job(caller, Role.RUNNER, request.getJob()).name(), window, request.getForce());
+    var release =
+        new DatasetRequest.Release(
+            job(caller, Role.RUNNER, request.getJob()).name(), window, request.getForce());
     if (!runs.replica().barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
       throw ApiErrors.noLeader();
     }
-    List<String> waits = runs.replica().read(state -> BlockedWaits.preview(state, release, name -> Roles.sees(caller, name)));
+    List<String> waits =
+        runs.replica()
+            .read(state -> BlockedWaits.preview(state, release, name -> Roles.sees(caller, name)));
     if (!waits.isEmpty()) {
       var _ = change(release);
     }
-    return ReleaseWaitsResponse.newBuilder().addAllReleased(waits.stream().limit(RELEASED_MAX).toList()).build();
+    return ReleaseWaitsResponse.newBuilder()
+        .addAllReleased(waits.stream().limit(RELEASED_MAX).toList())
+        .build();
   }
 
   private RegisteredJob job(Caller caller, Role role, String written) {

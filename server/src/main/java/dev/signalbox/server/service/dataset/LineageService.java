@@ -146,7 +146,10 @@ public record LineageService(RunFinder runs) {
     DatasetMessages messages = DatasetMessages.of(caller, runs.replica());
     RunDatasets.Builder response = startedBy(run);
     response.getStartedByBuilderList().stream()
-        .filter(update -> !Roles.sees(caller, update.getJob().isEmpty() ? update.getDataset() : update.getJob()))
+        .filter(
+            update ->
+                !Roles.sees(
+                    caller, update.getJob().isEmpty() ? update.getDataset() : update.getJob()))
         .forEach(update -> update.clearRun().clearJob().clearTask().clearAuthor());
     messages
         .datasets()
@@ -159,7 +162,8 @@ public record LineageService(RunFinder runs) {
         .map(messages::update)
         .forEach(response::addProduced);
     if (run.state().terminal() && run.state() != RunState.SUCCEEDED) {
-      List<String> missing = missing(run, messages, runs.replica().read(state -> state.datasets().heldBy(run.id())));
+      List<String> missing =
+          missing(run, messages, runs.replica().read(state -> state.datasets().heldBy(run.id())));
       Node job = new Node(true, run.spec().name());
       List<Node> starts =
           new ArrayList<>(missing.stream().map(name -> new Node(false, name)).toList());
@@ -229,7 +233,8 @@ public record LineageService(RunFinder runs) {
         .filter(
             name ->
                 Roles.sees(messages.caller(), name)
-                    && (held.contains(name) || !messages.datasets().has(name, window, run.createdMs())))
+                    && (held.contains(name)
+                        || !messages.datasets().has(name, window, run.createdMs())))
         .toList();
   }
 }

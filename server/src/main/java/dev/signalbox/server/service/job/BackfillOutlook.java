@@ -1,19 +1,19 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.schedule.BackfillOrder;
-import dev.signalbox.core.dataset.DataWindow;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.dataset.Lineage;
-import java.util.List;
-import java.util.function.Predicate;
-import dev.signalbox.core.registry.RegisteredJob;
-import java.util.Set;
-import dev.signalbox.core.state.State;
-import java.util.stream.Stream;
-import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.api.v1.Backfill;
+import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.Roles;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Predicts what a new backfill will wait for, and which other jobs it will start. */
 record BackfillOutlook(Caller caller, ReplicatedState replica) {
@@ -22,17 +22,29 @@ record BackfillOutlook(Caller caller, ReplicatedState replica) {
     State state = replica.state();
     Predicate<String> visible = name -> Roles.sees(caller, name);
     Lineage lineage = state.lineage();
-    Set<String> triggered = lineage.triggeredBy(Stream.concat(Stream.of(order), downstream.stream()).map(BackfillOrder::job).toList());
-    List<DataWindow> windows = order.ticks().stream().flatMap(tick -> DataWindow.of(tick).stream()).toList();
-    List<String> waiting = lineage.triggeredDirectlyBy(order.job()).stream().filter(name -> windows.stream().anyMatch(state.datasets().inbox(name)::awaits)).toList();
+    Set<String> triggered =
+        lineage.triggeredBy(
+            Stream.concat(Stream.of(order), downstream.stream()).map(BackfillOrder::job).toList());
+    List<DataWindow> windows =
+        order.ticks().stream().flatMap(tick -> DataWindow.of(tick).stream()).toList();
+    List<String> waiting =
+        lineage.triggeredDirectlyBy(order.job()).stream()
+            .filter(name -> windows.stream().anyMatch(state.datasets().inbox(name)::awaits))
+            .toList();
     List<String> unready =
         order.ticks().stream()
             .filter(_ -> state.level().has(Feature.READINESS) && !order.ignoresInputs())
-            .flatMap(tick -> replica.read(locked -> locked.waitOf(job, tick, true, visible, false)).stream())
+            .flatMap(
+                tick ->
+                    replica.read(locked -> locked.waitOf(job, tick, true, visible, false)).stream())
             .toList();
     return Backfill.newBuilder()
         .addAllTriggeredJobs(triggered.stream().filter(visible).toList())
-        .addAllWaitingJobs(Stream.concat(waiting.stream(), lineage.triggeredBy(waiting).stream()).distinct().filter(visible).toList())
+        .addAllWaitingJobs(
+            Stream.concat(waiting.stream(), lineage.triggeredBy(waiting).stream())
+                .distinct()
+                .filter(visible)
+                .toList())
         .setUnready(unready.size())
         .setFirstUnready(unready.stream().findFirst().orElse(""))
         .build();

@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.dataset.TriggerWindows;
-import dev.signalbox.core.state.Entry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.BackfillRequest;
@@ -13,6 +11,7 @@ import dev.signalbox.api.v1.ListBackfillsRequest;
 import dev.signalbox.api.v1.ListBackfillsResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
@@ -35,6 +34,7 @@ import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
 import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
@@ -159,10 +159,12 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     }
   }
 
-  private dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillOrder order, BackfillRequest request) {
+  private dev.signalbox.api.v1.Backfill begin(
+      Caller caller, BackfillOrder order, BackfillRequest request) {
     boolean triggers = request.getDownstream() && replica.levels().latest().has(Feature.DATASETS);
     return done(
- caller,        new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
+        caller,
+        new ScheduleCommand.BeginBackfill(triggers ? order.withTriggers() : order),
         () ->
             replica.backfills().ofRequest(order.requestId()).orElseThrow(ApiErrors::notAppliedYet));
   }
@@ -220,15 +222,16 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           "requestId has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
     String startedBy = Roles.author(caller, "");
-    var order = new BackfillOrder(
-        requestId(request, startedBy),
-        request.getJob(),
-        request.getQueue(),
-        atMost,
-        request.getGoOn(),
-        ticks,
-        startedBy,
-        request.getParamsMap());
+    var order =
+        new BackfillOrder(
+            requestId(request, startedBy),
+            request.getJob(),
+            request.getQueue(),
+            atMost,
+            request.getGoOn(),
+            ticks,
+            startedBy,
+            request.getParamsMap());
     return request.getIgnoreInputs() ? order.ignoringInputs() : order;
   }
 
@@ -251,11 +254,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     }
     var trigger = new TriggerTimes(replica.state(), job);
     long nowMs = System.currentTimeMillis();
-    BackfillRange range = range(triggered ? trigger.zone() : ZoneId.of(schedule.timezone()), request, nowMs);
+    BackfillRange range =
+        range(triggered ? trigger.zone() : ZoneId.of(schedule.timezone()), request, nowMs);
     range.problem(schedule, nowMs).ifPresent(BackfillService::refuse);
     List<Tick> ticks =
-        triggered ? trigger.between(range) : new ScheduleTimes(schedule)
-            .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1);
+        triggered
+            ? trigger.between(range)
+            : new ScheduleTimes(schedule)
+                .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1);
     if (ticks.size() > BackfillOrder.TICKS_MAX) {
       refuse(
           "the schedule has more than "
@@ -263,7 +269,10 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
               + " scheduled times in that range; split it into smaller ranges");
     }
     if (ticks.isEmpty()) {
-      refuse(triggered ? "the job's datasets have no window in that range" : "the schedule, " + schedule + ", has no scheduled time in that range");
+      refuse(
+          triggered
+              ? "the job's datasets have no window in that range"
+              : "the schedule, " + schedule + ", has no scheduled time in that range");
     }
     return ticks;
   }
@@ -304,11 +313,13 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     }
     var action = Backfill.Action.valueOf(request.getAction());
     return done(
- caller,        new ScheduleCommand.ControlBackfill(backfill.number(), action),
+        caller,
+        new ScheduleCommand.ControlBackfill(backfill.number(), action),
         () -> replica.backfills().get(backfill.number()).orElse(backfill));
   }
 
-  private dev.signalbox.api.v1.Backfill done(Caller caller, Command command, Supplier<Backfill> then) {
+  private dev.signalbox.api.v1.Backfill done(
+      Caller caller, Command command, Supplier<Backfill> then) {
     Decision decision = jobs.proposals().propose(command).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
       throw ApiErrors.rejected(rejected);

@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.dataset.TriggerReasons;
-import dev.signalbox.core.dataset.TriggerWindows;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.signalbox.api.v1.ApplyJobsRequest;
@@ -15,6 +13,8 @@ import dev.signalbox.api.v1.ListJobsResponse;
 import dev.signalbox.api.v1.Parameter;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.dataset.TriggerReasons;
+import dev.signalbox.core.dataset.TriggerWindows;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
@@ -352,14 +352,20 @@ public record JobService(
   private Optional<String> triggerWaitsFor(RegisteredJob job) {
     return replica.state().datasets().inbox(job.name()).size() == 0
         ? Optional.empty()
-        : replica.read(state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
+        : replica.read(
+            state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
   }
 
   /** The state's clock stands at its last entry, and a run that has to wait causes no entry. */
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(
-        state -> ScheduleDecisions.delay(state, job.name(), Math.max(nowMs, state.clockMs()), FullName.sameNamespace(job.name())));
+        state ->
+            ScheduleDecisions.delay(
+                state,
+                job.name(),
+                Math.max(nowMs, state.clockMs()),
+                FullName.sameNamespace(job.name())));
   }
 
   private dev.signalbox.api.v1.KeptJob.Builder brief(RegisteredJob job) {

@@ -65,9 +65,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
         && end.outcome().state() == AttemptState.SUCCEEDED
         && end.outcome().values().has(GitSync.COMMIT)) {
       return CompletableFuture.supplyAsync(
-          () ->
-              end.with(outcome(end.key(), end.outcome()), end.datasets()),
-          blocking);
+          () -> end.with(outcome(end.key(), end.outcome()), end.datasets()), blocking);
     }
     return CompletableFuture.completedStage(report);
   }

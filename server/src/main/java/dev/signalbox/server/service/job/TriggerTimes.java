@@ -1,23 +1,23 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
-import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.state.State;
 import java.util.stream.Stream;
-import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.text.Times;
-import dev.signalbox.core.dataset.TriggerWindows;
-import dev.signalbox.core.expression.ValueNames;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import dev.signalbox.jobfile.schedule.ScheduleTimes;
-import java.time.Duration;
 
 /** The scheduled times that a job without a schedule gets from the windows of its datasets. */
 public record TriggerTimes(State state, RegisteredJob job) {
@@ -26,19 +26,28 @@ public record TriggerTimes(State state, RegisteredJob job) {
 
   /** The time zone of the first schedule that leads to the job. */
   ZoneId zone() {
-    return TriggerWindows.sources(state.lineage(), job).stream().findFirst().map(source -> ZoneId.of(source.timezone())).orElse(ZoneOffset.UTC);
+    return TriggerWindows.sources(state.lineage(), job).stream()
+        .findFirst()
+        .map(source -> ZoneId.of(source.timezone()))
+        .orElse(ZoneOffset.UTC);
   }
 
   /** More than {@link BackfillOrder#TICKS_MAX} times mean that there are too many to list. */
   List<Tick> between(BackfillRange range) {
     List<Tick> planned =
         TriggerWindows.sources(state.lineage(), job).stream()
-            .flatMap(source -> new ScheduleTimes(source.withoutStart()).between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1).stream())
+            .flatMap(
+                source ->
+                    new ScheduleTimes(source.withoutStart())
+                            .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1)
+                            .stream())
             .toList();
     return TriggerWindows.between(state.datasets(), job, range, planned);
   }
 
-  /** The window for the parameter {@code tick} or {@code window_date}, if only one of them is set. */
+  /**
+   * The window for the parameter {@code tick} or {@code window_date}, if only one of them is set.
+   */
   public Optional<Tick> named(Map<String, String> params) {
     String date = params.get("window_date");
     String text = date == null ? params.get("tick") : date;
@@ -50,12 +59,17 @@ public record TriggerTimes(State state, RegisteredJob job) {
     Stream<Tick> later =
         Times.parse(text, zone()).stream()
             .boxed()
-            .flatMap(fromMs -> SEARCHED.stream().map(span -> new BackfillRange(fromMs, fromMs + span.toMillis())))
+            .flatMap(
+                fromMs ->
+                    SEARCHED.stream()
+                        .map(span -> new BackfillRange(fromMs, fromMs + span.toMillis())))
             .flatMap(range -> between(range).stream());
     if (date == null) {
       // Without a schedule upstream, the next known window may be far from the named time.
       long namedMs = Times.parse(text, zone()).orElse(0);
-      return later.findFirst().filter(tick -> tick.fromMs() < namedMs + Duration.ofDays(1).toMillis());
+      return later
+          .findFirst()
+          .filter(tick -> tick.fromMs() < namedMs + Duration.ofDays(1).toMillis());
     }
     return later
         .filter(tick -> date.equals(tick.params().get("window_date")))
@@ -67,7 +81,12 @@ public record TriggerTimes(State state, RegisteredJob job) {
   private Optional<Tick> wholeDay(String date) {
     return Times.parse(date, zone()).stream()
         .mapToObj(ms -> Instant.ofEpochMilli(ms).atZone(zone()))
-        .flatMap(start -> DataWindow.parse(start.toOffsetDateTime().toString(), start.plusDays(1).toOffsetDateTime().toString()).stream())
+        .flatMap(
+            start ->
+                DataWindow.parse(
+                    start.toOffsetDateTime().toString(),
+                    start.plusDays(1).toOffsetDateTime().toString())
+                    .stream())
         .map(DataWindow::tick)
         .findFirst();
   }

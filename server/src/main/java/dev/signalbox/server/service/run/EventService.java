@@ -118,7 +118,9 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
 
   private static RunRequest run(RegisteredJob job, SendEventRequest event) {
     RunRequest.Builder run =
-        RunRequest.newBuilder().setJob(job.name()).putAllParams(OnEvent.paramsFor(job.spec(), event.getFieldsMap()));
+        RunRequest.newBuilder()
+            .setJob(job.name())
+            .putAllParams(OnEvent.paramsFor(job.spec(), event.getFieldsMap()));
     if (!event.getId().isEmpty()) {
       String both = event.getEvent() + " " + event.getId() + " " + job.name();
       run.setRequestId("event-" + UUID.nameUUIDFromBytes(both.getBytes(UTF_8)));

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.WhyResponse;
@@ -10,6 +9,7 @@ import dev.signalbox.core.reason.Reasons;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Delay;
+import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.Caller;
@@ -27,7 +27,10 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
     ReplicatedState replica = runs.replica();
     Delay delay =
         RunReference.isJob(request.getRun()) && Roles.sees(caller, request.getRun())
-            ? replica.read(state -> ScheduleDecisions.delay(state, request.getRun(), state.clockMs(), job -> Roles.sees(caller, job)))
+            ? replica.read(
+                state ->
+                    ScheduleDecisions.delay(
+                        state, request.getRun(), state.clockMs(), job -> Roles.sees(caller, job)))
             : Delay.NONE;
     if (!delay.waitsFor().isEmpty()) {
       String text = "its next run is due, and is waiting for " + delay.waitsFor();

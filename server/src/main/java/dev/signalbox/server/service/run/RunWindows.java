@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import java.util.function.Function;
-import dev.signalbox.core.value.Values;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
@@ -11,6 +9,7 @@ import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.ServiceException;
@@ -19,10 +18,14 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Gives a manual run of a scheduled or triggered job the parameters that a scheduled run has. */
-record RunWindows(InstantSource clock, Supplier<FeatureLevel> level, Function<Submission, Optional<Tick>> ofTrigger) {
+record RunWindows(
+    InstantSource clock,
+    Supplier<FeatureLevel> level,
+    Function<Submission, Optional<Tick>> ofTrigger) {
   RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
     this(clock, level, _ -> Optional.empty());
   }
@@ -30,7 +33,10 @@ record RunWindows(InstantSource clock, Supplier<FeatureLevel> level, Function<Su
   /** The window of the time in {@code tick}, or else of the latest scheduled time. */
   Submission addTo(Submission asked, Schedule schedule) {
     return schedule.isNone()
-        ? ofTrigger.apply(asked).map(tick -> asked.withValues(asked.values().with(Values.of(tick.params())))).orElse(asked)
+        ? ofTrigger
+            .apply(asked)
+            .map(tick -> asked.withValues(asked.values().with(Values.of(tick.params()))))
+            .orElse(asked)
         : RunMetadata.inZone(
             withWindow(asked, schedule), ScheduleTimes.zoneRules(schedule), level.get());
   }

@@ -1,7 +1,5 @@
 package dev.signalbox.server.service.run;
 
-import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.server.service.job.TriggerTimes;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.RunManyRequest;
@@ -19,6 +17,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.raft.replica.ReadBarrier;
@@ -36,6 +35,7 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.job.JobService;
 import dev.signalbox.server.service.job.PolicyRules;
 import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.job.TriggerTimes;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,14 +69,19 @@ public final class SubmitService {
     this.jobs = jobs;
     this.rules = rules;
     this.limits = rules.limits();
-    this.windows = new RunWindows(InstantSource.system(), () -> replica.levels().latest(), this::triggerWindow);
+    this.windows =
+        new RunWindows(
+            InstantSource.system(), () -> replica.levels().latest(), this::triggerWindow);
     this.blocking = blocking;
   }
 
   private Optional<Tick> triggerWindow(Submission run) {
     return run.origin().version() == 0 || run.values().isEmpty()
         ? Optional.empty()
-        : replica.jobs().get(run.spec().name()).flatMap(job -> new TriggerTimes(replica.state(), job).named(run.params()));
+        : replica
+            .jobs()
+            .get(run.spec().name())
+            .flatMap(job -> new TriggerTimes(replica.state(), job).named(run.params()));
   }
 
   public void observe(ExecutionObserver executions) {

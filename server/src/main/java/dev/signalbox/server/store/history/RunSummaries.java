@@ -1,10 +1,10 @@
 package dev.signalbox.server.store.history;
 
-import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Polls;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunState;

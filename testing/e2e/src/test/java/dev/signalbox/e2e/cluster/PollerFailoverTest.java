@@ -1,9 +1,5 @@
 package dev.signalbox.e2e.cluster;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Await;
@@ -14,7 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,20 +61,32 @@ class PollerFailoverTest {
 
   private void deliver(int items, int kills) throws Exception {
     Path witness = Files.createFile(temp.resolve("witness"));
-    Files.writeString(temp.resolve("jobs.yaml"), JOBS.replace("ITEMS", Integer.toString(items)).replace("WITNESS", witness.toString()));
+    Files.writeString(
+        temp.resolve("jobs.yaml"),
+        JOBS.replace("ITEMS", Integer.toString(items)).replace("WITNESS", witness.toString()));
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       var cli = new ClusterClient(servers.addresses(0), temp);
       cli.succeeds("job", "apply", "jobs.yaml");
       for (int kill = 1; kill <= kills; kill++) {
         int seen = kill * items / (kills + 2);
-        Await.until(seen + " items have run", Duration.ofMinutes(5), () -> runsByItem(witness).size() >= seen);
+        Await.until(
+            seen + " items have run",
+            Duration.ofMinutes(5),
+            () -> runsByItem(witness).size() >= seen);
         TestServer leader = servers.leader();
         leader.kill();
         leader.restart();
       }
-      Await.until("all items have run", Duration.ofMinutes(10), () -> runsByItem(witness).size() == items);
-      Await.until("no run of an item is live", () -> !cli.succeeds("list", "--name", "consume", "--state", "queued,running").contains("consume"));
-      assertThat(runsByItem(witness).entrySet().stream().filter(item -> item.getValue().size() != 1)).isEmpty();
+      Await.until(
+          "all items have run", Duration.ofMinutes(10), () -> runsByItem(witness).size() == items);
+      Await.until(
+          "no run of an item is live",
+          () ->
+              !cli.succeeds("list", "--name", "consume", "--state", "queued,running")
+                  .contains("consume"));
+      assertThat(
+              runsByItem(witness).entrySet().stream().filter(item -> item.getValue().size() != 1))
+          .isEmpty();
     }
   }
 
@@ -83,6 +95,8 @@ class PollerFailoverTest {
     return Files.readAllLines(witness).stream()
         .map(line -> line.split(" ", -1))
         .filter(words -> words.length == 2)
-        .collect(Collectors.groupingBy(words -> words[0], Collectors.mapping(words -> words[1], Collectors.toSet())));
+        .collect(
+            Collectors.groupingBy(
+                words -> words[0], Collectors.mapping(words -> words[1], Collectors.toSet())));
   }
 }

@@ -87,6 +87,9 @@ class RebuiltServerTest {
   void anotherTakesThePlaceOfOneThatIsGoneForGood() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       String gone = ThreeServers.info(servers.get(2)).getNode();
+      // Until its own log names it as a member, a restart would join the cluster as a new server.
+      Job first = servers.submit(echo("first"), "first");
+      assertThat(state(servers.get(2), first)).isEqualTo(JobStatus.Code.SUCCEEDED);
       assertThat(remove(servers, gone)).contains("SB-CLUSTER-409").contains("stop it");
       servers.get(2).kill();
       assertThat(remove(servers, "n1x")).contains("SB-CLUSTER-404").contains(gone);

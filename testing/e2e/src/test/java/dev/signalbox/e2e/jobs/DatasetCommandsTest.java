@@ -1,12 +1,12 @@
 package dev.signalbox.e2e.jobs;
 
-import dev.signalbox.e2e.support.Launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
+import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Shared;
 import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
@@ -159,11 +159,16 @@ class DatasetCommandsTest {
     cli("submit load -p tick=2020-02-04 -p second=1");
     await("load", "FAILED");
     assertThat(cli("dataset get checked"))
-        .contains("One row for each order.", "state FAILING", "columns id INTEGER, shop VARCHAR", "rows 2")
+        .contains(
+            "One row for each order.",
+            "state FAILING",
+            "columns id INTEGER, shop VARCHAR",
+            "rows 2")
         .contains("FAILED unique id: 1 repeated value", "WARNING not-null shop", "PASSED small ids")
         .contains("gaps 2020-02-03 failed, 2020-02-02 missing");
     cli("dataset update rates --window 2020-02-03");
-    assertThat(cli("why report")).contains("has failed to complete", "signalbox job release report");
+    assertThat(cli("why report"))
+        .contains("has failed to complete", "signalbox job release report");
     assertThat(cli("job release report")).contains("no longer waits for dataset checked");
     await("report", "SUCCEEDED");
     assertThat(cli("status report")).contains("started without waiting for dataset checked");
@@ -181,13 +186,20 @@ class DatasetCommandsTest {
       Files.writeString(temp.resolve(file), text.replace("5s", "1s"));
     }
     cli("job apply poll.yaml ship.yaml");
-    Await.until("a poll has found nothing", () -> cli("list --cause empty_poll").contains("poll-orders"));
-    Files.writeString(temp.resolve("add.sql"), "INSERT INTO poll_orders VALUES (1, 'north, \"old\"'), (2, 'south')");
+    Await.until(
+        "a poll has found nothing", () -> cli("list --cause empty_poll").contains("poll-orders"));
+    Files.writeString(
+        temp.resolve("add.sql"),
+        "INSERT INTO poll_orders VALUES (1, 'north, \"old\"'), (2, 'south')");
     cli("run add.sql");
     Await.until("both orders have run", () -> runs("ship-order").size() == 2);
     cli("job pause poll-orders");
-    assertThat(runs("ship-order")).extracting(run -> run.getParamsMap().get("shop")).containsExactly("south", "north, \"old\"");
-    assertThat(runs("poll-orders")).filteredOn(run -> run.getState().equals("SUCCEEDED")).hasSize(1);
+    assertThat(runs("ship-order"))
+        .extracting(run -> run.getParamsMap().get("shop"))
+        .containsExactly("south", "north, \"old\"");
+    assertThat(runs("poll-orders"))
+        .filteredOn(run -> run.getState().equals("SUCCEEDED"))
+        .hasSize(1);
   }
 
   @Test

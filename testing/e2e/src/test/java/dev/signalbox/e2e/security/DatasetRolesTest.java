@@ -1,15 +1,15 @@
 package dev.signalbox.e2e.security;
 
-import dev.signalbox.api.v1.TriggerRequest;
-import dev.signalbox.api.v1.GetDatasetRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DeleteJobRequest;
+import dev.signalbox.api.v1.GetDatasetRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.LineageRequest;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.TriggerRequest;
 import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.Shared;
@@ -75,14 +75,29 @@ class DatasetRolesTest {
     String beta = SHARED.namespace("beta");
     ApiUser admin = new ApiUser(server.admin, server.channel(server.admin));
     admin.apply(alpha + "/merger", SCRIPT + "produces: orders\nfreshness: {orders: 26h}");
-    admin.apply(beta + "/report", SCRIPT + "on: {all: %s/orders}\nfreshness: {%1$s/orders: 1m}".formatted(alpha));
+    admin.apply(
+        beta + "/report",
+        SCRIPT + "on: {all: %s/orders}\nfreshness: {%1$s/orders: 1m}".formatted(alpha));
     var dataset = GetDatasetRequest.newBuilder().setDataset(alpha + "/orders").build();
-    var owner = DatasetServiceGrpc.newBlockingStub(server.channel(server.token("owner", "editor:" + alpha)));
+    var owner =
+        DatasetServiceGrpc.newBlockingStub(
+            server.channel(server.token("owner", "editor:" + alpha)));
     assertThat(owner.get(dataset).getMaxAge().getSeconds()).isEqualTo(26 * 3_600);
-    assertThat(DatasetServiceGrpc.newBlockingStub(admin.channel()).get(dataset).getMaxAge().getSeconds()).isEqualTo(60);
+    assertThat(
+            DatasetServiceGrpc.newBlockingStub(admin.channel())
+                .get(dataset)
+                .getMaxAge()
+                .getSeconds())
+        .isEqualTo(60);
 
-    var reader = DatasetServiceGrpc.newBlockingStub(server.channel(server.token("reader", "viewer:" + beta)));
-    assertThat(reader.getTrigger(TriggerRequest.newBuilder().setJob(beta + "/report").build()).getReasonsList())
-        .containsExactly("waits for an update of dataset " + alpha + "/orders, produced in another namespace");
+    var reader =
+        DatasetServiceGrpc.newBlockingStub(
+            server.channel(server.token("reader", "viewer:" + beta)));
+    assertThat(
+            reader
+                .getTrigger(TriggerRequest.newBuilder().setJob(beta + "/report").build())
+                .getReasonsList())
+        .containsExactly(
+            "waits for an update of dataset " + alpha + "/orders, produced in another namespace");
   }
 }

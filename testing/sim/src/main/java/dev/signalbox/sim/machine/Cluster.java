@@ -115,7 +115,9 @@ public final class Cluster {
     int version = state.jobs().get(job.name()).map(now -> now.latest().number()).orElse(0);
     require(
         new RegistryCommand.ChangeJobs(
-            List.of(new JobChange(job.name(), version, new JobDefinition(job, 0, good.schedule(), file, ""))),
+            List.of(
+                new JobChange(
+                    job.name(), version, new JobDefinition(job, 0, good.schedule(), file, ""))),
             "test"));
   }
 

@@ -1,19 +1,19 @@
 package dev.signalbox.sim.readiness;
 
-import java.util.ArrayList;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.sim.machine.Mismatch;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import dev.signalbox.core.registry.Schedule;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeMap;
-import dev.signalbox.jobfile.schedule.ScheduleTimes;
-import dev.signalbox.sim.machine.Mismatch;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the tasks have written, and from which source data. It keeps the whole history, and answers
@@ -29,7 +29,8 @@ final class DataModel {
    * @param versions the version of each source that it has been computed from
    * @param triggers false for a backfill without its downstream jobs
    */
-  record Write(String dataset, Span span, Map<Source, Long> versions, boolean complete, boolean triggers) {}
+  record Write(
+      String dataset, Span span, Map<Source, Long> versions, boolean complete, boolean triggers) {}
 
   private final Map<String, GeneratedJob> producerOf = new TreeMap<>();
   private final Map<String, List<Span>> scheduled = new TreeMap<>();
@@ -44,7 +45,10 @@ final class DataModel {
     if (job.kind() == GeneratedJob.Kind.PRODUCER) {
       long fromMs = Instant.parse("2027-02-20T00:00:00Z").toEpochMilli();
       long toMs = Instant.parse("2027-05-01T00:00:00Z").toEpochMilli();
-      scheduled.put(job.name(), new ScheduleTimes(schedule.withoutStart()).between(fromMs, toMs, 1_000).stream().map(tick -> Span.of(tick.params())).toList());
+      scheduled.put(
+          job.name(),
+          new ScheduleTimes(schedule.withoutStart())
+              .between(fromMs, toMs, 1_000).stream().map(tick -> Span.of(tick.params())).toList());
     }
   }
 
@@ -60,52 +64,85 @@ final class DataModel {
 
   /** The last write of each window. */
   List<Write> current(String dataset) {
-    List<Write> current = new ArrayList<>();
-    for (Write write : writes.reversed()) {
-      if (write.dataset().equals(dataset) && current.stream().noneMatch(later -> later.span().isSame(write.span()))) {
-        current.add(write);
-      }
-    }
-    return current;
+    Map<List<Long>, Write> current = new LinkedHashMap<>();
+    writes.stream()
+        .filter(write -> write.dataset().equals(dataset))
+        .forEach(write -> current.put(write.span().key(), write));
+    return List.copyOf(current.values());
   }
 
   /** What a run for this window finds in its inputs. */
   List<Write> read(List<String> inputs, Span span) {
-    return inputs.stream().flatMap(input -> current(input).stream()).filter(write -> span.overlaps(write.span())).toList();
+    return inputs.stream()
+        .flatMap(input -> current(input).stream())
+        .filter(write -> span.overlaps(write.span()))
+        .toList();
   }
 
   /** Whether each day, or each hour, has been written or is one that no source is scheduled for. */
   boolean covers(String dataset, Span span) {
-    List<Span> written = writes.stream().filter(write -> write.complete() && write.dataset().equals(dataset)).map(Write::span).toList();
-    List<Span> expected = sourcesOf(dataset).flatMap(job -> Objects.requireNonNull(scheduled.get(job)).stream()).toList();
+    List<Span> written =
+        writes.stream()
+            .filter(write -> write.complete() && write.dataset().equals(dataset))
+            .map(Write::span)
+            .toList();
+    List<Span> expected =
+        sourcesOf(dataset)
+            .flatMap(job -> Objects.requireNonNull(scheduled.get(job)).stream())
+            .toList();
     boolean byDays =
         span.isDays()
-            && span.days().allMatch(day -> written.stream().anyMatch(each -> each.has(day)) || expected.stream().allMatch(each -> each.isDays() && !each.has(day)));
-    return byDays || span.hours().allMatch(hour -> written.stream().anyMatch(each -> each.has(hour)) || expected.stream().noneMatch(each -> each.has(hour)));
+            && span.days()
+                .allMatch(
+                    day ->
+                        written.stream().anyMatch(each -> each.hasDay(day))
+                            || expected.stream()
+                                .allMatch(each -> each.isDays() && !each.hasDay(day)));
+    return byDays
+        || span.hours()
+            .allMatch(
+                hour ->
+                    written.stream().anyMatch(each -> each.hasHour(hour))
+                        || expected.stream().noneMatch(each -> each.hasHour(hour)));
   }
 
   private Stream<String> sourcesOf(String dataset) {
     GeneratedJob job = Objects.requireNonNull(producerOf.get(dataset));
-    return job.inputs().isEmpty() ? Stream.of(job.name()) : job.inputs().stream().flatMap(this::sourcesOf);
+    return job.inputs().isEmpty()
+        ? Stream.of(job.name())
+        : job.inputs().stream().flatMap(this::sourcesOf);
   }
 
   /** Throws unless the inputs are complete for the window, and all from the latest source data. */
   void checkRead(String reader, List<String> inputs, Span span) {
     for (String input : inputs) {
       if (!covers(input, span)) {
-        throw new Mismatch("incomplete", reader + " reads " + input + ", which lacks data of " + span);
+        throw new Mismatch(
+            "incomplete", reader + " reads " + input + ", which lacks data of " + span);
       }
     }
     for (Write write : read(inputs, span)) {
       if (!write.complete()) {
         throw new Mismatch("half-written", reader + " for " + span + " reads " + write);
       }
-      write.versions().forEach(
-          (source, version) -> {
-            if (!version.equals(latest.get(source)) && !notPassedOn.contains(source)) {
-              throw new Mismatch("mixed", reader + " for " + span + " reads " + write + ", but " + source + " is at " + latest.get(source));
-            }
-          });
+      write
+          .versions()
+          .forEach(
+              (source, version) -> {
+                if (!version.equals(latest.get(source)) && !notPassedOn.contains(source)) {
+                  throw new Mismatch(
+                      "mixed",
+                      reader
+                          + " for "
+                          + span
+                          + " reads "
+                          + write
+                          + ", but "
+                          + source
+                          + " is at "
+                          + latest.get(source));
+                }
+              });
     }
   }
 }

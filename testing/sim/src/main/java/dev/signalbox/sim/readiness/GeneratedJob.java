@@ -11,9 +11,17 @@ import java.util.Random;
  * @param keys the top-level keys that say when it runs
  * @param upstream the producers that it names in {@code after.jobs}
  */
-record GeneratedJob(String name, Kind kind, String keys, List<String> inputs, List<String> outputs, List<String> upstream) {
-  private static final List<String> ZONES = List.of("UTC", "Europe/Berlin", "America/New_York", "Asia/Tokyo");
-  private static final String BUSINESS_DAYS = ", calendar: {weekend: [sat, sun], holidays: [2027-03-26]}";
+record GeneratedJob(
+    String name,
+    Kind kind,
+    String keys,
+    List<String> inputs,
+    List<String> outputs,
+    List<String> upstream) {
+  private static final List<String> ZONES =
+      List.of("UTC", "Europe/Berlin", "America/New_York", "Asia/Tokyo");
+  private static final String BUSINESS_DAYS =
+      ", calendar: {weekend: [sat, sun], holidays: [2027-03-26]}";
 
   enum Kind {
     PRODUCER,
@@ -29,21 +37,48 @@ record GeneratedJob(String name, Kind kind, String keys, List<String> inputs, Li
     List<GeneratedJob> jobs = new ArrayList<>();
     for (int i = 1 + random.nextInt(3); i > 0; i--) {
       String name = "p" + i;
-      List<String> outputs = random.nextBoolean() ? List.of(name + "a") : List.of(name + "a", name + "b");
-      jobs.add(new GeneratedJob(name, Kind.PRODUCER, schedule(random, true), List.of(), outputs, List.of()));
+      List<String> outputs =
+          random.nextBoolean() ? List.of(name + "a") : List.of(name + "a", name + "b");
+      jobs.add(
+          new GeneratedJob(
+              name, Kind.PRODUCER, schedule(random, true), List.of(), outputs, List.of()));
     }
     for (int i = 1 + random.nextInt(3); i > 0; i--) {
       List<String> inputs = someOutputs(jobs, random, 3);
-      String keys = "on: {all: " + inputs + "}" + (random.nextInt(4) == 0 ? "\nconcurrency: 2" : "");
-      jobs.add(new GeneratedJob("t" + i, Kind.TRIGGERED, keys, inputs, List.of("t" + i + "a"), List.of()));
+      String keys =
+          "on: {all: " + inputs + "}" + (random.nextInt(4) == 0 ? "\nconcurrency: 2" : "");
+      jobs.add(
+          new GeneratedJob(
+              "t" + i, Kind.TRIGGERED, keys, inputs, List.of("t" + i + "a"), List.of()));
     }
     List<String> after = someOutputs(jobs, random, 2);
-    jobs.add(new GeneratedJob("after", Kind.SCHEDULED, schedule(random, false) + "\nafter: {datasets: " + after + "}", after, List.of(), List.of()));
-    jobs.add(new GeneratedJob("waits", Kind.WAITING, schedule(random, false), someOutputs(jobs, random, 1), List.of(), List.of()));
+    jobs.add(
+        new GeneratedJob(
+            "after",
+            Kind.SCHEDULED,
+            schedule(random, false) + "\nafter: {datasets: " + after + "}",
+            after,
+            List.of(),
+            List.of()));
+    jobs.add(
+        new GeneratedJob(
+            "waits",
+            Kind.WAITING,
+            schedule(random, false),
+            someOutputs(jobs, random, 1),
+            List.of(),
+            List.of()));
     // "after.jobs" compares exact times, so this job has the windows of its producer.
     GeneratedJob first = jobs.getFirst();
     if (first.keys.contains("window")) {
-      jobs.add(new GeneratedJob("follows", Kind.SCHEDULED, first.keys + "\nafter: {jobs: [" + first.name + "]}", first.outputs, List.of(), List.of(first.name)));
+      jobs.add(
+          new GeneratedJob(
+              "follows",
+              Kind.SCHEDULED,
+              first.keys + "\nafter: {jobs: [" + first.name + "]}",
+              first.outputs,
+              List.of(),
+              List.of(first.name)));
     }
     return jobs;
   }
@@ -56,7 +91,10 @@ record GeneratedJob(String name, Kind kind, String keys, List<String> inputs, Li
 
   /** Consumers start later, so that none needs data from before its producers' first windows. */
   private static String schedule(Random random, boolean producer) {
-    String form = "schedule: {cron: '%s', timezone: %s, catchup: all, start: " + (producer ? "2027-03-14" : "2027-03-24") + "%s}%s";
+    String form =
+        "schedule: {cron: '%s', timezone: %s, catchup: all, start: "
+            + (producer ? "2027-03-14" : "2027-03-24")
+            + "%s}%s";
     String zone = ZONES.get(random.nextInt(ZONES.size()));
     String daily = "0 " + (4 + random.nextInt(6)) + " * * *";
     return switch (random.nextInt(producer ? 7 : 4)) {
@@ -70,7 +108,10 @@ record GeneratedJob(String name, Kind kind, String keys, List<String> inputs, Li
 
   String text() {
     StringBuilder text = new StringBuilder("name: " + name + "\n" + keys + "\ntasks:\n");
-    text.append(kind == Kind.WAITING ? "  first: {wait-for: {dataset: " + inputs.getFirst() + "}}\n" : "  first: {script: x}\n");
+    text.append(
+        kind == Kind.WAITING
+            ? "  first: {wait-for: {dataset: " + inputs.getFirst() + "}}\n"
+            : "  first: {script: x}\n");
     String before = "first";
     for (String output : outputs) {
       text.append("  %s: {script: x, needs: %s, produces: %1$s}\n".formatted(output, before));

@@ -1,20 +1,20 @@
 package dev.signalbox.sim.readiness;
 
-import java.util.ArrayList;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
-import java.util.Set;
-import java.util.TreeMap;
 import dev.signalbox.sim.machine.Cluster;
 import dev.signalbox.sim.machine.Mismatch;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Performs the reads and writes of all runs in the {@link DataModel}, and checks them there. */
 final class Observer {
@@ -39,13 +39,15 @@ final class Observer {
     GeneratedJob job = Objects.requireNonNull(jobs.get(run.spec().name()));
     switch (event) {
       case RunEvent.RunSubmitted _ -> submitted(run, job);
-      case RunEvent.AttemptAssigned assigned when assigned.task() > 0 -> write(run, job, assigned.task(), false);
+      case RunEvent.AttemptAssigned assigned when assigned.task() > 0 ->
+          write(run, job, assigned.task(), false);
       case RunEvent.AttemptEnded end when end.outcome().state() == AttemptState.SUCCEEDED -> {
         if (end.task() > 0) {
           write(run, job, end.task(), true);
         } else if (job.kind() == GeneratedJob.Kind.WAITING) {
           cases.add("wait-for");
-          model.checkRead(run.id() + " of " + job.name(), job.inputs(), Span.of(run.submission().params()));
+          model.checkRead(
+              run.id() + " of " + job.name(), job.inputs(), Span.of(run.submission().params()));
         }
       }
       default -> {}
@@ -57,15 +59,25 @@ final class Observer {
     Span span = Span.of(params);
     RunId retried = run.submission().origin().retried();
     if (job.kind() == GeneratedJob.Kind.PRODUCER) {
-      versions.put(run.id(), retried != null ? Objects.requireNonNull(versions.get(retried)) : Map.of(sourceOf(run), run.id().value()));
+      versions.put(
+          run.id(),
+          retried != null
+              ? Objects.requireNonNull(versions.get(retried))
+              : Map.of(sourceOf(run), run.id().value()));
       return;
     }
     List<DataModel.Write> read = model.read(job.inputs(), span);
     Map<DataModel.Source, Long> found = new LinkedHashMap<>();
-    read.stream().filter(write -> span.takes(write.span())).forEach(write -> found.putAll(write.versions()));
+    read.stream()
+        .filter(write -> span.takes(write.span()))
+        .forEach(write -> found.putAll(write.versions()));
     versions.put(run.id(), found);
     if (retried == null && job.kind() != GeneratedJob.Kind.WAITING) {
-      cases.add(job.kind() + " by " + run.submission().cause() + (job.upstream().isEmpty() ? "" : " after a job"));
+      cases.add(
+          job.kind()
+              + " by "
+              + run.submission().cause()
+              + (job.upstream().isEmpty() ? "" : " after a job"));
       model.checkRead(run.id() + " of " + job.name(), job.inputs(), span);
     }
     if (run.submission().cause() == Cause.DATASET) {
@@ -79,27 +91,35 @@ final class Observer {
   private void compare(Run run, Start now, Start earlier) {
     Span span = now.span();
     Span other = earlier.span();
-    if (span.isSame(other)) {
+    if (span.key().equals(other.key())) {
       cases.add("correction");
-      if (now.read().stream().allMatch(write -> earlier.read().stream().anyMatch(old -> old == write))) {
+      if (now.read().stream()
+          .allMatch(write -> earlier.read().stream().anyMatch(old -> old == write))) {
         throw new Mismatch("twice", run.id() + " repeats " + span + " without new data");
       }
     }
-    boolean follows = span.isDays() && other.isDays() && span.from().toLocalDate().equals(other.to().toLocalDate());
-    boolean precedes = span.isDays() && other.isDays() && span.to().toLocalDate().equals(other.from().toLocalDate());
-    if ((follows && !span.from().isEqual(other.to())) || (precedes && !span.to().isEqual(other.from()))) {
+    boolean follows = span.isDays() && other.isDays() && span.fromDay() == other.toDay();
+    boolean precedes = span.isDays() && other.isDays() && span.toDay() == other.fromDay();
+    if ((follows && span.fromHour() != other.toHour())
+        || (precedes && span.toHour() != other.fromHour())) {
       throw new Mismatch("contiguous", run.id() + " has " + span + " beside " + other);
     }
   }
 
   private void write(Run run, GeneratedJob job, int task, boolean complete) {
     var write =
-        new DataModel.Write(run.taskSpec(task).name(), Span.of(run.submission().params()), Objects.requireNonNull(versions.get(run.id())), complete, RunMetadata.triggers(run));
+        new DataModel.Write(
+            run.taskSpec(task).name(),
+            Span.of(run.submission().params()),
+            Objects.requireNonNull(versions.get(run.id())),
+            complete,
+            RunMetadata.triggers(run));
     model.write(write, job.kind() == GeneratedJob.Kind.PRODUCER ? sourceOf(run) : null);
   }
 
   private static DataModel.Source sourceOf(Run run) {
-    return new DataModel.Source(run.spec().name(), Objects.requireNonNull(run.submission().params().get("tick")));
+    return new DataModel.Source(
+        run.spec().name(), Objects.requireNonNull(run.submission().params().get("tick")));
   }
 
   /**
@@ -109,10 +129,12 @@ final class Observer {
   @SuppressWarnings("ReferenceEquality") // See compare.
   void checkAllRead(GeneratedJob job) {
     List<Start> runs = starts.getOrDefault(job.name(), List.of());
-    for (DataModel.Write write : job.inputs().stream().flatMap(input -> model.current(input).stream()).toList()) {
+    for (DataModel.Write write :
+        job.inputs().stream().flatMap(input -> model.current(input).stream()).toList()) {
       if (write.triggers()
           && runs.stream().noneMatch(run -> run.read().stream().anyMatch(each -> each == write))
-          && job.inputs().stream().allMatch(input -> model.covers(input, widest(job, write.span())))) {
+          && job.inputs().stream()
+              .allMatch(input -> model.covers(input, widest(job, write.span())))) {
         throw new Mismatch("stuck", job.name() + " has not run for " + write);
       }
     }
@@ -120,7 +142,12 @@ final class Observer {
 
   /** A span that includes every window that the job could have for this one. */
   private Span widest(GeneratedJob job, Span span) {
-    boolean alike = job.inputs().stream().flatMap(input -> model.current(input).stream()).allMatch(write -> write.span().days().count() == span.days().count() && write.span().isDays());
-    return alike || job.inputs().size() == 1 ? span : new Span(span.from().minusDays(7), span.to().plusDays(7));
+    boolean alike =
+        job.inputs().stream()
+            .flatMap(input -> model.current(input).stream())
+            .allMatch(
+                write ->
+                    write.span().days().count() == span.days().count() && write.span().isDays());
+    return alike || job.inputs().size() == 1 ? span : span.widened(7);
   }
 }

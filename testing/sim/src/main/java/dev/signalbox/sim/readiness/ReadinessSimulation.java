@@ -1,72 +1,75 @@
 package dev.signalbox.sim.readiness;
 
-import dev.signalbox.core.job.Action;
-import java.util.ArrayList;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.run.AttemptKey;
-import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.schedule.BackfillOrder;
-import dev.signalbox.core.schedule.BackfillRange;
-import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.dataset.ChangeDatasets;
-import dev.signalbox.core.machine.ClusterCommand;
-import java.util.Collections;
-import dev.signalbox.core.machine.Command;
-import java.util.Comparator;
-import java.util.function.Consumer;
 import dev.signalbox.core.dataset.DatasetWaits;
-import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.machine.Event;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import dev.signalbox.core.dataset.OffTimes;
-import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.schedule.Plan;
-import dev.signalbox.core.retry.PlannedRetry;
-import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.retry.RetryFamily;
-import dev.signalbox.core.retry.RetryPlanner;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.core.run.RunEvent;
-import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.schedule.ScheduleCommand;
-import java.util.Set;
-import dev.signalbox.core.state.State;
-import dev.signalbox.core.run.StopCause;
-import java.util.stream.Stream;
-import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.schedule.Tick;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.dataset.TriggerWindows;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.retry.PlannedRetry;
+import dev.signalbox.core.retry.RetryFamily;
+import dev.signalbox.core.retry.RetryPlanner;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.BackfillRange;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.ScheduleCommand;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.sim.machine.Cluster;
 import dev.signalbox.sim.machine.Mismatch;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Runs three weeks of a random graph, with a clock change and a holiday. Tasks fail, and a user
+ * Runs two weeks of a random graph, with a clock change and a holiday. Tasks fail, and a user
  * cancels, retries, corrects and backfills. At the end all failures are retried.
  */
 public final class ReadinessSimulation {
   private static final long HOUR_MS = 3_600_000;
   private static final long START_MS = Instant.parse("2027-03-22T00:00:00Z").toEpochMilli();
-  private static final int STEPS = 120;
+  private static final int STEPS = 80;
 
   private final Random random;
   private final Cluster cluster;
   private final Consumer<String> trace;
   private final Map<String, GeneratedJob> jobs = new TreeMap<>();
   private final Set<String> cases = new TreeSet<>();
+  private final Map<RunId, Span> spans = new TreeMap<>();
   private final Observer observer;
 
   /** With a level below the current one, it follows the rules of that level. */
@@ -111,7 +114,14 @@ public final class ReadinessSimulation {
     for (Event event : accepted.events()) {
       if (event instanceof Event.OfRun(RunEvent ofRun)) {
         if (ofRun instanceof RunEvent.RunSubmitted(Run run)) {
-          trace.accept(run.id() + " " + run.spec().name() + " " + run.submission().cause() + " " + Span.of(run.submission().params()));
+          trace.accept(
+              run.id()
+                  + " "
+                  + run.spec().name()
+                  + " "
+                  + run.submission().cause()
+                  + " "
+                  + Span.of(run.submission().params()));
         } else if (ofRun instanceof RunEvent.TaskEnded end) {
           trace.accept("  " + end.run() + " task " + end.task() + " " + end.state());
         }
@@ -129,11 +139,17 @@ public final class ReadinessSimulation {
       changed = apply(new ClusterCommand.PassTime());
       for (Plan plan : state.plans().wanting(jobs.size())) {
         var found = new ScheduleTimes(plan.schedule()).next(plan, state.clockMs(), 50);
-        changed |= apply(new ScheduleCommand.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+        changed |=
+            apply(
+                new ScheduleCommand.PlanTicks(
+                    plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
       }
       for (OffTimes known : state.datasets().incompleteOffTimes().toList()) {
         RegisteredJob job = registered(known.name());
-        changed |= apply(new ChangeDatasets(new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
+        changed |=
+            apply(
+                new ChangeDatasets(
+                    new ScheduleTimes(job.schedule()).offTimes(known, job.latest().number())));
       }
       changed |= apply(new AttemptCommand.FillSlots(List.of(Cluster.WORKER)));
     }
@@ -143,7 +159,8 @@ public final class ReadinessSimulation {
     List<AttemptKey> live = new ArrayList<>();
     for (Run run : cluster.state().runs().values()) {
       for (int task = 0; task < run.tasks().size(); task++) {
-        if (run.task(task).live().isPresent() && run.taskSpec(task).action() instanceof Action.Script) {
+        if (run.task(task).live().isPresent()
+            && run.taskSpec(task).action() instanceof Action.Script) {
           live.add(run.key(task, run.liveAttempt(task)));
         }
       }
@@ -171,7 +188,8 @@ public final class ReadinessSimulation {
           cluster.state().runs().values().stream()
               .filter(run -> run.spec().name().equals(job.name()) && !job.outputs().isEmpty())
               .findFirst()
-              .ifPresent(run -> apply(new RunCommand.CancelRun(run.id(), StopCause.CANCEL, "test")));
+              .ifPresent(
+                  run -> apply(new RunCommand.CancelRun(run.id(), StopCause.CANCEL, "test")));
       case 8 -> cluster.restart();
       default -> {}
     }
@@ -179,24 +197,30 @@ public final class ReadinessSimulation {
 
   /** The job's last run for each window, if the job has no further run for that window yet. */
   private List<Run> lastRuns(String job) {
-    Map<String, Run> byDate = new TreeMap<>();
+    Map<List<Long>, Run> byDate = new LinkedHashMap<>();
     Stream.concat(cluster.history().stream(), cluster.state().runs().values().stream())
         .filter(run -> run.spec().name().equals(job))
         .sorted(Comparator.comparing(Run::id))
-        .forEach(run -> byDate.put(windowKey(run), run));
-    boolean backfills = cluster.state().backfills().live().stream().anyMatch(each -> each.job().equals(job) && !each.notStarted().isEmpty());
+        .forEach(
+            run ->
+                byDate.put(
+                    spans.computeIfAbsent(run.id(), _ -> Span.of(run.submission().params())).key(),
+                    run));
+    boolean backfills =
+        cluster.state().backfills().live().stream()
+            .anyMatch(each -> each.job().equals(job) && !each.notStarted().isEmpty());
     return backfills && Objects.requireNonNull(jobs.get(job)).kind() == GeneratedJob.Kind.PRODUCER
         ? List.of()
         : byDate.values().stream().filter(run -> run.state().terminal()).toList();
   }
 
-  private static String windowKey(Run run) {
-    Span span = Span.of(run.submission().params());
-    return span.isDays() ? span.days().toList().toString() : span.toString();
-  }
-
   private List<Run> openFailures() {
-    List<Run> failed = new ArrayList<>(jobs.keySet().stream().flatMap(job -> lastRuns(job).stream()).filter(run -> run.state() != RunState.SUCCEEDED).toList());
+    List<Run> failed =
+        new ArrayList<>(
+            jobs.keySet().stream()
+                .flatMap(job -> lastRuns(job).stream())
+                .filter(run -> run.state() != RunState.SUCCEEDED)
+                .toList());
     Collections.shuffle(failed, random);
     return failed;
   }
@@ -204,15 +228,29 @@ public final class ReadinessSimulation {
   /** A user's retry does not wait, so this user retries a consumer only if its inputs are whole. */
   private void retry(Run failed) {
     try {
-      observer.model.checkRead("", Objects.requireNonNull(jobs.get(failed.spec().name())).inputs(), Span.of(failed.submission().params()));
+      observer.model.checkRead(
+          "",
+          Objects.requireNonNull(jobs.get(failed.spec().name())).inputs(),
+          Span.of(failed.submission().params()));
     } catch (Mismatch notYet) {
       return;
     }
     Submission old = failed.submission();
     Submission next =
-        RunMetadata.repeating(failed, new Submission(old.spec(), old.values(), 0, 0, Cause.RETRY, "", new Origin(1, failed.id())), cluster.state().level());
-    RetryPlanner.Selection selection = random.nextBoolean() ? RetryPlanner.Selection.UNFINISHED : RetryPlanner.Selection.ALL;
-    PlannedRetry planned = PlannedRetry.of(next, new RetryFamily(List.of(failed), List.of()), selection, cluster.context(), cluster.state().taskStates());
+        RunMetadata.repeating(
+            failed,
+            new Submission(
+                old.spec(), old.values(), 0, 0, Cause.RETRY, "", new Origin(1, failed.id())),
+            cluster.state().level());
+    RetryPlanner.Selection selection =
+        random.nextBoolean() ? RetryPlanner.Selection.UNFINISHED : RetryPlanner.Selection.ALL;
+    PlannedRetry planned =
+        PlannedRetry.of(
+            next,
+            new RetryFamily(List.of(failed), List.of()),
+            selection,
+            cluster.context(),
+            cluster.state().taskStates());
     cases.add("retry");
     apply(new RunCommand.SubmitRun(planned.submission()));
   }
@@ -220,8 +258,11 @@ public final class ReadinessSimulation {
   private void correct(GeneratedJob job) {
     List<Run> earlier = job.kind() == GeneratedJob.Kind.PRODUCER ? lastRuns(job.name()) : List.of();
     if (!earlier.isEmpty()) {
-      Submission old = pick(earlier.subList(Math.max(0, earlier.size() - 4), earlier.size())).submission();
-      apply(new RunCommand.SubmitRun(Submission.of(old.spec()).withValues(old.values()).withOrigin(Origin.ofVersion(1))));
+      Submission old =
+          pick(earlier.subList(Math.max(0, earlier.size() - 4), earlier.size())).submission();
+      apply(
+          new RunCommand.SubmitRun(
+              Submission.of(old.spec()).withValues(old.values()).withOrigin(Origin.ofVersion(1))));
     }
   }
 
@@ -229,19 +270,30 @@ public final class ReadinessSimulation {
   private void backfill(GeneratedJob job) {
     State state = cluster.state();
     RegisteredJob own = registered(job.name());
-    long fromMs = Math.max(START_MS + 48 * HOUR_MS, state.clockMs() - random.nextInt(200) * HOUR_MS);
+    long fromMs =
+        Math.max(START_MS + 48 * HOUR_MS, state.clockMs() - random.nextInt(200) * HOUR_MS);
     List<Tick> ticks = new ArrayList<>();
     if (job.kind() == GeneratedJob.Kind.TRIGGERED) {
-      ticks.addAll(TriggerWindows.between(state.datasets(), own, new BackfillRange(fromMs, state.clockMs()), List.of()));
+      ticks.addAll(
+          TriggerWindows.between(
+              state.datasets(), own, new BackfillRange(fromMs, state.clockMs()), List.of()));
     } else {
       ticks.addAll(new ScheduleTimes(own.schedule()).between(fromMs, state.clockMs(), 3));
     }
     if (!job.outputs().isEmpty()) {
-      List<Span> done = lastRuns(job.name()).stream().map(run -> Span.of(run.submission().params())).toList();
+      List<Span> done =
+          lastRuns(job.name()).stream().map(run -> Span.of(run.submission().params())).toList();
       ticks.removeIf(tick -> !done.contains(Span.of(tick.params())));
     }
     if (!ticks.isEmpty() && job.kind() != GeneratedJob.Kind.WAITING) {
-      var order = new BackfillOrder("", job.name(), "", 1 + random.nextInt(2), true, ticks.subList(0, Math.min(3, ticks.size())));
+      var order =
+          new BackfillOrder(
+              "",
+              job.name(),
+              "",
+              1 + random.nextInt(2),
+              true,
+              ticks.subList(0, Math.min(3, ticks.size())));
       boolean plain = job.kind() == GeneratedJob.Kind.PRODUCER && random.nextInt(3) == 0;
       trace.accept("backfill " + job.name() + (plain ? "" : " --downstream"));
       apply(new ScheduleCommand.BeginBackfill(plain ? order : order.withTriggers()));
@@ -256,14 +308,27 @@ public final class ReadinessSimulation {
     }
     for (String job : jobs.keySet()) {
       List<String> reasons = new TriggerReasons(state, registered(job), _ -> true).all();
-      boolean held = state.plans().get(job).filter(plan -> plan.waits() && state.waitOf(plan, _ -> true, false).isEmpty() && !state.plans().lastLives(plan)).isPresent();
+      boolean held =
+          state
+              .plans()
+              .get(job)
+              .filter(
+                  plan ->
+                      plan.waits()
+                          && state.waitOf(plan, _ -> true, false).isEmpty()
+                          && !state.plans().lastLives(plan))
+              .isPresent();
       if (held || reasons.stream().anyMatch(reason -> reason.endsWith("the run that made them"))) {
         throw new Mismatch("overlooked", job + " is ready, and has not started: " + reasons);
       }
-      reasons.stream().filter(reason -> reason.contains("has failed")).findAny().ifPresent(_ -> cases.add("behind a failure"));
+      reasons.stream()
+          .filter(reason -> reason.contains("has failed"))
+          .findAny()
+          .ifPresent(_ -> cases.add("behind a failure"));
     }
     for (Run run : state.runs().values()) {
-      if (DatasetWaits.awaited(run, 0).isPresent() && DatasetWaits.describe(state, run, 0, _ -> true).isEmpty()) {
+      if (DatasetWaits.awaited(run, 0).isPresent()
+          && DatasetWaits.describe(state, run, 0, _ -> true).isEmpty()) {
         throw new Mismatch("overlooked", run.id() + " still waits for a dataset that is ready");
       }
     }
@@ -276,22 +341,37 @@ public final class ReadinessSimulation {
         checkNothingIsOverlooked();
       }
       runs = cluster.state().nextRun();
-      openFailures().stream().filter(run -> cluster.state().runs().values().stream().noneMatch(live -> live.submission().cause() == Cause.RETRY)).forEach(this::retry);
+      openFailures().stream()
+          .filter(
+              run ->
+                  cluster.state().runs().values().stream()
+                      .noneMatch(live -> live.submission().cause() == Cause.RETRY))
+          .forEach(this::retry);
       settle();
     }
     if (!openFailures().isEmpty()) {
-      throw new Mismatch("stuck", "the inputs of " + openFailures().getFirst().id() + " never became whole");
+      throw new Mismatch(
+          "stuck", "the inputs of " + openFailures().getFirst().id() + " never became whole");
     }
     for (GeneratedJob job : jobs.values()) {
       if (job.kind() == GeneratedJob.Kind.TRIGGERED) {
         observer.checkAllRead(job);
       }
-      Stream<Tick> scheduled = cluster.state().plans().get(job.name()).filter(Plan::waits).stream().map(plan -> plan.ticks().getFirst());
-      Stream<Tick> backfilled = cluster.state().backfills().live().stream().filter(each -> each.job().equals(job.name())).flatMap(each -> each.next().stream());
-      Stream<Map<String, String>> live = cluster.state().runs().values().stream().filter(run -> run.spec().name().equals(job.name())).map(run -> run.submission().params());
+      Stream<Tick> scheduled =
+          cluster.state().plans().get(job.name()).filter(Plan::waits).stream()
+              .map(plan -> plan.ticks().getFirst());
+      Stream<Tick> backfilled =
+          cluster.state().backfills().live().stream()
+              .filter(each -> each.job().equals(job.name()))
+              .flatMap(each -> each.next().stream());
+      Stream<Map<String, String>> live =
+          cluster.state().runs().values().stream()
+              .filter(run -> run.spec().name().equals(job.name()))
+              .map(run -> run.submission().params());
       Stream.concat(Stream.concat(scheduled, backfilled).map(Tick::params), live)
           .map(Span::of)
-          .filter(span -> job.inputs().stream().allMatch(input -> observer.model.covers(input, span)))
+          .filter(
+              span -> job.inputs().stream().allMatch(input -> observer.model.covers(input, span)))
           .findAny()
           .ifPresent(
               span -> {

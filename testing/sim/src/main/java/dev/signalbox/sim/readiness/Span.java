@@ -1,48 +1,68 @@
 package dev.signalbox.sim.readiness;
 
-import java.time.LocalDate;
-import java.util.Map;
+import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.stream.Stream;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
 
-/** A window in the model. Windows of whole days are compared by their dates, and others exactly. */
-record Span(OffsetDateTime from, OffsetDateTime to) {
+/**
+ * A window in the model. Windows of whole days are compared by their local dates, and others by
+ * their hours. All numbers count from 1970.
+ */
+record Span(long fromHour, long toHour, long fromDay, long toDay) {
   static Span of(Map<String, String> params) {
-    return new Span(OffsetDateTime.parse(params.get("window_start")), OffsetDateTime.parse(params.get("window_end")));
+    OffsetDateTime from = OffsetDateTime.parse(params.get("window_start"));
+    OffsetDateTime to = OffsetDateTime.parse(params.get("window_end"));
+    return new Span(
+        from.toEpochSecond() / 3_600,
+        to.toEpochSecond() / 3_600,
+        from.toLocalDate().toEpochDay(),
+        to.toLocalDate().toEpochDay());
   }
 
   boolean isDays() {
-    return Duration.between(from, to).toHours() >= 23;
+    return toHour - fromHour >= 23;
   }
 
-  boolean has(LocalDate day) {
-    return isDays() && !day.isBefore(from.toLocalDate()) && day.isBefore(to.toLocalDate());
+  boolean hasDay(long day) {
+    return isDays() && fromDay <= day && day < toDay;
   }
 
-  boolean has(OffsetDateTime time) {
-    return !time.isBefore(from) && time.isBefore(to);
+  boolean hasHour(long hour) {
+    return fromHour <= hour && hour < toHour;
   }
 
-  Stream<LocalDate> days() {
-    return from.toLocalDate().datesUntil(to.toLocalDate());
+  LongStream days() {
+    return LongStream.range(fromDay, toDay);
   }
 
-  Stream<OffsetDateTime> hours() {
-    return Stream.iterate(from, hour -> hour.isBefore(to), hour -> hour.plus(1, ChronoUnit.HOURS));
+  LongStream hours() {
+    return LongStream.range(fromHour, toHour);
+  }
+
+  /** Equal for windows about the same data. */
+  List<Long> key() {
+    return isDays() ? List.of(fromDay, toDay) : List.of(fromHour, toHour);
   }
 
   boolean overlaps(Span other) {
-    return isDays() && other.isDays() ? days().anyMatch(other::has) : (from.isBefore(other.to) && other.from.isBefore(to));
-  }
-
-  boolean isSame(Span other) {
-    return isDays() && other.isDays() ? days().toList().equals(other.days().toList()) : (from.isEqual(other.from) && to.isEqual(other.to));
+    return isDays() && other.isDays()
+        ? (fromDay < other.toDay && other.fromDay < toDay)
+        : (fromHour < other.toHour && other.fromHour < toHour);
   }
 
   /** Whether a run for this window processes the other, which may reach beyond its end. */
   boolean takes(Span other) {
-    return isDays() && other.isDays() ? has(other.from.toLocalDate()) : has(other.from);
+    return isDays() && other.isDays() ? hasDay(other.fromDay) : hasHour(other.fromHour);
+  }
+
+  Span widened(int days) {
+    return new Span(fromHour - 24L * days, toHour + 24L * days, fromDay - days, toDay + days);
+  }
+
+  @Override
+  public String toString() {
+    return Instant.ofEpochSecond(3_600 * fromHour) + "/" + Instant.ofEpochSecond(3_600 * toHour);
   }
 }

@@ -1,7 +1,5 @@
 package dev.signalbox.sim.recovery;
 
-import dev.signalbox.sim.machine.Cluster;
-import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
@@ -11,6 +9,8 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.taskstate.TaskStates;
+import dev.signalbox.sim.machine.Cluster;
+import dev.signalbox.sim.machine.Mismatch;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;

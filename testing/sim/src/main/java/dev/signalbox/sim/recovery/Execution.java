@@ -1,7 +1,5 @@
 package dev.signalbox.sim.recovery;
 
-import dev.signalbox.sim.machine.Cluster;
-import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.approval.AnswerApproval;
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.expression.ExpressionException;
@@ -17,6 +15,8 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.sim.machine.Cluster;
+import dev.signalbox.sim.machine.Mismatch;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

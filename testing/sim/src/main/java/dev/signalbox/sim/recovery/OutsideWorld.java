@@ -1,6 +1,5 @@
 package dev.signalbox.sim.recovery;
 
-import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -9,6 +8,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
+import dev.signalbox.sim.machine.Mismatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

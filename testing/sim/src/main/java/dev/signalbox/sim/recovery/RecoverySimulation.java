@@ -1,7 +1,5 @@
 package dev.signalbox.sim.recovery;
 
-import dev.signalbox.sim.machine.Cluster;
-import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
@@ -21,6 +19,8 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.value.Values;
+import dev.signalbox.sim.machine.Cluster;
+import dev.signalbox.sim.machine.Mismatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
