@@ -48,7 +48,9 @@ export function Calendar({ days }) {
   });
   const gaps = gapsOf(days);
   const more = gaps.length > GAPS_LISTED_MAX ? `, and ${gaps.length - GAPS_LISTED_MAX} earlier` : '';
-  const legend = Object.entries(STATES).map(([state, [, words]]) => html`<span><${Day} state=${state} /> ${words}</span>`);
+  const legend = Object.entries(STATES).map(
+    ([state, [, words]]) => html`<span><${Day} state=${state} /> ${words}</span>`,
+  );
   return html`<${Card} title=${html`Windows <span class="count">${days[0].date} to ${days.at(-1)?.date}</span>`}>
     <div class="calendar">
       <div class="days" aria-hidden="true">${cells}</div>

@@ -44,7 +44,11 @@ export function Checks({ observations }) {
   if (!checks.length) return null;
   return html`<${Card} title="Checks">
     ${table(checks, ([latest]) => latest.name, [
-      ['Check', ([{ name, message }]) => html`<span class="name">${name}</span><div class="note">${message}</div>`, 'text'],
+      [
+        'Check',
+        ([{ name, message }]) => html`<span class="name">${name}</span><div class="note">${message}</div>`,
+        'text',
+      ],
       [
         'Latest result',
         ([{ state, observation }]) =>

@@ -34,7 +34,9 @@ export function Names({ kind, names = [] }) {
 /** @param {Api.DatasetUpdateInfo} update */
 const producerOf = ({ run, job, task, author, backfill }) => {
   const note = [task && `task ${task}`, backfill && 'backfill'].filter(Boolean).join(', ');
-  return run ? html`<a href=${runHref(run, { task })}>${job} ${run}</a><div class="note">${note}</div>` : author || NONE;
+  return run
+    ? html`<a href=${runHref(run, { task })}>${job} ${run}</a><div class="note">${note}</div>`
+    : author || NONE;
 };
 
 /** @param {Api.DatasetUpdateInfo} update */

@@ -69,7 +69,9 @@ const UTC_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 /** @param {{ name: string, waitsFor: string }} props such as `r2 of load` */
 function Overdue({ name, waitsFor }) {
   // The notice has its own advice for a failed run.
-  const reason = waitsFor.replace(UTC_TIME, (time) => dateTime(time)).replace(/(, but it has failed)?; retry that run.*/, '');
+  const reason = waitsFor
+    .replace(UTC_TIME, (time) => dateTime(time))
+    .replace(/(, but it has failed)?; retry that run.*/, '');
   const [, before, id = '', after] = /^(|.*? )(r\d+)(|[ ,].*)$/.exec(reason) ?? ['', reason];
   const state = useQuery(id ? api.summary(id) : null, onRun(id)).data?.run?.state;
   return html`<${Notice}>
