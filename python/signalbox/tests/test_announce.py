@@ -23,3 +23,18 @@ def test_an_announcement_is_one_typed_line(monkeypatch: pytest.MonkeyPatch, tmp_
         {"dataset": "b", "fields": {"rows": 3}, "window_start": "2026-01-31", **end},
         {"dataset": "c", "fields": None, "window_start": "2026-01-31T12:00:00+00:00", **end},
     ]
+
+
+def test_details_and_events_are_typed_lines(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    values = tmp_path / "values"
+    monkeypatch.setenv("SIGNALBOX_VALUES", str(values))
+    task.announce("a", rows=0, columns={"id": "int64"}, description="Orders")
+    task.send("file", 7, {"path": "a\nb"})
+    lines = [line.split(":=", 1) for line in values.read_text().splitlines()]
+    details = {"rows": 0, "columns": {"id": "int64"}, "description": "Orders"}
+    assert [(name, json.loads(value)) for name, value in lines] == [
+        ("signalbox_update", {"dataset": "a", "fields": None, **details}),
+        ("signalbox_event", {"event": "file", "id": "7", "fields": {"path": "a\nb"}}),
+    ]

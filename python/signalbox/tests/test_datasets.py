@@ -38,3 +38,25 @@ def test_update_starts_a_job_once_and_appears_in_the_lineage(server, tmp_path):
         ("data/orders", "on", "SUCCEEDED"),
         ("data/sum", "produces", "UPDATED"),
     }
+
+
+def test_a_failed_check_holds_a_consumer_until_it_is_released(server, tmp_path):
+    jobs = {
+        "load": "sql: CREATE OR REPLACE TABLE rates AS SELECT NULL::INT AS id\n"
+        "checks: {rates: [{not-null: id}]}",
+        "bill": "on: {all: [rates, usage]}\nscript: exit",
+    }
+    for name, text in jobs.items():
+        (tmp_path / f"{name}.yaml").write_text(text)
+    cli("job", "apply", *tmp_path.glob("*.yaml"), "-n", "checked", "--server", server.address)
+
+    with signalbox.Client(server.address, namespace="checked") as client:
+        client.update_dataset("rates")
+        with pytest.raises(errors.RunFailed):
+            client.run_job("load").wait()
+        rates = client.get_dataset("rates")
+        assert (rates.state, rates.columns) == ("FAILING", (("id", "INTEGER"),))
+        assert [check.state for check in rates.observations[0].checks] == ["FAILED"]
+        assert client.update_dataset("usage") == []
+        assert len(client.release("bill")) == 1
+        assert len(list(client.list_runs("bill"))) == 1

@@ -128,6 +128,18 @@ public final class BlockedWaits {
                           Readiness.ofTick(state, job, tick, true),
                           step -> BackfillDecisions.release(step, backfill.number()))));
     }
+    waits.addAll(ofUpdates(state, job, only));
+    waits.addAll(ofTasks(state, job.name(), only));
+    waits.removeIf(
+        wait ->
+            wait.blockers().stream()
+                .noneMatch(each -> request.force() || each.kind() == Blocker.Kind.FAILED));
+    return waits;
+  }
+
+  private static List<Wait> ofUpdates(
+      DatasetView state, RegisteredJob job, @Nullable DataWindow only) {
+    List<Wait> waits = new ArrayList<>();
     Inbox inbox = state.datasets().inbox(job.name());
     for (Inbox.Entry entry : only == null ? inbox.byArrival() : inbox.overlapping(only).toList()) {
       Match match =
@@ -145,11 +157,6 @@ public final class BlockedWaits {
                           .inbox(job.name())
                           .changed(Stream.of(entry.in(Inbox.Status.RELEASED))))));
     }
-    waits.addAll(ofTasks(state, job.name(), only));
-    waits.removeIf(
-        wait ->
-            wait.blockers().stream()
-                .noneMatch(each -> request.force() || each.kind() == Blocker.Kind.FAILED));
     return waits;
   }
 

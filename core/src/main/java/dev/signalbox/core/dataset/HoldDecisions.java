@@ -163,7 +163,23 @@ public final class HoldDecisions {
             .filter(hold -> hold.hasFailed() && Objects.equals(hold.window(), window));
     return origin.scope() == Origin.Scope.PART
         ? List.of()
-        : Stream.concat(ofWindow, retried).distinct().toList();
+        : Stream.of(ofWindow, ofSameTick(origin), retried)
+            .flatMap(each -> each)
+            .distinct()
+            .toList();
+  }
+
+  /** Jobs wait for a scheduled time, whichever window its run had. */
+  private Stream<Hold> ofSameTick(Origin origin) {
+    return run.submission().tickMs().stream()
+        .filter(_ -> origin.version() > 0)
+        .boxed()
+        .flatMap(
+            time ->
+                holds
+                    .onWholeJob(run.spec().name())
+                    .filter(Hold::hasFailed)
+                    .filter(each -> Objects.requireNonNull(each.window()).tick().timeMs() == time));
   }
 
   private boolean isUnfinished(Hold hold, boolean changedData) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.dataset.ChangeDatasets;
+import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Decision;
@@ -283,6 +285,8 @@ class AfterTest {
     story.accept(new ScheduleCommand.ControlBackfill(1, Backfill.Action.CANCEL));
     assertThat(story.state.runs()).isEmpty();
     story.accept(new ScheduleCommand.ControlBackfill(2, Backfill.Action.RESUME));
+    assertThat(story.state.runs()).as("r1 has still failed").isEmpty();
+    story.accept(new ChangeDatasets(new DatasetRequest.Release("second", null, false)));
     assertThat(story.state.runs()).hasSize(1);
   }
 }

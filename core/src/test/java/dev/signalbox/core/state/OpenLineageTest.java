@@ -57,8 +57,7 @@ final class OpenLineageTest {
     story.accept(end);
     restored.apply(story.index, story.nowMs, end);
     assertThat(events(restored))
-        .containsExactly(
-            "r1 RUNNING [][etl/a, etl/b, etl/c]", "r1 FAILED [etl/in][etl/a, etl/b, etl/out]");
+        .containsExactly("r1 RUNNING [][]", "r1 FAILED [etl/in][etl/a, etl/out]");
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
   }
 

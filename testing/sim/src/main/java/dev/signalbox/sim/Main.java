@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 public final class Main {
   private static final long SEEDS_DEFAULT = 500;
   private static final int LINES_MAX = 60;
+  private static final List<String> MODELS = List.of("--recovery", "--readiness");
   private static final Map<String, Workload> WORKLOADS =
       Map.of("--flow", Workload.FLOW, "--quotas", Workload.QUOTAS, "--datasets", Workload.DATASETS);
 
@@ -59,16 +60,10 @@ public final class Main {
     try {
       for (int i = 0; i < args.length; i++) {
         String option = args[i];
-        if (List.of(
-                "--trace",
-                "--cluster",
-                "--flow",
-                "--quotas",
-                "--datasets",
-                "--recovery",
-                "--readiness")
-            .contains(option)) {
-          model = List.of("--recovery", "--readiness").contains(option) ? option : model;
+        if (List.of("--trace", "--cluster").contains(option)
+            || WORKLOADS.containsKey(option)
+            || MODELS.contains(option)) {
+          model = MODELS.contains(option) ? option : model;
           verbose |= option.equals("--trace");
           cluster |= option.equals("--cluster");
           workload = WORKLOADS.getOrDefault(option, workload);

@@ -171,13 +171,7 @@ public final class BackfillCommand extends ClientCommand {
     if (!backfill.getCalendarWarning().isEmpty()) {
       context.terminal().printErr(backfill.getCalendarWarning() + "\n");
     }
-    if (backfill.getStatefulTasksCount() > 0) {
-      context
-          .terminal()
-          .printErr(
-              "the backfill starts from the current state of %s, and does not change that for scheduled runs\n"
-                  .formatted(String.join(", ", backfill.getStatefulTasksList())));
-    }
+    warnOfState(backfill);
     target
         .printer(context)
         .document(
@@ -187,6 +181,16 @@ public final class BackfillCommand extends ClientCommand {
                     + BackfillText.unready(backfill)
                     + BackfillText.triggered(backfill, downstream));
     return ExitCode.SUCCEEDED;
+  }
+
+  private void warnOfState(Backfill backfill) {
+    if (backfill.getStatefulTasksCount() > 0) {
+      context
+          .terminal()
+          .printErr(
+              "the backfill starts from the current state of %s, and does not change that for scheduled runs\n"
+                  .formatted(String.join(", ", backfill.getStatefulTasksList())));
+    }
   }
 
   @Command(

@@ -2,7 +2,6 @@ package dev.signalbox.cli.command.job;
 
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.ReleaseWaitsRequest;
-import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox job release report",
       "  signalbox job release report --window 2026-01-31 --force"
     })
-public final class ReleaseCommand extends HelpOption implements Runnable {
+public final class ReleaseCommand implements Runnable {
   private final ProcessContext context;
 
   @Parameters(paramLabel = "JOB", description = "The job that waits.")

@@ -1,6 +1,5 @@
 package dev.signalbox.jobfile.keys;
 
-import org.jspecify.annotations.Nullable;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -10,6 +9,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code into}. */
 public final class CopyKeys {

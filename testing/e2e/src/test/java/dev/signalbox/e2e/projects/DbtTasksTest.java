@@ -200,12 +200,23 @@ class DbtTasksTest {
     for (String table : List.of("raw", "orders", "gated", "broken", "after", "prices")) {
       assertThat(project.dataset("warehouse." + table).getUpdatesList()).hasSize(1);
     }
+    assertThat(checks("warehouse.prices")).containsExactly("PASSED", "FAILED", "FAILED");
+    assertThat(checks("warehouse.orders")).containsOnly("WARNING");
     assertThat(project.cli().succeeds("lineage", "shop"))
         .contains("warehouse.raw.rates_v2")
         .doesNotContain("inlined", "positive", "unused");
   }
 
+  /** The states of the dataset's checks, the newest first. */
+  private List<String> checks(String dataset) throws Exception {
+    return project.dataset(dataset).getObservationsList().stream()
+        .flatMap(observation -> observation.getChecksList().stream())
+        .map(check -> check.getState())
+        .toList();
+  }
+
   private Run retry() throws Exception {
+    assertThat(project.dataset("warehouse.prices").getState()).isEqualTo("FAILING");
     var _ = project.cli().run("retry", "shop", "--failed", "--latest");
     Run run = project.awaitEnd("shop");
     assertAgreesWithDbt(run);

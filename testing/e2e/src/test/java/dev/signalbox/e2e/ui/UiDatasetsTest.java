@@ -12,6 +12,8 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -91,7 +93,8 @@ final class UiDatasetsTest {
     expect(card(page, "Trigger")).containsText("1 pending update");
     expect(link(page, "fetch")).isVisible();
     expect(page.getByText("Waiting for data")).isVisible();
-    expect(page.getByText("overdue").or(button(page, "Backfill…"))).hasCount(0);
+    expect(page.getByText("overdue")).hasCount(0);
+    expect(button(page, "Backfill…")).isVisible();
     page.getByLabel("Depth").selectOption("1");
     expect(card(page, "Lineage")).containsText("Only the nearest");
     expect(page.locator(".node")).hasCount(3);
@@ -102,6 +105,55 @@ final class UiDatasetsTest {
     expect(page.getByText("pending")).hasCount(0);
     link(page, "Schedule").click();
     expect(page.getByText("no scheduled times")).isVisible();
+    ui.assertSound(page);
+  }
+
+  @Test
+  void aDatasetShowsItsChecksColumnsAndGaps() throws Exception {
+    ui.apply(
+        "count",
+        """
+        sql: CREATE OR REPLACE TABLE visits AS SELECT 1 AS id, NULL::TEXT AS page
+        descriptions: {visits: '%s'}
+        checks:
+          visits:
+            - rows: {min: 1}
+            - not-null: page
+        """
+            .formatted(MARKUP.replace("'", "''")));
+    for (String day : List.of("2026-01-05", "2026-01-08")) {
+      ui.rest(
+          "POST",
+          "datasets/visits:update",
+          "{\"windowStart\": \"%s\", \"windowEnd\": \"%s\"}"
+              .formatted(day, LocalDate.parse(day).plusDays(1)));
+    }
+    ui.startJob("count");
+    Page page = ui.open("datasets/visits");
+    expect(page.locator(".page-header")).containsText("Failing");
+    expect(page.getByText(MARKUP)).isVisible();
+    expect(card(page, "Checks").locator("tbody tr")).hasCount(2);
+    expect(card(page, "Checks")).containsText("Passed");
+    expect(card(page, "Columns")).containsText("VARCHAR");
+    expect(card(page, "Row counts").locator("tbody tr")).hasCount(1);
+    expect(card(page, "Windows")).containsText("2026-01-06 to 2026-01-07 (missing)");
+    ui.assertSound(page);
+    page.screenshot(
+        new Page.ScreenshotOptions().setFullPage(true).setPath(Path.of("/tmp/w/ds.png")));
+  }
+
+  @Test
+  void aWaitBehindAFailedRunCanBeReleased() throws Exception {
+    ui.apply("half", "produces: [halves]\nscript: exit 1");
+    ui.apply("whole", "on: {all: [halves, others]}\nscript: 'true'");
+    update("halves");
+    expect(ui.open("runs/" + ui.startJob("half")).locator(".page-header")).containsText("Failed");
+    update("others");
+    Page page = ui.open("jobs/whole");
+    button(page, "Release…").click();
+    button(page, "Release").last().click();
+    expect(button(page, "Release…")).hasCount(0);
+    expect(page.getByText("pending")).hasCount(0);
     ui.assertSound(page);
   }
 
