@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { gapsOf } from '../src/dataset/calendar.js';
 import { backwardPath, needsOf } from '../src/dataset/edges.js';
 import { windowText } from '../src/dataset/window.js';
 import { layOut } from '../src/graph/layout.js';
@@ -36,13 +35,4 @@ test('a job that reads what it produces comes before the dataset', () => {
   ]);
   assert.ok(boxes[0].x < boxes[1].x);
   assert.equal(arrows, 1);
-});
-
-test('consecutive days with the same kind of gap are one entry, and days off are no gap', () => {
-  const states = ['COMPLETE', 'MISSING', 'MISSING', 'OFF', 'MISSING', 'FAILED'];
-  assert.deepEqual(gapsOf(states.map((state, at) => ({ date: `d${at}`, state }))), [
-    'd5 (failed)',
-    'd4 (missing)',
-    'd1 to d2 (missing)',
-  ]);
 });

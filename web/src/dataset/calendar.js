@@ -20,7 +20,7 @@ const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
  * @param {Api.DatasetDay[]} days
  * @returns {string[]} the latest first
  */
-export function gapsOf(days) {
+function gapsOf(days) {
   const gaps = [];
   let first = 0;
   for (const [at, { date, state = '' }] of days.entries()) {

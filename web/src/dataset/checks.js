@@ -18,7 +18,7 @@ const ROW_COUNTS_LISTED_MAX = 10;
  * @param {Api.DatasetObservation[]} observations the newest first
  * @returns {Result[][]}
  */
-export function resultsByCheck(observations) {
+function resultsByCheck(observations) {
   /** @type {Map<string | undefined, Result[]>} */
   const byName = new Map();
   for (const observation of observations) {

@@ -218,7 +218,7 @@ public final class Readiness {
     }
     DataWindow window = source.window();
     boolean applies =
-        window != null && hold.window() != null
+        (window != null && hold.window() != null)
             ? !hold.repaired().covers(window)
             : (hold.sinceUpdate() == state.datasets().lastNumber(hold.dataset())
                 || (!hold.hasFailed() && isBranch(hold.job(), input)));

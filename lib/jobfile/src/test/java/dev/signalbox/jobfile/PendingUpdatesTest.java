@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.LocalDate;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class PendingUpdatesTest {
@@ -57,7 +58,8 @@ class PendingUpdatesTest {
     assertThat(snapshotBytes(driver.state)).isLessThan(220 * FIELD.length());
     driver.apply(new RegistryCommand.PauseJob("c7", false));
     assertThat(new DatasetDriver(driver).live()).containsExactly("c7 1970-01-01 a1");
-    assertThat(RunMetadata.of(driver.state.runs().firstEntry().getValue()).updates().json())
+    var updates = RunMetadata.of(driver.state.runs().firstEntry().getValue()).updates();
+    assertThat(Objects.requireNonNull(updates).json())
         .contains(FIELD);
   }
 

@@ -47,14 +47,14 @@ record Span(long fromHour, long toHour, long fromDay, long toDay) {
   }
 
   boolean overlaps(Span other) {
-    return isDays() && other.isDays()
+    return (isDays() && other.isDays())
         ? (fromDay < other.toDay && other.fromDay < toDay)
         : (fromHour < other.toHour && other.fromHour < toHour);
   }
 
   /** Whether a run for this window processes the other, which may reach beyond its end. */
   boolean takes(Span other) {
-    return isDays() && other.isDays() ? hasDay(other.fromDay) : hasHour(other.fromHour);
+    return (isDays() && other.isDays()) ? hasDay(other.fromDay) : hasHour(other.fromHour);
   }
 
   Span widened(int days) {
