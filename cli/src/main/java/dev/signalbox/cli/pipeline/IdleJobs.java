@@ -2,10 +2,11 @@ package dev.signalbox.cli.pipeline;
 
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.Schedule;
 import java.util.List;
 
-/** Jobs for the test of one run, in which only dataset updates start further runs. */
+/** Jobs for the test of one run, in which only dataset updates and events start further runs. */
 final class IdleJobs {
   private IdleJobs() {}
 
@@ -27,6 +28,9 @@ final class IdleJobs {
       JobDatasets keys = own.datasets();
       idle =
           idle.withDatasets(new JobDatasets(keys.trigger(), keys.byWindow(), List.of(), List.of()));
+    }
+    if (!own.on().isNone()) {
+      idle = idle.startedBy(new OnEvent(own.on().event(), own.on().condition(), null));
     }
     return new JobDefinition(job.spec(), 0, idle, job.alerts(), job.text(), job.directory());
   }

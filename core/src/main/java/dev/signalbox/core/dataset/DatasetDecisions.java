@@ -23,6 +23,7 @@ import dev.signalbox.core.run.TaskDatasets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Records dataset updates. A task's success, its updates and their delivery to other jobs are one
@@ -95,11 +96,15 @@ public final class DatasetDecisions {
   public static void reported(
       Step<? extends DatasetView> step, Run run, int task, DatasetReport report) {
     var holds = new HoldDecisions(step, run);
-    for (Announcement content : report.updates()) {
+    List<Announcement> updates =
+        report.updates().isEmpty() || WithheldUpdates.applyTo(run, task)
+            ? List.of()
+            : report.updates();
+    for (Announcement content : updates) {
       produce(step, run, task, content);
       holds.announced(task, TaskDatasets.fullName(run, task, content.dataset()));
     }
-    if (!report.updates().isEmpty()) {
+    if (!updates.isEmpty()) {
       holds.progressed();
     }
     String job = TaskDatasets.job(run, task);
@@ -132,17 +137,20 @@ public final class DatasetDecisions {
     if (!level.has(Feature.READINESS)) {
       TaskDatasets.produces(run, task).forEach(name -> Level4Waits.recheck(step, name));
     }
-    List<String> names =
+    List<Announcement> released = WithheldUpdates.releasedBy(run, task);
+    Stream<Announcement> declared =
         TaskDatasets.producedAtEnd(run, task, level).stream()
             .filter(
                 name ->
-                    report.updates().stream().noneMatch(update -> update.dataset().equals(name)))
-            .toList();
-    names.forEach(name -> produce(step, run, task, Announcement.of(name)));
-    if (!names.isEmpty()) {
+                    Stream.concat(report.updates().stream(), released.stream())
+                        .noneMatch(update -> update.dataset().equals(name)))
+            .map(Announcement::of);
+    List<Announcement> updates = Stream.concat(released.stream(), declared).toList();
+    updates.forEach(update -> produce(step, run, task, update));
+    if (!updates.isEmpty()) {
       new HoldDecisions(step, run).progressed();
     }
-    return names;
+    return updates.stream().map(Announcement::dataset).toList();
   }
 
   /** Updates the datasets of the task that has started this run without waiting for it. */

@@ -115,7 +115,8 @@ public final class HoldDecisions {
   void announced(int task, String dataset) {
     holds.ofRun(run.id().value(), dataset).stream()
         .filter(hold -> !lastsUntilEnd(hold))
-        .filter(hold -> outputs.repeats(task) || !outputs.remains(hold, task, true))
+        .filter(
+            hold -> RunOutputs.repeats(run.taskSpec(task)) || !outputs.remains(hold, task, true))
         .forEach(hold -> DatasetsChanged.remove(step, hold));
   }
 

@@ -39,15 +39,25 @@ public record Profile(String name, Observation schema, List<Entry> history)
 
   /** The results of the last attempt that has run checks. */
   public List<Observation.Result> latestChecks() {
-    return history.reversed().stream()
-        .map(entry -> entry.observed().checks())
-        .filter(checks -> !checks.isEmpty())
-        .findFirst()
-        .orElse(List.of());
+    return lastChecked().map(entry -> entry.observed().checks()).orElse(List.of());
   }
 
-  public boolean isFailing() {
-    return latestChecks().stream().anyMatch(check -> check.status() == Observation.Status.FAILED);
+  private Optional<Entry> lastChecked() {
+    return history.reversed().stream()
+        .filter(entry -> !entry.observed().checks().isEmpty())
+        .findFirst();
+  }
+
+  /** A later update by the same job means that the check was removed, or the data accepted. */
+  public boolean isFailing(Datasets datasets) {
+    Entry last = lastChecked().orElse(null);
+    return last != null
+        && latestChecks().stream().anyMatch(check -> check.status() == Observation.Status.FAILED)
+        && datasets.get(name).stream()
+            .flatMap(dataset -> dataset.updates().stream())
+            .noneMatch(
+                update ->
+                    update.producer().job().equals(last.job()) && update.timeMs() > last.timeMs());
   }
 
   long bytes() {

@@ -39,7 +39,7 @@ final class RunOutputs {
     TaskSpec spec = run.taskSpec(task);
     // A task that repeats is a stream of announcements, and its consumers must not wait for its
     // end.
-    boolean announces = spec.action() instanceof Action.Program && !repeats(task);
+    boolean announces = spec.action() instanceof Action.Program && !repeats(spec);
     return announces ? Stream.concat(known(task), reported(task).stream()) : known(task);
   }
 
@@ -52,12 +52,26 @@ final class RunOutputs {
     if (spec.action() instanceof Action.JobCall call && !spec.standsForOthers()) {
       return Stream.concat(own, state.lineage().declaredOutputsOf(call.name()).stream());
     }
+    if (spec.action() instanceof Action.Checks checks) {
+      return Stream.concat(own, checkedOutputs(task, checks));
+    }
     return spec.action() instanceof Action.Dbt ? Stream.concat(own, reported(task).stream()) : own;
   }
 
-  boolean repeats(int task) {
-    return !run.taskSpec(task).get(TaskOption.REPEAT).equals(Repeat.NONE)
-        || run.taskSpec(task).isRound();
+  /** What other tasks of the run write is incomplete until it has passed these checks. */
+  private Stream<String> checkedOutputs(int task, Action.Checks checks) {
+    return checks.checks().stream()
+        .filter(check -> !check.warning())
+        .map(check -> TaskDatasets.fullName(run, task, check.dataset()))
+        .distinct()
+        .filter(
+            name ->
+                IntStream.range(0, run.tasks().size())
+                    .anyMatch(other -> TaskDatasets.produces(run, other).anyMatch(name::equals)));
+  }
+
+  static boolean repeats(TaskSpec task) {
+    return !task.get(TaskOption.REPEAT).equals(Repeat.NONE) || task.isRound();
   }
 
   /** What earlier runs of the task's job have reported, if a job waits for it. */

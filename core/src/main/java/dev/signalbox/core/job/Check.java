@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * A condition on a table that a task has written.
@@ -25,6 +26,10 @@ public record Check(
 
   /** With an index, the output that has the names and types of the check's table's columns. */
   public static final String COLUMNS_OUTPUT = "signalbox_columns_";
+
+  /** With the comments after it. A quote on its line may end a string that contains it. */
+  private static final Pattern LAST_SEMICOLON =
+      Pattern.compile(";\\h*+(?:--[^\\n']*+)?+(?:\\s++(?:--.*+)?+)*+\\z");
 
   public sealed interface Rule {}
 
@@ -78,13 +83,20 @@ public record Check(
     return switch (rule) {
       case Rows _ -> selected;
       case NotNull(List<String> columns) ->
-          selected + " AND (" + String.join(" IS NULL OR ", columns) + " IS NULL)";
+          "(SELECT * FROM %s) checked WHERE %s IS NULL"
+              .formatted(selected, qualified(columns, " IS NULL OR "));
       case Unique(List<String> columns) ->
-          "(SELECT count(*) AS copies FROM %s AND %s IS NOT NULL GROUP BY %s HAVING count(*) > 1) repeated"
+          "(SELECT count(*) AS copies FROM (SELECT * FROM %s) checked WHERE %s IS NOT NULL GROUP BY %s HAVING count(*) > 1) repeated"
               .formatted(
-                  selected, String.join(" IS NOT NULL AND ", columns), String.join(", ", columns));
-      case Query(String sql) -> "(\n" + sql.strip().replaceFirst(";$", "") + "\n) violations";
+                  selected, qualified(columns, " IS NOT NULL AND "), qualified(columns, ", "));
+      case Query(String sql) ->
+          "(\n" + LAST_SEMICOLON.matcher(sql).replaceFirst("") + "\n) violations";
     };
+  }
+
+  /** Without its table, a missing column such as {@code user} would be read as a function. */
+  private static String qualified(List<String> columns, String separator) {
+    return "checked." + String.join(separator + "checked.", columns);
   }
 
   void write(ByteWriter out) {

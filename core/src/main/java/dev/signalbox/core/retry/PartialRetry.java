@@ -4,6 +4,7 @@ import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
@@ -84,6 +85,9 @@ public final class PartialRetry {
     JobSpec job = run.submission().spec();
     Set<String> chosen = named(job, names);
     rerun.again.addAll(chosen);
+    job.tasks().stream()
+        .filter(task -> CheckedTasks.isChecker(task) && chosen.containsAll(task.needs()))
+        .forEach(task -> rerun.again.add(task.name()));
     if (downstream) {
       rerun.addFollowers(job);
       rerun.removeBlocked(job, chosen);

@@ -2,6 +2,7 @@ package dev.signalbox.core.retry;
 
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
@@ -367,7 +368,7 @@ public final class RetryPlanner {
   private boolean follows(int task) {
     boolean needsSuccess = trial.taskSpec(task).when().needsSuccess();
     return chosen.isEmpty()
-        || (selection.downstream()
+        || ((selection.downstream() || CheckedTasks.isChecker(trial.taskSpec(task)))
             && anyNeed(task, running)
             && !(needsSuccess && anyNeed(task, blocked)));
   }
@@ -402,11 +403,24 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> reuse(int task, Reuse.Result result) {
     TaskSpec spec = trial.taskSpec(task);
     results.put(spec.name(), result);
+    groups.lineage(spec).stream()
+        .filter(name -> hasLostItsChecks(name + CheckedTasks.SUFFIX))
+        .forEach(
+            name ->
+                problems.add(
+                    "task %s no longer has the checks that its updates wait for; run it again with --task %1$s --downstream, or accept its data with --done %1$s%s and without --latest"
+                        .formatted(name, CheckedTasks.SUFFIX)));
     List<String> stored = earlier.spec(spec.name()).orElse(spec).files().artifacts();
     if (result.kind() == Reuse.Kind.SUCCEEDED && !stored.containsAll(spec.files().artifacts())) {
       inputs.lacksArtifacts(trial, task);
     }
     return Optional.of(result);
+  }
+
+  private boolean hasLostItsChecks(String checker) {
+    return earlier.spec(checker).filter(CheckedTasks::isChecker).isPresent()
+        && !earlier.isFinished(checker)
+        && trial.spec().indexOf(checker) < 0;
   }
 
   private Optional<Reuse.Result> leaveOut(int task) {

@@ -146,7 +146,7 @@ public final class TaskDatasets {
   }
 
   /** Whether it has succeeded in this run, instead of in one that this run retries. */
-  private static boolean hasWorked(Run run, int task) {
+  public static boolean hasWorked(Run run, int task) {
     if (run.submission().origin().reuse() == null) {
       return run.task(task).state() == TaskState.SUCCEEDED;
     }

@@ -36,28 +36,51 @@ public final class BackfillDecisions {
     if (state.backfills().ofRequest(order.requestId()).isPresent()) {
       return step.accepted();
     }
-    Optional<RegisteredJob> job = state.jobs().get(order.job());
-    if (job.isEmpty()) {
-      return Step.rejected(Reason.UNKNOWN_JOB, order.job());
-    }
-    String queue = queueOf(order, job.get());
-    if (!state.hasQueue(queue)) {
-      return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
-    }
-    Optional<Backfill> other = state.backfills().overlapping(order);
-    if (other.isPresent()) {
-      return Step.rejected(Reason.BACKFILL_OVERLAPS, other.get().id());
-    }
-    Optional<Run> live = liveRun(state, order);
-    if (live.isPresent()) {
-      return Step.rejected(Reason.TICK_LIVE, live.get().id().toString());
-    }
-    if (state.backfills().live().size() >= Backfills.LIVE_MAX) {
-      return Step.rejected(Reason.TOO_MANY_BACKFILLS, Integer.toString(Backfills.LIVE_MAX));
+    Optional<Decision.Rejected> rejection = rejection(state, order, 0);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     step.emit(new ScheduleEvent.BackfillBegun(order));
     passTicks(step);
     return step.accepted();
+  }
+
+  /** Why one of these backfills cannot start, so that a request can start all of them or none. */
+  public static Optional<Decision.Rejected> rejection(
+      ScheduleView state, List<BackfillOrder> orders) {
+    List<BackfillOrder> added =
+        orders.stream()
+            .filter(order -> state.backfills().ofRequest(order.requestId()).isEmpty())
+            .toList();
+    return added.stream()
+        .flatMap(order -> rejection(state, order, added.size() - 1).stream())
+        .findFirst();
+  }
+
+  private static Optional<Decision.Rejected> rejection(
+      ScheduleView state, BackfillOrder order, int others) {
+    Optional<RegisteredJob> job = state.jobs().get(order.job());
+    if (job.isEmpty()) {
+      return Optional.of(new Decision.Rejected(Reason.UNKNOWN_JOB, order.job()));
+    }
+    String queue = queueOf(order, job.get());
+    if (!state.hasQueue(queue)) {
+      return Optional.of(new Decision.Rejected(Reason.UNKNOWN_QUEUE, queue));
+    }
+    return state
+        .backfills()
+        .overlapping(order)
+        .map(other -> new Decision.Rejected(Reason.BACKFILL_OVERLAPS, other.id()))
+        .or(
+            () ->
+                liveRun(state, order)
+                    .map(live -> new Decision.Rejected(Reason.TICK_LIVE, live.id().toString())))
+        .or(
+            () ->
+                Optional.of(
+                        new Decision.Rejected(
+                            Reason.TOO_MANY_BACKFILLS, Integer.toString(Backfills.LIVE_MAX)))
+                    .filter(_ -> state.backfills().live().size() + others >= Backfills.LIVE_MAX));
   }
 
   /** A live run for one of the backfill's ticks, however it was started. */

@@ -8,6 +8,7 @@ import dev.signalbox.core.dataset.HoldDecisions;
 import dev.signalbox.core.dataset.Inspection;
 import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.dataset.Wakeups;
+import dev.signalbox.core.dataset.WithheldUpdates;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.ClusterEvent;
@@ -188,7 +189,8 @@ final class CommandStep implements Step<State> {
               Stream.concat(report.observations().stream(), inspected.observations().stream())
                   .toList());
     }
-    return end.with(inspected.outcome(), report);
+    return end.with(
+        WithheldUpdates.addTo(inspected.outcome(), run, task, report.updates()), report);
   }
 
   private DatasetReport reportOf(Run run, int task) {

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Observation;
 import dev.signalbox.core.dataset.Profile;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Submission;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -67,14 +72,14 @@ class ChecksTest {
         .isEqualTo(
             "task orders-checks: SB-TASK-418: shop.orders, unique id: 3 repeated values; shop.orders, rows: 1 row, fewer than 2");
     assertThat(data.count("orders")).isZero();
-    assertThat(profile().isFailing()).isTrue();
+    assertThat(isFailing()).isTrue();
     assertThat(data.alerts(AlertEvent.CHECK))
         .singleElement()
         .asString()
         .contains("orders, unique id: 3 repeated values");
     load(0, 2, 0);
     assertThat(data.count("orders")).isOne();
-    assertThat(profile().isFailing()).isFalse();
+    assertThat(isFailing()).isFalse();
     assertThat(profile().history())
         .extracting(entry -> entry.observed().rows())
         .containsExactly(1L, 2L);
@@ -103,17 +108,98 @@ class ChecksTest {
     assertThat(driver.run().message()).contains("has returned no count");
   }
 
+  private boolean isFailing() {
+    return profile().isFailing(driver.state.datasets());
+  }
+
+  private void announce(String task, Announcement... updates) {
+    var end = new AttemptCommand.ReportEnded(driver.key(task), Outcome.exited(0), 0, 0);
+    driver.apply(end.with(end.outcome(), new DatasetReport(List.of(), List.of(updates))));
+  }
+
+  private void pass(String task) {
+    driver.end(
+        task,
+        Outcome.exited(0)
+            .with(
+                Map.of(
+                    "signalbox_check_0", "0", "signalbox_check_1", "2", "signalbox_check_2", "0")));
+  }
+
   @Test
-  void anAnnouncementStartsNoConsumerBeforeTheChecksHavePassed() {
+  void announcementsWaitForTheChecksAlsoAcrossARetry() {
     driver.register(JOB);
-    driver.register("{name: c, script: x, on: {all: orders}}");
     data.run("load", 1);
-    var end = new AttemptCommand.ReportEnded(driver.key("orders"), Outcome.exited(0), 0, 0);
-    driver.apply(
-        end.with(end.outcome(), new DatasetReport(List.of(), List.of(Announcement.of("orders")))));
+    var other =
+        new Announcement(
+            "orders",
+            DataWindow.parse("2020-01-01T00:00+02:00", "2020-01-02T00:00+02:00").orElseThrow(),
+            Map.of("note", "a \"b\",\n", "empty", ""));
+    announce("orders", other, Announcement.of("extra"));
     driver.succeed("orders-checks");
+    assertThat(List.of(data.count("orders"), data.count("extra"))).containsOnly(0L);
+
+    driver.retry(Selection.UNFINISHED);
+    pass("orders-checks");
+    assertThat(data.count("extra")).isOne();
+    assertThat(driver.state.datasets().get("orders").orElseThrow().updates())
+        .extracting(DatasetUpdate::content)
+        .containsExactly(other);
+
+    driver.exit("report", 1);
+    driver.retry(Selection.UNFINISHED);
+    driver.succeed("report");
+    assertThat(data.count("extra")).as("reused checks release nothing").isOne();
+  }
+
+  @Test
+  void acceptingTheDataRecordsItsUpdatesAndEndsTheFailure() {
+    driver.register(JOB);
+    load(3, 1, 0);
+    driver.pass(1_000);
+    driver.retry(new Selection(List.of(), false, List.of("orders-checks")));
+    assertThat(data.count("orders")).isOne();
+    assertThat(isFailing()).isFalse();
+  }
+
+  @Test
+  void aTaskThatRunsAgainIsCheckedAgain() {
+    driver.register(JOB);
+    load(0, 2, 0);
+    driver.succeed("report");
+    driver.retry(new Selection(List.of("orders"), false, List.of()));
+    driver.succeed("orders");
+    assertThat(driver.running()).containsExactly("orders-checks");
+    pass("orders-checks");
+    assertThat(driver.running()).isEmpty();
+    assertThat(data.count("orders")).isEqualTo(2);
+  }
+
+  @Test
+  void aRetryThatWouldLoseAWithheldUpdateIsRefused() {
+    driver.register(JOB);
+    load(3, 1, 0);
+    JobSpec unchecked =
+        JobDriver.parse("{name: load, tasks: {orders: {script: x, produces: orders}}}");
+    assertThat(driver.plan(Submission.of(unchecked), Selection.UNFINISHED).problems())
+        .singleElement()
+        .asString()
+        .contains("--done orders-checks");
+  }
+
+  @Test
+  void consumersWaitForALaterTaskThatChecksTheOutput() {
+    driver.register(
+        "{name: load, tasks: {a: {script: x, produces: t}, b: {needs: a, checks: {t: [{unique: id, dataset: t}]}}}}");
+    driver.register("{name: c, script: x, on: {all: t}}");
+    data.run("load", 1);
+    driver.succeed("a");
+    driver.output("b", "signalbox_check_0", "1");
     assertThat(data.live()).isEmpty();
     assertThat(data.reasons("c")).singleElement().asString().contains("r1 of load has failed");
+    driver.retry(Selection.UNFINISHED);
+    driver.output("b", "signalbox_check_0", "0");
+    assertThat(data.live()).hasSize(1);
   }
 
   @Test
@@ -141,7 +227,9 @@ class ChecksTest {
         "{t: [{rows: {min: 2, max: 1}}]}",
         "{t: [{sql: select 1, where: a}]}",
         "{t: [{unique: id, severity: fatal}]}",
-        "{t: [{unique: id}]}, optional: true"
+        "{t: [{unique: id}]}, optional: true",
+        "{t: [{unique: id}]}, sends: found",
+        "{t: [{unique: id, where: \"k = getvariable('each')\"}]}, for-each: [a, b]"
       })
   void invalidChecksAreRejected(String checks) {
     assertThat(JobDriver.read("{script: x, checks: " + checks + "}"))

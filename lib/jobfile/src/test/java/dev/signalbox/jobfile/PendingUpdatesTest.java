@@ -16,8 +16,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.LocalDate;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PendingUpdatesTest {
@@ -59,8 +59,7 @@ class PendingUpdatesTest {
     driver.apply(new RegistryCommand.PauseJob("c7", false));
     assertThat(new DatasetDriver(driver).live()).containsExactly("c7 1970-01-01 a1");
     var updates = RunMetadata.of(driver.state.runs().firstEntry().getValue()).updates();
-    assertThat(Objects.requireNonNull(updates).json())
-        .contains(FIELD);
+    assertThat(Objects.requireNonNull(updates).json()).contains(FIELD);
   }
 
   @Test

@@ -92,6 +92,9 @@ public final class JobTables {
     List<String> produces = Stream.concat(use.writes().flatMap(dataset), target.stream()).toList();
     Set<String> reads = new HashSet<>(use.reads().flatMap(dataset).toList());
     produces.forEach(reads::remove);
+    if (task.action() instanceof Action.Checks) {
+      task.get(TaskOption.DATASETS).produces().forEach(reads::remove);
+    }
     return task.with(TaskOption.TABLES, new DatasetUse(List.copyOf(reads), produces));
   }
 

@@ -1,6 +1,9 @@
 package dev.signalbox.cli.command.run;
 
+import dev.signalbox.api.v1.BackfillServiceGrpc;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
+import dev.signalbox.api.v1.GetBackfillRequest;
+import dev.signalbox.api.v1.ListBackfillsRequest;
 import dev.signalbox.api.v1.RunDatasetsRequest;
 import dev.signalbox.api.v1.TriggerRequest;
 import dev.signalbox.api.v1.WhyResponse;
@@ -33,6 +36,20 @@ record DatasetNotes(Session session) {
         .stream()
         .flatMap(trigger -> trigger.getReasonsList().stream())
         .map(text -> WhyResponse.Reason.newBuilder().setText("its trigger " + text).build())
+        .toList();
+  }
+
+  /** What the job's live backfills wait for. */
+  List<WhyResponse.Reason> ofBackfills(String job) {
+    var list = ListBackfillsRequest.newBuilder().setJob(job).build();
+    return ask(BackfillServiceGrpc.getListMethod(), list).stream()
+        .flatMap(all -> all.getBackfillsList().stream())
+        .filter(backfill -> !backfill.hasEndTime())
+        .map(backfill -> GetBackfillRequest.newBuilder().setBackfill(backfill.getId()).build())
+        .flatMap(get -> ask(BackfillServiceGrpc.getGetMethod(), get).stream())
+        .filter(backfill -> !backfill.getWaitsFor().isEmpty())
+        .map(each -> "its backfill " + each.getId() + " waits for " + each.getWaitsFor())
+        .map(text -> WhyResponse.Reason.newBuilder().setText(text).build())
         .toList();
   }
 

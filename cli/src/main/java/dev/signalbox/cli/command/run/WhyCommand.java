@@ -19,6 +19,7 @@ import dev.signalbox.core.token.TokenCodec;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -82,21 +83,25 @@ public final class WhyCommand extends SingleRunCommand {
     String name = request.getRun();
     boolean isJob = isJob(name);
     DatasetNotes notes = new DatasetNotes(session);
-    List<WhyResponse.Reason> trigger = isJob ? notes.ofTrigger(name) : List.of();
+    List<WhyResponse.Reason> waits =
+        isJob
+            ? Stream.concat(notes.ofTrigger(name).stream(), notes.ofBackfills(name).stream())
+                .toList()
+            : List.of();
     WhyResponse why;
     try {
       why = session.call(stub -> stub.why(request));
     } catch (CliException e) {
-      if (trigger.isEmpty() || !e.is(ErrorCode.RUN_NOT_FOUND)) {
+      if (waits.isEmpty() || !e.is(ErrorCode.RUN_NOT_FOUND)) {
         throw e;
       }
       var waiting =
           WhyResponse.newBuilder()
-              .addAllReasons(trigger)
+              .addAllReasons(waits)
               .setStatus(JobStatus.newBuilder().setCode(JobStatus.Code.PENDING));
       target
           .printer(context)
-          .document(waiting.build(), () -> name + " has no runs\n" + lines(trigger));
+          .document(waiting.build(), () -> name + " has no runs\n" + lines(waits));
       return;
     }
     // For a job, this state may be that of its next scheduled run, which does not exist yet.
@@ -104,8 +109,8 @@ public final class WhyCommand extends SingleRunCommand {
     target
         .printer(context)
         .document(
-            why.toBuilder().addAllReasons(trigger).build(),
-            () -> text(name, why) + lines(trigger) + (upcoming ? "" : notes.ofRun(name)));
+            why.toBuilder().addAllReasons(waits).build(),
+            () -> text(name, why) + lines(waits) + (upcoming ? "" : notes.ofRun(name)));
   }
 
   /** What holds up the whole run holds up the task, too. If nothing does, its state is told. */

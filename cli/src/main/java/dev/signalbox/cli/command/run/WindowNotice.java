@@ -22,7 +22,11 @@ final class WindowNotice {
     String window =
         "window %s to %s"
             .formatted(run.getParamsOrThrow("window_start"), run.getParamsOrThrow("window_end"));
-    boolean implied = !request.containsParams("tick") && request.getRetry().isEmpty();
+    String date = request.getParamsOrDefault("window_date", "");
+    boolean named =
+        request.containsParams("tick")
+            || (!date.isEmpty() && run.getParamsOrThrow("window_start").startsWith(date));
+    boolean implied = !named && request.getRetry().isEmpty();
     return Optional.of(
         Cells.printable(window)
             + (implied ? ", for the latest scheduled time; -p tick=TIME selects another" : ""));

@@ -3,6 +3,7 @@ package dev.signalbox.jobfile.tasks;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Check;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -16,7 +17,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,7 +28,8 @@ import java.util.stream.Stream;
  * have checks, and a failed check does not repeat a write that has been committed.
  */
 final class CheckTasks {
-  private static final String SUFFIX = "-checks";
+  private static final Pattern READS_ITEM =
+      Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
 
   private record Added(TaskSpec checks, Fields fields) {}
 
@@ -36,11 +40,6 @@ final class CheckTasks {
     if (!TaskKeys.CHECKS.isIn(fields) || task.action() instanceof Action.Checks) {
       return;
     }
-    if (task.get(TaskOption.OPTIONAL) || !task.get(TaskOption.TEARS_DOWN).isEmpty()) {
-      TaskKeys.CHECKS.reject(
-          fields,
-          "cannot be used with \"optional\" or \"tears-down\"; give the checks a task of their own");
-    }
     String source = TaskKeys.DATASOURCE.get(fields);
     String setup = "";
     if (task.action() instanceof Action.Database own) {
@@ -50,6 +49,9 @@ final class CheckTasks {
       setup = elsewhere ? "" : own.sql().setup();
     }
     Action.Checks checks = CheckKeys.read(fields, source, setup);
+    problem(task, checks)
+        .ifPresent(
+            text -> TaskKeys.CHECKS.reject(fields, text + "; give the checks a task of their own"));
     List<String> withheld = new ArrayList<>(task.get(TaskOption.DATASETS).produces());
     for (Check check : checks.checks()) {
       withheld.add(check.dataset());
@@ -58,7 +60,7 @@ final class CheckTasks {
       }
     }
     TaskSpec added =
-        TaskSpec.of(task.name() + SUFFIX, checks)
+        TaskSpec.of(task.name() + CheckedTasks.SUFFIX, checks)
             .withNeeds(task.name())
             .withRunsOn(task.runsOn().toArray(String[]::new))
             .withRetry(task.retry())
@@ -76,6 +78,16 @@ final class CheckTasks {
             fields));
   }
 
+  private static Optional<String> problem(TaskSpec task, Action.Checks checks) {
+    if (task.get(TaskOption.OPTIONAL)
+        || !task.get(TaskOption.TEARS_DOWN).isEmpty()
+        || !task.get(TaskOption.SENDS).isEmpty()) {
+      return Optional.of("cannot be used with \"optional\", \"tears-down\" or \"sends\"");
+    }
+    return Optional.of("run once, after all items of a loop, so they cannot read \"each\"")
+        .filter(_ -> READS_ITEM.matcher(checks.sql().text()).find());
+  }
+
   /** Adds each task of checks after its task. Whatever needs that task needs its checks too. */
   List<TaskSpec> addTo(List<TaskSpec> tasks) {
     if (byTask.isEmpty()) {
@@ -90,7 +102,7 @@ final class CheckTasks {
                   .flatMap(
                       need ->
                           byTask.containsKey(need)
-                              ? Stream.of(need, need + SUFFIX)
+                              ? Stream.of(need, need + CheckedTasks.SUFFIX)
                               : Stream.of(need))
                   .toArray(String[]::new)));
       Added added = byTask.get(task.name());

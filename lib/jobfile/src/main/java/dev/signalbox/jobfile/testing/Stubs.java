@@ -3,12 +3,15 @@ package dev.signalbox.jobfile.testing;
 import dev.signalbox.core.dataset.Inspection;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.OnEvent;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Times;
@@ -18,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -54,7 +59,33 @@ public record Stubs(Map<String, List<End>> given) {
             all.add(
                 new JobDefinition(
                     new JobSpec(name, params, JobSpec.QUEUE_DEFAULT, 0, NO_WORK), 0, name, "")));
+    all.addAll(receivers(jobs));
     return all;
+  }
+
+  /** A job that does nothing for each event that is sent, and that no loaded job receives. */
+  private static List<JobDefinition> receivers(List<JobDefinition> jobs) {
+    Set<String> events = new TreeSet<>();
+    for (JobDefinition job : jobs) {
+      job.spec().tasks().stream()
+          .flatMap(task -> task.get(TaskOption.SENDS).stream())
+          .forEach(event -> events.add(inNamespaceOf(job, event)));
+    }
+    jobs.stream()
+        .filter(job -> !job.schedule().on().isNone())
+        .forEach(job -> events.remove(inNamespaceOf(job, job.schedule().on().event())));
+    List<JobDefinition> receivers = new ArrayList<>();
+    for (String event : events) {
+      String name = FullName.in(FullName.namespace(event), "event-stub-" + receivers.size());
+      var on = new OnEvent(event.substring(event.indexOf('/') + 1), "", null);
+      var spec = new JobSpec(name, Map.of(), JobSpec.QUEUE_DEFAULT, 0, NO_WORK);
+      receivers.add(new JobDefinition(spec, 0, Schedule.NONE.startedBy(on), name, ""));
+    }
+    return receivers;
+  }
+
+  private static String inNamespaceOf(JobDefinition job, String name) {
+    return FullName.in(FullName.namespace(job.spec().name()), name);
   }
 
   /** Makes a task run once if it repeats until outputs of which the test gives none. */

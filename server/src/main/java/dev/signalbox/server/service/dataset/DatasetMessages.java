@@ -10,7 +10,6 @@ import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Lineage;
-import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.RunId;
@@ -75,7 +74,7 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
   }
 
   String state(String name) {
-    if (datasets.profile(name).filter(Profile::isFailing).isPresent()) {
+    if (datasets.profile(name).filter(profile -> profile.isFailing(datasets)).isPresent()) {
       return "FAILING";
     }
     List<Freshness> limits = limits(name).toList();

@@ -30,6 +30,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
 import dev.signalbox.core.schedule.ScheduleCommand;
@@ -56,11 +57,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs for times that are past. All of it may wait for other members. */
 public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
@@ -113,6 +116,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .map(earlier -> whole(caller, earlier))
           .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
+    requireAllCanStart(order, more);
     // Those that come after others wait for them: so it is right however far this gets.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
@@ -121,6 +125,21 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         .addAllStatefulTasks(statefulTasks(job))
         .setCalendarWarning(warning)
         .build();
+  }
+
+  private void requireAllCanStart(BackfillOrder first, List<BackfillOrder> downstream) {
+    if (downstream.isEmpty()) {
+      return;
+    }
+    if (!replica.barrier().await()) {
+      throw ApiErrors.noLeader();
+    }
+    List<BackfillOrder> all = Stream.concat(Stream.of(first), downstream.stream()).toList();
+    Optional<Decision.Rejected> rejection =
+        replica.read(state -> BackfillDecisions.rejection(state, all));
+    if (rejection.isPresent()) {
+      throw ApiErrors.rejected(rejection.get());
+    }
   }
 
   private List<String> statefulTasks(RegisteredJob job) {

@@ -47,6 +47,14 @@ class DatasetCommandsTest {
     return out.replace(namespace + "/", "").replaceAll(" +", " ");
   }
 
+  /** The output of a command that may fail. */
+  private String attempt(String line) throws Exception {
+    var result =
+        new ClusterClient(SHARED.get().address(), temp)
+            .run((line + " -n " + namespace).split(" ", -1));
+    return result.out() + result.err();
+  }
+
   private String apply(String to) throws Exception {
     namespace = to;
     Files.writeString(temp.resolve("jobs.yaml"), JOBS);
@@ -132,6 +140,25 @@ class DatasetCommandsTest {
   }
 
   @Test
+  void whyExplainsAWaitingBackfillAndAnOverlapStartsNoOther() throws Exception {
+    apply("data-c");
+    String range = " --from 2020-02-01 --to 2020-02-01";
+    cli("backfill bill" + range);
+    assertThat(cli("why bill")).containsPattern("its backfill b\\d+ waits for dataset revenue");
+    assertThat(attempt("backfill load --downstream" + range)).contains("SB-BACKFILL-409");
+    assertThat(cli("backfill list")).doesNotContain("load");
+  }
+
+  @Test
+  void aCheckOfAMissingColumnFailsAlsoIfItsNameIsAKeyword() throws Exception {
+    namespace = "data-keyword";
+    Files.writeString(
+        temp.resolve("users.yaml"),
+        "sql: CREATE OR REPLACE TABLE users AS SELECT 1 AS id\nchecks: {users: [{not-null: [id, user]}]}");
+    assertThat(attempt("run users.yaml")).contains("SB-SQL-422", "user");
+  }
+
+  @Test
   void aFailedCheckBlocksAConsumerUntilItIsReleased() throws Exception {
     namespace = "data-checks";
     Files.writeString(
@@ -148,7 +175,7 @@ class DatasetCommandsTest {
             - unique: id
             - rows: {min: 2, max: 2}
             - {not-null: shop, severity: warning}
-            - {name: small ids, sql: "FROM checked WHERE id > 5 -- none"}
+            - {name: small ids, sql: "FROM checked WHERE id > 5; -- none"}
         ---
         name: report
         on: {all: [checked, rates]}

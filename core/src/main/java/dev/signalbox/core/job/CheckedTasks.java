@@ -1,0 +1,43 @@
+package dev.signalbox.core.job;
+
+import java.util.List;
+import java.util.Optional;
+
+/** Relates a task that has {@code checks} to the task that runs them. */
+public final class CheckedTasks {
+  /** What the name of the task of checks adds to that of the checked task. */
+  public static final String SUFFIX = "-checks";
+
+  private CheckedTasks() {}
+
+  /** Whether the task runs the checks of another one. */
+  public static boolean isChecker(TaskSpec task) {
+    return task.action() instanceof Action.Checks
+        && task.name().endsWith(SUFFIX)
+        && !task.needs().isEmpty();
+  }
+
+  /** The name of the task, loop or nested job that a {@linkplain #isChecker checker} follows. */
+  public static String checkedName(TaskSpec checker) {
+    return checker.name().substring(0, checker.name().length() - SUFFIX.length());
+  }
+
+  /** The tasks that a checker follows, with those generated from them. Empty for other tasks. */
+  public static List<TaskSpec> checkedBy(JobSpec job, TaskSpec task) {
+    return isChecker(task) ? new TaskGroups(job).members(List.of(checkedName(task))) : List.of();
+  }
+
+  /** The innermost checker of the task, or of the loop or nested job that it came from. */
+  public static Optional<TaskSpec> checkerOf(JobSpec job, TaskSpec task) {
+    if (job.tasks().stream().noneMatch(CheckedTasks::isChecker)) {
+      return Optional.empty();
+    }
+    return new TaskGroups(job)
+        .lineage(task).stream()
+            .map(name -> job.indexOf(name + SUFFIX))
+            .filter(index -> index >= 0)
+            .map(job.tasks()::get)
+            .filter(CheckedTasks::isChecker)
+            .findFirst();
+  }
+}
