@@ -35,6 +35,17 @@ final class IdleJobs {
     return new JobDefinition(job.spec(), 0, idle, job.alerts(), job.text(), job.directory());
   }
 
+  /** A test with real tasks runs no other job, so its events go to stubs. */
+  static JobDefinition withoutEvent(JobDefinition job) {
+    return new JobDefinition(
+        job.spec(),
+        job.priority(),
+        job.schedule().startedBy(OnEvent.NONE),
+        job.alerts(),
+        job.text(),
+        job.directory());
+  }
+
   private static Schedule ended(Schedule own) {
     return new Schedule(
         List.of("0 12 * * *"),

@@ -57,7 +57,8 @@ public final class JobTesting {
     this.coverage = coverage;
     Stubs stubs = new Stubs(test.given());
     this.jobs =
-        Stubs.withStartedJobs(test.real() ? jobs : jobs.stream().map(stubs::adapt).toList());
+        Stubs.withStartedJobs(
+            jobs.stream().map(test.real() ? IdleJobs::withoutEvent : stubs::adapt).toList());
     this.test = test;
     datasets = new TestDatasets(this.jobs, test);
   }

@@ -34,6 +34,9 @@ public final class TestedJob {
           "schedule",
           Map.of("cron", "@daily", "timezone", job.schedule().timezone(), "end", "2000-01-01"));
     }
+    if (!job.schedule().on().isNone()) {
+      keys.put("on", job.schedule().on().event());
+    }
     JobDocument.Builder document = JobDocument.newBuilder();
     byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
     // The specification has only the small assets, so they are sent as the file names them.

@@ -2,6 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
@@ -65,16 +66,25 @@ public final class TaskDatasets {
         .filter(
             name ->
                 Bounds.isName(name) && (isLoop ? hasWorked(run, task) : completes(run, task, name)))
-        .filter(name -> !awaitsCheck(run, task, name))
+        .filter(name -> !awaitsCheck(run, task, name) && !checksUnwritten(run, task, name))
         .toList();
   }
 
-  /** Whether the update is left to a task that has yet to check the dataset. */
+  /** Whether the update is left to the task's checks. */
   private static boolean awaitsCheck(Run run, int task, String name) {
-    return IntStream.range(0, run.tasks().size())
-        .filter(other -> run.taskSpec(other).action() instanceof Action.Checks)
-        .filter(other -> run.task(other).state() != TaskState.SUCCEEDED)
-        .anyMatch(other -> produces(run, other).anyMatch(fullName(run, task, name)::equals));
+    return CheckedTasks.checkerOf(run.spec(), run.taskSpec(task)).stream()
+        .flatMap(checker -> produces(run, run.spec().indexOf(checker.name())))
+        .anyMatch(fullName(run, task, name)::equals);
+  }
+
+  /** Whether the task checks a loop whose items for this dataset were all skipped. */
+  private static boolean checksUnwritten(Run run, int task, String name) {
+    List<TaskState> writers =
+        CheckedTasks.checkedBy(run.spec(), run.taskSpec(task)).stream()
+            .filter(checked -> DatasetUse.of(checked).produces().contains(name))
+            .map(checked -> run.task(run.spec().indexOf(checked.name())).state())
+            .toList();
+    return !writers.isEmpty() && !writers.contains(TaskState.SUCCEEDED);
   }
 
   /** Whether the task has only started a job, or is a nested job whose tasks were all skipped. */

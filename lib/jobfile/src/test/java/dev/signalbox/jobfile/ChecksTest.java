@@ -212,6 +212,29 @@ class ChecksTest {
     assertThat(data.count("a")).isOne();
   }
 
+  @Test
+  void aLoopWithASkippedItemIsCheckedToo() {
+    driver.submit(
+        "tasks: {t: {script: x, for-each: [x, y], exit-codes: {skip: [9]}, produces: a, checks: {a: [{rows: {max: 9}}]}}}");
+    driver.succeed("t.x");
+    driver.exit("t.y", 9);
+    driver.output("t-checks", "signalbox_check_0", "9");
+    assertThat(data.count("a")).isOne();
+  }
+
+  @Test
+  void theChecksOfAnotherTaskWithholdNothing() {
+    driver.submit(
+        """
+        params: {full: no}
+        tasks:
+          all: {script: x, if: params.full == 'yes', produces: a, checks: {a: [{unique: id}]}}
+          new: {script: x, produces: a}
+        """);
+    driver.succeed("new");
+    assertThat(data.count("a")).isOne();
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -2,6 +2,7 @@ package dev.signalbox.sql.lineage;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.Datasource;
@@ -63,7 +64,28 @@ public final class JobTables {
       Function<String, String> largeFiles) {
     List<TaskSpec> tasks =
         job.tasks().stream().map(new JobTables(job, dialects, largeFiles)::withTables).toList();
-    return tasks.equals(job.tasks()) ? job : job.withTasks(tasks);
+    if (tasks.equals(job.tasks())) {
+      return job;
+    }
+    JobSpec withTables = job.withTasks(tasks);
+    return job.withTasks(tasks.stream().map(task -> withCheckedTables(withTables, task)).toList());
+  }
+
+  /** A task's checks record the updates of the tables that it has written. */
+  private static TaskSpec withCheckedTables(JobSpec job, TaskSpec task) {
+    if (!CheckedTasks.isChecker(task)) {
+      return task;
+    }
+    List<String> written =
+        CheckedTasks.checkedBy(job, task).stream()
+            .flatMap(checked -> checked.get(TaskOption.TABLES).produces().stream())
+            .toList();
+    List<String> reads =
+        task.get(TaskOption.TABLES).reads().stream()
+            .filter(name -> !written.contains(name))
+            .filter(name -> !task.get(TaskOption.DATASETS).produces().contains(name))
+            .toList();
+    return task.with(TaskOption.TABLES, new DatasetUse(reads, written));
   }
 
   private TaskSpec withTables(TaskSpec task) {
@@ -92,9 +114,6 @@ public final class JobTables {
     List<String> produces = Stream.concat(use.writes().flatMap(dataset), target.stream()).toList();
     Set<String> reads = new HashSet<>(use.reads().flatMap(dataset).toList());
     produces.forEach(reads::remove);
-    if (task.action() instanceof Action.Checks) {
-      task.get(TaskOption.DATASETS).produces().forEach(reads::remove);
-    }
     return task.with(TaskOption.TABLES, new DatasetUse(List.copyOf(reads), produces));
   }
 

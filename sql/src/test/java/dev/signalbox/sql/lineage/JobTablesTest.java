@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.FileSpec;
@@ -37,6 +38,20 @@ final class JobTablesTest {
     return tables == null
         ? List.of()
         : Stream.of(tables.split(" ", -1)).map("db."::concat).toList();
+  }
+
+  @Test
+  void checksUpdateTheTablesThatTheirTaskWritesAndReadTheOthers() {
+    List<Check> checks =
+        Stream.of("a", "source")
+            .map(table -> new Check("rows", table, table, new Check.Rows(1, 9), "", false))
+            .toList();
+    JobSpec job =
+        JobSpec.of(
+            "job",
+            TaskSpec.of("t-checks", new Action.Checks("db", "", checks)).withNeeds("t"),
+            task("insert into a select * from source; delete from b", "db"));
+    assertThat(tables(job)).isEqualTo(new DatasetUse(names("source"), names("a b")));
   }
 
   @ParameterizedTest

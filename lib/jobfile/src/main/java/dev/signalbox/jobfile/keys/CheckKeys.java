@@ -165,11 +165,6 @@ public final class CheckKeys {
     return new Action.Checks(datasource, setup, checks);
   }
 
-  /** The dataset that a registered job's SQL updates when it writes this table. */
-  public static Optional<String> tableDataset(String table, String datasource) {
-    return TableDataset.name(datasource, table.replaceAll("[\"`]", ""));
-  }
-
   private static String datasetOf(
       String table, String datasource, List<String> produced, int tables) {
     if (produced.contains(table)) {
@@ -177,7 +172,7 @@ public final class CheckKeys {
     }
     return produced.size() == 1 && tables == 1
         ? produced.getFirst()
-        : tableDataset(table, datasource).orElse("");
+        : TableDataset.name(datasource, table.replaceAll("[\"`]", "")).orElse("");
   }
 
   private static Optional<Check> read(

@@ -2,11 +2,11 @@ package dev.signalbox.jobfile.tasks;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.Check;
 import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.jobfile.keys.CheckKeys;
 import dev.signalbox.jobfile.keys.TaskKeys;
@@ -31,6 +31,10 @@ final class CheckTasks {
   private static final Pattern READS_ITEM =
       Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
 
+  /** A loop has done its work although some items were skipped. */
+  private static final Trigger AFTER_ITEMS =
+      new Trigger(List.of(TriggerRule.NONE_FAILED, TriggerRule.ANY_SUCCEEDED), "");
+
   private record Added(TaskSpec checks, Fields fields) {}
 
   private final Map<String, Added> byTask = new LinkedHashMap<>();
@@ -52,16 +56,11 @@ final class CheckTasks {
     problem(task, checks)
         .ifPresent(
             text -> TaskKeys.CHECKS.reject(fields, text + "; give the checks a task of their own"));
-    List<String> withheld = new ArrayList<>(task.get(TaskOption.DATASETS).produces());
-    for (Check check : checks.checks()) {
-      withheld.add(check.dataset());
-      if (task.action() instanceof Action.Database || task.action() instanceof Action.Dbt) {
-        CheckKeys.tableDataset(check.table(), source).ifPresent(withheld::add);
-      }
-    }
+    List<String> withheld = task.get(TaskOption.DATASETS).produces();
     TaskSpec added =
         TaskSpec.of(task.name() + CheckedTasks.SUFFIX, checks)
             .withNeeds(task.name())
+            .withWhen(TaskKeys.FOR_EACH.isIn(fields) ? AFTER_ITEMS : Trigger.SUCCESS)
             .withRunsOn(task.runsOn().toArray(String[]::new))
             .withRetry(task.retry())
             .withTimeoutMs(task.timeoutMs())
