@@ -5,6 +5,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
@@ -73,7 +74,26 @@ public final class BlockedWaits {
   }
 
   /** One wait that a release ends. */
-  private record Wait(List<Blocker> blockers, Consumer<Step<? extends DatasetView>> release) {}
+  private record Wait(
+      DatasetCondition need,
+      List<Blocker> blockers,
+      Consumer<Step<? extends DatasetView>> release) {
+    Wait(List<Blocker> blockers, Consumer<Step<? extends DatasetView>> release) {
+      this(DatasetCondition.NONE, blockers, release);
+    }
+
+    /** Whether it would end if no run had failed. Without a condition, it needs every input. */
+    boolean isOnlyForFailures() {
+      List<String> otherwise =
+          blockers.stream()
+              .filter(each -> each.kind() != Blocker.Kind.FAILED)
+              .map(Blocker::dataset)
+              .toList();
+      return otherwise.size() < blockers.size()
+          && (otherwise.isEmpty()
+              || (!need.isNone() && need.holds(name -> !otherwise.contains(name))));
+    }
+  }
 
   /** Describes the waits that the request would end. Requires the state's lock. */
   public static List<String> preview(
@@ -130,10 +150,7 @@ public final class BlockedWaits {
     }
     waits.addAll(ofUpdates(state, job, only));
     waits.addAll(ofTasks(state, job.name(), only));
-    waits.removeIf(
-        wait ->
-            wait.blockers().stream()
-                .noneMatch(each -> request.force() || each.kind() == Blocker.Kind.FAILED));
+    waits.removeIf(wait -> request.force() ? wait.blockers().isEmpty() : !wait.isOnlyForFailures());
     return waits;
   }
 
@@ -148,6 +165,7 @@ public final class BlockedWaits {
               : Match.of(state, job, entry);
       waits.add(
           new Wait(
+              match.need(),
               Readiness.ofMatch(state, job, match),
               step ->
                   DatasetsChanged.store(

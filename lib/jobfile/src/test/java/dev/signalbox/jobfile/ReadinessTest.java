@@ -131,6 +131,20 @@ class ReadinessTest {
   }
 
   @Test
+  void aReleaseDoesNotEndAWaitForAnotherInput() {
+    job("p", "produces: a");
+    job("c", "on: {all: [a, b, d]}");
+    data.run("p", 1);
+    driver.exit("p", 1);
+    data.update("b", 1);
+    release("c", false);
+    assertThat(data.live()).isEmpty();
+    data.update("d", 1);
+    release("c", false);
+    assertThat(data.drain()).containsExactly("c 2026-02-01 b1 d1");
+  }
+
+  @Test
   void aRunThatFailsBeforeItWritesBlocksNothingThatIsComplete() {
     driver.register(
         "{name: load, tasks: {get: {script: x}, a: {needs: get, script: x, produces: a}}}");

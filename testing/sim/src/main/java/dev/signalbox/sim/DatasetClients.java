@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs, changes and pauses {@link DatasetJobs}, and sends and repeats outside updates. In the quiet
- * phase it only resumes.
+ * phase it only resumes jobs, and releases their waits behind failed runs.
  */
 final class DatasetClients {
   private static final int LIVE_RUNS_MAX = 8;
@@ -75,6 +75,10 @@ final class DatasetClients {
       JOBS.stream()
           .filter(state.jobs()::isPaused)
           .forEach(job -> propose(new RegistryCommand.PauseJob(job, false)));
+      if (state.liveRuns() == 0) {
+        String consumer = world.pick(DatasetJobs.CONSUMERS);
+        propose(new ChangeDatasets(new DatasetRequest.Release(consumer, null, false)));
+      }
     } else if (!state.level().has(Feature.DATASETS)) {
       propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     } else if (state.jobs().all().size() < JOBS.size()) {

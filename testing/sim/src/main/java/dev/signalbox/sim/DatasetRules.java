@@ -18,6 +18,7 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Checks the first half of I14: each success and each outside request records its updates once.
@@ -44,6 +46,17 @@ final class DatasetRules {
   private final Set<String> succeeded = new TreeSet<>();
   private final Map<String, Long> requestedMs = new TreeMap<>();
   private final Set<String> acknowledged = new TreeSet<>();
+
+  /** A run that is live or has failed, and that may write the dataset. */
+  private record Writer(RunId run, String dataset, String day) {
+    boolean concerns(String otherDataset, String otherDay) {
+      return dataset.equals(otherDataset)
+          && (day.isEmpty() || otherDay.isEmpty() || day.equals(otherDay));
+    }
+  }
+
+  private final List<Writer> writers = new ArrayList<>();
+  private final Set<RunId> failed = new TreeSet<>();
 
   DatasetRules(State state, Function<RunId, Run> runs) {
     this.state = state;
@@ -78,6 +91,7 @@ final class DatasetRules {
     }
     for (Event event : accepted.events()) {
       triggers.happened(event);
+      trackWriters(event);
       if (event instanceof Event.OfRun(RunEvent.TaskEnded end)) {
         expected.addAll(updatesOf(runs.apply(end.run()), end.task()));
       } else if (event instanceof DatasetsChanged change
@@ -91,6 +105,34 @@ final class DatasetRules {
         recorded.equals(expected), "I14", "recorded ", recorded, " instead of ", expected);
     triggers.checkPending(state);
     state.runs().values().forEach(this::checkWaits);
+  }
+
+  private void trackWriters(Event event) {
+    if (event instanceof Event.OfRun(RunEvent.RunSubmitted(Run run))) {
+      for (TaskSpec task : run.spec().tasks()) {
+        Stream.concat(
+                task.get(TaskOption.DATASETS).produces().stream(),
+                Stream.of(DatasetJobs.ANNOUNCED)
+                    .filter(_ -> run.spec().name().startsWith("producer")))
+            .forEach(dataset -> writers.add(new Writer(run.id(), dataset, day(run))));
+      }
+    } else if (event instanceof Event.OfRun(RunEvent.RunEnded end)
+        && end.state() == RunState.SUCCEEDED) {
+      writers.removeIf(writer -> writer.run().equals(end.run()));
+    } else if (event instanceof Event.OfRun(RunEvent.RunEnded end)) {
+      failed.add(end.run());
+    } else if (event instanceof DatasetsChanged(Dataset dataset, boolean _)) {
+      String day = day(dataset.last().content());
+      writers.removeIf(
+          writer -> writer.concerns(dataset.name(), day) && failed.contains(writer.run()));
+    }
+  }
+
+  private boolean isBeingWritten(String dataset, Run reader) {
+    return !state.backfills().live().isEmpty()
+        || writers.stream()
+            .anyMatch(
+                each -> !each.run().equals(reader.id()) && each.concerns(dataset, day(reader)));
   }
 
   private void requested(DatasetRequest request, List<String> expected) {
@@ -163,7 +205,10 @@ final class DatasetRules {
           && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent()) {
         cases.add("waiting task");
         Violation.unless(
-            !triggers.covers(wait.dataset(), day(run)), "I14", run.id(), " missed its update");
+            !triggers.covers(wait.dataset(), day(run)) || isBeingWritten(wait.dataset(), run),
+            "I14",
+            run.id(),
+            " missed its update");
       }
     }
   }

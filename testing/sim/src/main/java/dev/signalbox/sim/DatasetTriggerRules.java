@@ -123,8 +123,16 @@ final class DatasetTriggerRules {
         run.id(),
         " starts while paused, or beside ",
         subscriber.liveDays);
+    boolean released = !RunMetadata.of(run).carryover().warnings().isEmpty();
+    if (released) {
+      cases.add("released");
+    }
     Violation.unless(
-        isReady(subscriber, day), "I14", run.id(), " starts with only ", subscriber.pending);
+        released || isReady(subscriber, day),
+        "I14",
+        run.id(),
+        " starts with only ",
+        subscriber.pending);
     if (!subscriber.liveDays.isEmpty()) {
       cases.add("parallel runs");
     }

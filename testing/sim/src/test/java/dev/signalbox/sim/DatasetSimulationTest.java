@@ -49,6 +49,6 @@ class DatasetSimulationTest {
         .contains("all", "any", "all by window", "any by window", "merged", "repeated request")
         .contains("update by loop", "update by announce", "update by wait", "update by a mark")
         .contains("resumed with updates", "changed with updates", "discarded", "waiting task")
-        .contains("plain backfill", "downstream backfill", "parallel runs");
+        .contains("plain backfill", "downstream backfill", "parallel runs", "released");
   }
 }

@@ -72,7 +72,7 @@ public final class ReleaseCommand implements Runnable {
         request.getJob()
             + (force
                 ? " has no run that waits for its inputs"
-                : " has no run that waits behind a failed one; --force also releases other waits");
+                : " has no run that waits only behind a failed one; --force also releases other waits");
     target
         .printer(context)
         .line(

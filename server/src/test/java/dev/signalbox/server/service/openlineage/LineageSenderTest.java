@@ -152,9 +152,11 @@ final class LineageSenderTest implements AlertSender.Port {
           .containsExactly(
               "prod", "etl/load", "BATCH", 30, URI.create(event.path("schemaURL").asText()));
       assertThat(event.at("/inputs/0/name").asText()).isEqualTo("etl/raw");
-      assertThat(event.at("/outputs/0/name").asText()).isEqualTo("etl/orders");
       assertThat(event.toString()).doesNotContain("private");
     }
+    assertThat(received)
+        .extracting(event -> event.at("/outputs/0/name").asText())
+        .containsExactly("", "etl/orders", "", "");
     List<UUID> ids =
         received.stream().map(event -> UUID.fromString(event.at("/run/runId").asText())).toList();
     assertThat(ids.get(0)).isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
