@@ -75,7 +75,8 @@ final class DatasetReportsTest {
   team/a | its own namespace
   {"dataset": | not valid JSON
   {} | is missing
-  {"dataset": "a", "rows": 1} | unknown key
+  {"dataset": "a", "size": 1} | unknown key
+  {"dataset": "a", "rows": -1} | whole number
   {"dataset": "a", "fields": [1]} | must be an object
   {"dataset": "a", "window_start": "2026-01-01"} | is not a window
   {"dataset": "a", "fields": {"x": "top/secret"}} | value of a secret

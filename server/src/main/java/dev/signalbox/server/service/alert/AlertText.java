@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.alert;
 
+import java.util.function.ToIntFunction;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.Bounds;
@@ -77,19 +78,27 @@ final class AlertText {
 
   /** Details are shortened first. If that is not enough, fewer incidents are listed. */
   private static Stream<String> texts(Digest digest, String uiUrl) {
+    int kinds = AlertEvent.values().length;
+    // Each step omits one incident, of the last kind among those that have the most.
     return Stream.concat(
         IntStream.of(Integer.MAX_VALUE, 400, 300, 200, 150, 100, DETAIL_CHARS_MIN)
-            .mapToObj(chars -> text(digest, Digest.OF_A_KIND_MAX, chars, uiUrl)),
-        IntStream.iterate(Digest.OF_A_KIND_MAX - 1, listed -> listed >= 0, listed -> listed - 1)
-            .mapToObj(listed -> text(digest, listed, DETAIL_CHARS_MIN, uiUrl)));
+            .mapToObj(chars -> text(digest, _ -> Digest.OF_A_KIND_MAX, chars, uiUrl)),
+        IntStream.iterate(kinds * Digest.OF_A_KIND_MAX - 1, all -> all >= 0, all -> all - 1)
+            .mapToObj(
+                all ->
+                    text(
+                        digest,
+                        event -> Math.ceilDiv(all - event.ordinal(), kinds),
+                        DETAIL_CHARS_MIN,
+                        uiUrl)));
   }
 
   /** For people: the first ones in the order of time, with what to type, and how many more. */
-  private static String text(Digest digest, int ofAKindMax, int detailCharsMax, String uiUrl) {
+  private static String text(Digest digest, ToIntFunction<AlertEvent> listedMax, int detailCharsMax, String uiUrl) {
     List<String> lines = new ArrayList<>();
     Map<AlertEvent, Integer> seen = new EnumMap<>(AlertEvent.class);
     for (Incident incident : digest.incidents()) {
-      if (seen.merge(incident.event(), 1, Integer::sum) > ofAKindMax) {
+      if (seen.merge(incident.event(), 1, Integer::sum) > listedMax.applyAsInt(incident.event())) {
         continue;
       }
       lines.add(line(incident, detailCharsMax));
@@ -106,7 +115,7 @@ final class AlertText {
       }
     }
     for (AlertEvent event : AlertEvent.values()) {
-      int more = digest.count(event) - ofAKindMax;
+      int more = digest.count(event) - listedMax.applyAsInt(event);
       if (more > 0) {
         lines.add("and " + more + " more " + words(event));
       }
@@ -183,7 +192,7 @@ final class AlertText {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("id", id(channel, digest));
     document.put("channel", channel);
-    document.put("text", text(digest, Digest.OF_A_KIND_MAX, Integer.MAX_VALUE, uiUrl));
+    document.put("text", text(digest, _ -> Digest.OF_A_KIND_MAX, Integer.MAX_VALUE, uiUrl));
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (AlertEvent event : AlertEvent.values()) {
       counts.put(event.word(), digest.count(event));
