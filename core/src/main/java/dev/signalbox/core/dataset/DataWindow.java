@@ -209,8 +209,10 @@ public record DataWindow(Tick tick) {
    * than its days or hours, it keeps the least length that counts as those.
    */
   DataWindow between(@Nullable DataWindow previous, @Nullable DataWindow next) {
-    long fromMs = previous == null ? tick.fromMs() : previous.tick.toMs();
-    int fromOffset = previous == null ? tick.fromOffset() : previous.tick.toOffset();
+    // An earlier start would leave too little for the window before this one.
+    Tick own = (previous == null && next != null) ? inPhaseWith(next.startingDay()).tick : tick;
+    long fromMs = previous == null ? own.fromMs() : previous.tick.toMs();
+    int fromOffset = previous == null ? own.fromOffset() : previous.tick.toOffset();
     long toMs = next == null ? tick.toMs() : next.tick.fromMs();
     int toOffset = next == null ? tick.toOffset() : next.tick.fromOffset();
     long wholeMs = range(unitMs()).length() * unitMs();
@@ -254,6 +256,15 @@ public record DataWindow(Tick tick) {
                 offset))
             .filter(this::matches)
             .orElse(this);
+  }
+
+  /** The 24 hours from its start, if it has whole days. */
+  private DataWindow startingDay() {
+    int offset = tick.fromOffset();
+    long toMs = tick.fromMs() + DAY_MS;
+    return unitMs() == DAY_MS
+        ? new DataWindow(new Tick(toMs, tick.fromMs(), toMs, offset, offset, offset))
+        : this;
   }
 
   /** How far its end is from the start of its last date in UTC, or from the full hour. */

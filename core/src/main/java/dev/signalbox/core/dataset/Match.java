@@ -88,8 +88,11 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             () ->
                 coverage
                     .projected(window)
+                    .filter(_ -> !coverage.covers(window))
                     .filter(
-                        _ -> !coverage.covers(window) && Readiness.has(state, dataset, window, 0)))
+                        whole ->
+                            Readiness.has(state, dataset, window, 0)
+                                || Readiness.has(state, dataset, whole, 0)))
         .orElse(window);
   }
 

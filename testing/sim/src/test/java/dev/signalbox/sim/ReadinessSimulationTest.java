@@ -1,5 +1,7 @@
 package dev.signalbox.sim;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.level.FeatureLevel;
@@ -41,6 +43,14 @@ class ReadinessSimulationTest {
             "correction",
             "retry",
             "behind a failure");
+  }
+
+  /** Days that are 13 hours apart and run out of order, and windows that straddle a day off. */
+  @ParameterizedTest
+  @ValueSource(longs = {1_005, 1_030, 1_318})
+  @Tag("slow")
+  void thatHoldsInRareCases(long seed) {
+    assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");
   }
 
   @Test
