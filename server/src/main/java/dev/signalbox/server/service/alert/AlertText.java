@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.alert;
 
-import java.util.function.ToIntFunction;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.Bounds;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -94,7 +94,8 @@ final class AlertText {
   }
 
   /** For people: the first ones in the order of time, with what to type, and how many more. */
-  private static String text(Digest digest, ToIntFunction<AlertEvent> listedMax, int detailCharsMax, String uiUrl) {
+  private static String text(
+      Digest digest, ToIntFunction<AlertEvent> listedMax, int detailCharsMax, String uiUrl) {
     List<String> lines = new ArrayList<>();
     Map<AlertEvent, Integer> seen = new EnumMap<>(AlertEvent.class);
     for (Incident incident : digest.incidents()) {

@@ -138,8 +138,6 @@ final class UiDatasetsTest {
     expect(card(page, "Row counts").locator("tbody tr")).hasCount(1);
     expect(card(page, "Windows")).containsText("2026-01-06 to 2026-01-07 (missing)");
     ui.assertSound(page);
-    page.screenshot(
-        new Page.ScreenshotOptions().setFullPage(true).setPath(Path.of("/tmp/w/ds.png")));
   }
 
   @Test
