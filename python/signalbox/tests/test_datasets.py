@@ -57,6 +57,7 @@ def test_a_failed_check_holds_a_consumer_until_it_is_released(server, tmp_path):
         rates = client.get_dataset("rates")
         assert (rates.state, rates.columns) == ("FAILING", (("id", "INTEGER"),))
         assert [check.state for check in rates.observations[0].checks] == ["FAILED"]
-        assert client.update_dataset("usage") == []
+        client.update_dataset("usage")
+        assert not list(client.list_runs("bill"))
         assert len(client.release("bill")) == 1
         assert len(list(client.list_runs("bill"))) == 1

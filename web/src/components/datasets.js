@@ -6,6 +6,7 @@ import { href } from '../core/router.js';
 export const nameLink = (kind, name) => html`<a href=${href(`${kind}s/${name}`)}>${name}</a>`;
 
 const DATASET_WAIT = /^((?:waits for )?(?:an update of )?dataset )([\w./-]+)(.*?)(?:(produced by job )(.*))?$/;
+const WRITER = /^(.*, which (?:r\d+|a pending run) of )([\w./-]+)(.*)$/;
 
 /** @param {string} text what something waits for */
 export const isDatasetWait = (text) => DATASET_WAIT.test(text);
@@ -14,5 +15,7 @@ export const isDatasetWait = (text) => DATASET_WAIT.test(text);
 export function linkedReason(text = '') {
   const [, before, dataset, after, by, producers = ''] = DATASET_WAIT.exec(text) ?? [];
   const jobs = producers.split(/(?<=^|, )([\w./-]+)/).map((part, at) => (at % 2 ? nameLink('job', part) : part));
-  return dataset ? [before, nameLink('dataset', dataset), after, by, jobs] : text;
+  const [, which, writer, rest] = WRITER.exec(after ?? '') ?? [];
+  const middle = writer ? [which, nameLink('job', writer), rest] : after;
+  return dataset ? [before, nameLink('dataset', dataset), middle, by, jobs] : text;
 }

@@ -31,7 +31,7 @@ export function Trigger({ job }) {
     const title = html`Trigger <span class="count">${linkedCondition(condition ?? '')}</span>
       ${pending && html`<${Tag} tone="busy">${plural(pending, 'pending update')}<//>`}`;
     const actions = pending && canOn('runner', name) && html`<${Button} onClick=${discard}>Discard…<//>`;
-    return html`<${Card} title=${title} actions=${html`<${Release} job=${name} reasons=${[...all]} />${actions}`}>
+    return html`<${Card} title=${title} actions=${html`<${Release} job=${name} reasons=${pending ? [...all] : [waitsFor ?? '']} />${actions}`}>
       <ul class="reasons">${[...all].map((reason) => html`<li>The job ${linkedReason(reason)}.</li>`)}</ul>
     <//>`;
   });

@@ -165,6 +165,17 @@ public record Coverage(List<Series> series, long wholeMs) {
         .orElse(window);
   }
 
+  /** Its windows that count for the first or last dates of this one, but reach beyond its times. */
+  Stream<DataWindow> daysAtEndsOf(DataWindow window) {
+    return series.stream()
+        .flatMap(each -> Stream.concat(each.near(window), each.near(window.tick().toMs())))
+        .filter(each -> each.unitMsWith(window) == DataWindow.DAY_MS && window.includes(each))
+        .filter(
+            each ->
+                each.tick().fromMs() < window.tick().fromMs()
+                    || each.tick().toMs() > window.tick().toMs());
+  }
+
   private Optional<DataWindow> shortest(DataWindow window, long lengthMsMin) {
     return series.stream()
         .filter(each -> each.first().lengthMs() >= lengthMsMin)

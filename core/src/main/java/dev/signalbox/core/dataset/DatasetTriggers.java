@@ -172,7 +172,7 @@ public final class DatasetTriggers {
     return inbox.runs().live().size() >= Math.max(1, job.limits().atMost());
   }
 
-  /** A triggered or backfill run in the match's window. Two such runs would write the same data. */
+  /** A run of the job in the match's window. Two such runs would write the same data. */
   static Optional<Long> liveRunFor(DatasetView state, Inbox inbox, Match match) {
     DataWindow window = match.window();
     return window == null
@@ -189,7 +189,21 @@ public final class DatasetTriggers {
                         .filter(
                             ran -> DataWindow.of(ran.tick()).filter(window::includes).isPresent())
                         .map(Backfill.Ran::run)
-                        .findFirst());
+                        .findFirst())
+            .or(() -> writerOf(state, inbox.name(), window));
+  }
+
+  /** A retry or a manual run that would overwrite the new results with those of older inputs. */
+  private static Optional<Long> writerOf(DatasetView state, String job, DataWindow window) {
+    Holds holds = state.datasets().holds();
+    return holds.isEmpty()
+        ? Optional.empty()
+        : state.lineage().outputsOf(job).stream()
+            .flatMap(dataset -> holds.on(dataset, window))
+            .filter(hold -> hold.job().equals(job) && !hold.hasFailed())
+            .filter(hold -> hold.window() != null && window.includes(hold.window()))
+            .map(Hold::run)
+            .findFirst();
   }
 
   static Optional<Long> triggeredRunFor(Inbox inbox, DataWindow window) {

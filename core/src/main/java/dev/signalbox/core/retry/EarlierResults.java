@@ -2,6 +2,7 @@ package dev.signalbox.core.retry;
 
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskGroups;
@@ -298,6 +299,22 @@ final class EarlierResults {
   boolean isAdded(List<String> lineage) {
     return added.contains(lineage.getFirst())
         || (!isEmpty() && lineage.stream().noneMatch(known::contains));
+  }
+
+  /** Refuses to reuse tasks whose updates wait for checks that the next job no longer has. */
+  List<String> lostChecks(List<String> reused, JobSpec next) {
+    return reused.stream()
+        .flatMap(name -> spec(name + CheckedTasks.SUFFIX).stream())
+        .filter(CheckedTasks::isChecker)
+        .filter(
+            checker ->
+                !isFinished(renames.current(checker.name()))
+                    && next.indexOf(renames.current(checker.name())) < 0)
+        .map(
+            checker ->
+                "task %s no longer has the checks that its updates wait for; run it again with --task %1$s --downstream, or accept its data with --done %2$s and without --latest"
+                    .formatted(CheckedTasks.checkedName(checker), checker.name()))
+        .toList();
   }
 
   /** Whether the retried run has done all work of its job. */

@@ -403,24 +403,12 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> reuse(int task, Reuse.Result result) {
     TaskSpec spec = trial.taskSpec(task);
     results.put(spec.name(), result);
-    groups.lineage(spec).stream()
-        .filter(name -> hasLostItsChecks(name + CheckedTasks.SUFFIX))
-        .forEach(
-            name ->
-                problems.add(
-                    "task %s no longer has the checks that its updates wait for; run it again with --task %1$s --downstream, or accept its data with --done %1$s%s and without --latest"
-                        .formatted(name, CheckedTasks.SUFFIX)));
+    problems.addAll(earlier.lostChecks(groups.lineage(spec), trial.spec()));
     List<String> stored = earlier.spec(spec.name()).orElse(spec).files().artifacts();
     if (result.kind() == Reuse.Kind.SUCCEEDED && !stored.containsAll(spec.files().artifacts())) {
       inputs.lacksArtifacts(trial, task);
     }
     return Optional.of(result);
-  }
-
-  private boolean hasLostItsChecks(String checker) {
-    return earlier.spec(checker).filter(CheckedTasks::isChecker).isPresent()
-        && !earlier.isFinished(checker)
-        && trial.spec().indexOf(checker) < 0;
   }
 
   private Optional<Reuse.Result> leaveOut(int task) {

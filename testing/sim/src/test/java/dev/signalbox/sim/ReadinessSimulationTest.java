@@ -45,9 +45,9 @@ class ReadinessSimulationTest {
             "behind a failure");
   }
 
-  /** Days that are 13 hours apart and run out of order, and windows that straddle a day off. */
+  /** Days many hours apart, windows that straddle a day off, and a retry beside a correction. */
   @ParameterizedTest
-  @ValueSource(longs = {1_005, 1_030, 1_318})
+  @ValueSource(longs = {1_005, 1_030, 1_318, 1_708, 2_195})
   @Tag("slow")
   void thatHoldsInRareCases(long seed) {
     assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");

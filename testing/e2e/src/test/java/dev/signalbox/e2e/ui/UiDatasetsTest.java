@@ -76,7 +76,9 @@ final class UiDatasetsTest {
     ui.assertSound(page);
     link(page, "Runs").click();
     page.getByLabel("Cause").selectOption("dataset");
-    expect(page.locator("tbody tr")).hasCount(1);
+    expect(page.locator("tbody tr").filter(new Locator.FilterOptions().setHasText("sum")))
+        .hasCount(1);
+    expect(page.locator("tbody")).not().containsText("count");
   }
 
   @Test

@@ -200,7 +200,10 @@ public final class ReadinessSimulation {
     Map<List<Long>, Run> byDate = new LinkedHashMap<>();
     Stream.concat(cluster.history().stream(), cluster.state().runs().values().stream())
         .filter(run -> run.spec().name().equals(job))
-        .sorted(Comparator.comparing(Run::id))
+        .sorted(
+            Comparator.comparingLong(
+                    (Run run) -> run.state().terminal() ? run.endedMs() : Long.MAX_VALUE)
+                .thenComparing(Run::id))
         .forEach(
             run ->
                 byDate.put(
