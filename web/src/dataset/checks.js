@@ -64,7 +64,7 @@ export function RowCounts({ observations }) {
   const counted = observations.filter(({ rows, rowsWritten }) => rows !== undefined || rowsWritten !== undefined);
   if (!counted.length) return null;
   return html`<${Card} title="Row counts">
-    ${table(counted.slice(0, ROW_COUNTS_LISTED_MAX), (each) => observations.indexOf(each), [
+    ${table(counted.slice(0, ROW_COUNTS_LISTED_MAX), (each) => String(observations.indexOf(each)), [
       ['Time', ({ time }) => html`<${Time} time=${time} />`],
       ['Window', (each) => windowText(each) || NONE, 'wide'],
       ['Rows', ({ rows }) => (rows === undefined ? NONE : count(rows))],
