@@ -280,7 +280,15 @@ public record DataWindow(Tick tick) {
 
   /** The window so many of its lengths later. */
   DataWindow shifted(long count) {
-    long byMs = count * lengthMs();
+    return later(count * lengthMs());
+  }
+
+  /** The same in whole days or hours, which a day with a clock change does not have. */
+  DataWindow neighbor(long count) {
+    return later(count * range(unitMs()).length() * unitMs());
+  }
+
+  private DataWindow later(long byMs) {
     return new DataWindow(
         new Tick(
             tick.timeMs() + byMs,

@@ -41,7 +41,7 @@ final class Deliveries {
       DataWindow window = update.content().window();
       inbox =
           inbox.reopened(
-              (triggers && window != null && !joinsOffTimes(state, keys))
+              (triggers && window != null && !mayCompleteOthers(state, keys))
                   ? inbox.overlapping(window)
                   : inbox.entries().all().near(reach(state, keys, window, before)));
       if (cyclic) {
@@ -59,13 +59,17 @@ final class Deliveries {
     }
   }
 
-  /** A day off has no entry, which an update that only reaches into that day would overlap. */
-  private static boolean joinsOffTimes(DatasetView state, JobDatasets keys) {
+  /**
+   * Whether an update can complete a window although it overlaps none of its entries: a day off has
+   * no entry, and three inputs can have three lengths of windows.
+   */
+  private static boolean mayCompleteOthers(DatasetView state, JobDatasets keys) {
     List<String> inputs = keys.trigger().datasets();
-    return inputs.size() > 1
-        && inputs.stream()
-            .flatMap(name -> Readiness.offTimes(state, name).stream())
-            .anyMatch(times -> !times.spans().isEmpty());
+    return inputs.size() > 2
+        || (inputs.size() > 1
+            && inputs.stream()
+                .flatMap(name -> Readiness.offTimes(state, name).stream())
+                .anyMatch(times -> !times.spans().isEmpty()));
   }
 
   /** The times of the entries whose runs an update can complete without an entry of its own. */

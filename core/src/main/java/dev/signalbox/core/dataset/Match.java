@@ -72,7 +72,7 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
             .min(DataWindow.PREFERRED)
             .orElse(own);
     // Aligning can move a short window near either end into the next or the previous run.
-    return Stream.of(window, window.shifted(-1), window.shifted(1))
+    return Stream.of(window, window.neighbor(-1), window.neighbor(1))
         .map(inbox.runs().windows()::align)
         .filter(aligned -> aligned.includes(own))
         .findFirst()

@@ -170,7 +170,7 @@ public final class Readiness {
       if (hold.isPresent()) {
         return hold.map(each -> blocker(each, input, window));
       }
-      matchedDays(source).filter(seen::add).forEach(open::add);
+      matchedWindows(source).filter(seen::add).forEach(open::add);
       for (String name : lineage.producersOf(source.dataset())) {
         RegisteredJob producer = state.jobs().get(name).orElseThrow();
         if (pending.isEmpty()
@@ -197,18 +197,17 @@ public final class Readiness {
     return pending;
   }
 
-  /** A day in another time zone derives from other hours upstream than the consumer's own. */
-  private Stream<Source> matchedDays(Source source) {
+  /** A longer window, or a day in another zone, derives from more than the consumer's own times. */
+  private Stream<Source> matchedWindows(Source source) {
     DataWindow window = source.window();
-    return (window == null
-            || lineage.producersOf(source.dataset()).stream()
-                .allMatch(job -> lineage.triggersOf(job).isEmpty()))
-        ? Stream.empty()
-        : state
-            .datasets()
-            .coverage(source.dataset())
-            .daysAtEndsOf(window)
-            .map(day -> new Source(source.dataset(), day, source.direct()));
+    if (window == null
+        || lineage.producersOf(source.dataset()).stream()
+            .allMatch(job -> lineage.triggersOf(job).isEmpty())) {
+      return Stream.empty();
+    }
+    Coverage coverage = state.datasets().coverage(source.dataset());
+    return Stream.concat(Stream.of(coverage.widen(window)), coverage.daysAtEndsOf(window))
+        .map(each -> new Source(source.dataset(), each, source.direct()));
   }
 
   /** An active run, which may be the retry of a failure, or else the latest failure. */

@@ -47,7 +47,7 @@ class ReadinessSimulationTest {
 
   /** Days many hours apart, windows that straddle a day off, and a retry beside a correction. */
   @ParameterizedTest
-  @ValueSource(longs = {1_005, 1_030, 1_318, 1_708, 2_195})
+  @ValueSource(longs = {1_005, 1_030, 1_318, 1_708, 2_195, 3_300, 3_430, 3_688})
   @Tag("slow")
   void thatHoldsInRareCases(long seed) {
     assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");
