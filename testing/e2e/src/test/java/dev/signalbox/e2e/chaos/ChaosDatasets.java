@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.DatasetServiceGrpc.DatasetServiceBlockingStub;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.GetDatasetRequest;
 import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.api.v1.ReleaseWaitsRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunDatasets;
 import dev.signalbox.api.v1.RunDatasetsRequest;
@@ -114,6 +115,8 @@ final class ChaosDatasets {
     if (!enabled) {
       return true;
     }
+    // The last run of a producer may have failed, which holds back the updates before it.
+    var _ = call(api -> api.releaseWaits(ReleaseWaitsRequest.newBuilder().setJob(ANY).build()));
     return trigger(ANY).getPending() == 0
         && trigger(ALL).getReasonsList().stream()
             .anyMatch(reason -> reason.startsWith("waits for"));
