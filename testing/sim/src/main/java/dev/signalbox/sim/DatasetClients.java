@@ -1,6 +1,7 @@
 package dev.signalbox.sim;
 
 import dev.signalbox.core.dataset.Announcement;
+import dev.signalbox.core.dataset.BlockedWaits;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
@@ -75,9 +76,9 @@ final class DatasetClients {
       JOBS.stream()
           .filter(state.jobs()::isPaused)
           .forEach(job -> propose(new RegistryCommand.PauseJob(job, false)));
-      if (state.liveRuns() == 0) {
-        String consumer = world.pick(DatasetJobs.CONSUMERS);
-        propose(new ChangeDatasets(new DatasetRequest.Release(consumer, null, false)));
+      var release = new DatasetRequest.Release(world.pick(DatasetJobs.CONSUMERS), null, false);
+      if (state.liveRuns() == 0 && !BlockedWaits.preview(state, release, _ -> true).isEmpty()) {
+        propose(new ChangeDatasets(release));
       }
     } else if (!state.level().has(Feature.DATASETS)) {
       propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
