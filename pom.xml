@@ -13,9 +13,11 @@
     <module>lib/rows</module>
     <module>lib/arrow</module>
     <module>lib/files</module>
+    <module>lib/tabular</module>
     <module>lib/wire</module>
     <module>lib/jobfile</module>
     <module>sql</module>
+    <module>copy</module>
     <module>ml</module>
     <module>worker</module>
     <module>lib/armada</module>
@@ -150,7 +152,9 @@
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-tabular</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-copy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><version>${project.version}</version></dependency>

@@ -159,9 +159,11 @@ dist_assemble() {
     dist_copy "$module"/target/lib/* || return 1
     printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
   done
-  # Extended SQL. The SQL process loads these classes only for a program that uses them.
-  dist_copy ml/target/lib/* || return 1
-  printf '%s:@LIB@/signalbox-ml-%s.jar:%s\n' "$(cat "$dist/cp/sql-program")" "$version" "$(cat ml/target/class-path)" >"$dist/cp/sql-program" || return 1
+  # Copies and extended SQL. The SQL process loads these classes only for a program that uses them.
+  for module in copy ml; do
+    dist_copy "$module"/target/lib/* || return 1
+    printf '%s:@LIB@/signalbox-%s-%s.jar:%s\n' "$(cat "$dist/cp/sql-program")" "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/sql-program" || return 1
+  done
   # Left by a build of another version.
   find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1
   dist_upgrade_classes picocli || return 1

@@ -13,6 +13,7 @@
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.48.3</version><scope>provided</scope></dependency>
     <!-- This module's class path is appended to that of the SQL process. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-copy</artifactId><scope>provided</scope></dependency>
     <dependency>
       <!-- Its Java API needs no Scala. -->
       <groupId>ml.dmlc</groupId><artifactId>xgboost4j_2.12</artifactId><version>3.4.0</version>

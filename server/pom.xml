@@ -15,6 +15,7 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId></dependency>
     <!-- For the steps of programs on Argo: its splitter, and none of its databases. -->
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-tabular</artifactId></dependency>
     <dependency>
       <groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -83,11 +84,6 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId><artifactId>markdown-it</artifactId><version>14.1.0</version>
                   <includes>**/dist/markdown-it.min.js</includes>
-                  <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId><artifactId>papaparse</artifactId><version>5.5.3</version>
-                  <includes>**/papaparse.min.js</includes>
                   <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
                 </artifactItem>
                 <artifactItem>

@@ -97,7 +97,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
-          <!-- The tests of ml use its SQL process and its real databases. -->
+          <!-- The tests of copy and ml use its SQL process and its real databases. -->
           <execution><id>tests</id><goals><goal>test-jar</goal></goals></execution>
           <execution>
             <id>driver</id>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { forSummary, idOf, resolve } from '../src/preview/kinds.js';
-import { csvDialect, decode } from '../src/preview/text.js';
+import { decode } from '../src/preview/text.js';
 
 const filesOf = (...ids) => ids.map((id) => ({ task: id[0], path: id.slice(2) }));
 
@@ -23,12 +23,6 @@ test('text is decoded as spreadsheets save it', () => {
   assert.deepEqual(decode(Buffer.from('\ufeffKöln', 'utf16le'), false), { text: 'Köln', guessed: false });
   assert.deepEqual(decode(Buffer.from('Köln', 'latin1'), false), { text: 'Köln', guessed: true });
   assert.deepEqual(decode(Buffer.from('öö').subarray(0, 3), true), { text: 'ö', guessed: false });
-});
-
-test('the header decides the delimiter', () => {
-  assert.equal(csvDialect('a;b\n1,5;2,5\n', '').delimiter, ';');
-  assert.equal(csvDialect('"a;\nb;c",d\n', '').delimiter, ',');
-  assert.deepEqual(csvDialect('sep=|\r\na,b|c', ''), { delimiter: '|', body: 'a,b|c' });
 });
 
 test('a summary begins with the last version of a file that several tasks wrote', () => {

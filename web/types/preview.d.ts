@@ -1,4 +1,4 @@
-// What the previews use of markdown-it and Papa Parse, whose packages have no types.
+// What the previews use of markdown-it, whose package has no types.
 interface MarkdownToken {
   type: string;
   tag: string;
@@ -13,11 +13,5 @@ interface Window {
   markdownit(options: { html: false }): {
     validateLink(url: string): boolean;
     parse(text: string, environment: object): MarkdownToken[];
-  };
-  Papa: {
-    parse(
-      text: string,
-      options: { delimiter: string; newline: string },
-    ): { data: string[][]; errors: { type: string; code: string; row?: number }[] };
   };
 }

@@ -72,6 +72,13 @@ def test_column_that_the_target_stores_as_text_is_reported(client, tmp_path):
         client.upload(pa.table({"sizes": [[1]]}), "t", data_source=f"sqlite:{tmp_path}/text.db")
 
 
+def test_unnamed_index_that_holds_data_is_reported(client):
+    frame = pd.DataFrame({"sales": [5, 7]}, index=pd.date_range("2026-01-01", periods=2))
+
+    with pytest.warns(errors.ConversionWarning, match="unnamed index"):
+        client.upload(frame, "series")
+
+
 @pytest.mark.parametrize(
     ("frame", "options", "message"),
     [
@@ -81,6 +88,11 @@ def test_column_that_the_target_stores_as_text_is_reported(client, tmp_path):
         (pl.DataFrame({"a": [[timedelta(1)]]}), {}, "'a' has the type duration"),
         (pl.DataFrame({"a": [object()]}), {}, "'a' has Python objects"),
         (pd.DataFrame({"a": [pd.Period("2026-01")]}), {}, "'a' has the type"),
+        (pd.DataFrame({"a": [date(2026, 1, 1), ROW["at"]]}), {}, "row 2, column 'a'"),
+        (pd.DataFrame({"a": [datetime(2026, 1, 1), ROW["at"]]}), {}, "row 2, column 'a'"),
+        (pd.DataFrame({"a": [[date(2026, 1, 1), ROW["at"]]]}), {}, "row 1, column 'a'"),
+        (pd.DataFrame({"a": [b"x", "y"]}), {}, "row 2, column 'a'"),
+        (pd.DataFrame({"a": [time(1, tzinfo=timezone.utc)]}), {}, "row 1, column 'a'"),
         (pa.table({"a": [1]}), {"mode": "merge"}, "needs keys"),
         (pa.table({"a": [1]}), {"mode": "overwrite"}, "append, replace or merge"),
     ],

@@ -16,13 +16,14 @@ const KINDS = Object.entries({
   markdown: ['md', 'markdown'],
   html: ['html', 'htm'],
   image: Object.keys(IMAGE_TYPES),
-  csv: ['csv', 'tsv'],
-  parquet: ['parquet'],
-  text: ['txt', 'log', 'json', 'jsonl', 'sql', 'xml', 'yaml', 'yml'],
+  csv: ['csv', 'tsv', 'csv.gz', 'tsv.gz'],
+  binaryTable: ['parquet', 'xlsx'],
+  jsonLines: ['jsonl', 'ndjson', 'jsonl.gz', 'ndjson.gz'],
+  text: ['txt', 'log', 'json', 'sql', 'xml', 'yaml', 'yml'],
 });
 
 /** @param {Api.Artifact} file */
-export const extensionOf = ({ path = '' }) => /\.(\w+)$/.exec(path)?.[1].toLowerCase() ?? '';
+export const extensionOf = ({ path = '' }) => /\.(\w+(?:\.gz)?)$/i.exec(path)?.[1].toLowerCase() ?? '';
 
 /** @param {Api.Artifact} file */
 const rankOf = (file) => KINDS.findIndex(([, extensions]) => extensions.includes(extensionOf(file)));
@@ -45,7 +46,7 @@ export function forSummary(files) {
   /** @param {Api.Artifact} file */
   const replaced = (file) => Number(file.depth !== deepest.get(file.path));
   return files
-    .filter((file) => (kindOf(file) ?? 'text') !== 'text')
+    .filter((file) => !['text', 'jsonLines'].includes(kindOf(file) ?? 'text'))
     .sort((a, b) => order(a) - order(b) || replaced(a) - replaced(b));
 }
 

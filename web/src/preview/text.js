@@ -12,20 +12,3 @@ export function decode(data, partial) {
     return { text: new TextDecoder('windows-1252').decode(data), guessed: true };
   }
 }
-
-/**
- * The delimiter of a CSV file, and its text without Excel's `sep=` line. Papa Parse's own guess takes the decimal
- * commas of a narrow file for delimiters, so the header decides.
- * @param {string} text
- * @param {string} known empty if the file's name does not tell
- */
-export function csvDialect(text, known) {
-  const declared = /^sep=(.)\r?\n/i.exec(text);
-  if (declared) return { delimiter: declared[1], body: text.slice(declared[0].length) };
-  const header = /[^\r\n]+/.exec(text.replace(/"[^"]*"/g, 'x'))?.[0] ?? '';
-  const [best] = ['\t', ';', ',', '|']
-    .filter((each) => header.includes(each))
-    .sort((a, b) => header.split(b).length - header.split(a).length);
-  // Without a known delimiter, Papa Parse looks at the later lines.
-  return { delimiter: known || (best ?? ''), body: text };
-}

@@ -9,11 +9,11 @@ import { bytes, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRun, useQuery } from '../core/query.js';
 import { hrefWith, useLocation } from '../core/router.js';
-import { forSummary, idOf, kindOf } from './kinds.js';
+import { extensionOf, forSummary, idOf, kindOf } from './kinds.js';
 import { markdown } from './markdown.js';
 import { PAGE_BYTES_MAX, page } from './page.js';
 import { MIB, Source } from './source.js';
-import { csv, parquet } from './tables.js';
+import { table } from './tables.js';
 
 /** @typedef {import('../core/html.js').Children} Children */
 /** @typedef {(source: Source, update: (error?: unknown) => void) => Promise<Children>} Renderer */
@@ -28,14 +28,26 @@ const image = async (source, update) =>
   html`<div class="picture"><img src=${await source.image()} alt=${source.file.path}
     onError=${() => update(new Error('The file is not a valid image.'))} /></div>`;
 
+/** @param {Source} source */
+const text = async (source) => html`<${Code} text=${await source.lines(MIB / 4)} />`;
+
+/** @param {Source} source */
+const tableOrText = (source) =>
+  table(source).catch((error) => {
+    if (error.code !== 'SB-FILE-415' || extensionOf(source.file).endsWith('.gz')) throw error;
+    source.notes.add('The file is shown as text, because it is not a table.');
+    return text(source);
+  });
+
 /** @type {Record<string, { render: Renderer, bytesMax?: number }>} */
 const VIEWS = {
   markdown: { render: markdown },
   html: { render: page, bytesMax: PAGE_BYTES_MAX },
   image: { render: image, bytesMax: 20 * MIB },
-  csv: { render: csv },
-  parquet: { render: parquet },
-  text: { render: async (source) => html`<${Code} text=${await source.lines(MIB / 4)} />` },
+  csv: { render: tableOrText },
+  binaryTable: { render: table },
+  jsonLines: { render: tableOrText },
+  text: { render: text },
 };
 
 /** @type {Renderer} */
@@ -55,8 +67,8 @@ async function render(source, update) {
 function Content({ run, file, files, chosen }) {
   const [state, setState] = useState(/** @type {{ data?: Children, error?: any, notes?: string[] }} */ ({}));
   const [clicks, setClicks] = useState(0);
-  // The server starts a process to read Parquet.
-  const cheap = kindOf(file) !== 'parquet' && Number(file.archive?.size) <= AUTOMATIC_BYTES_MAX;
+  // The server starts a process to read these.
+  const cheap = kindOf(file) !== 'binaryTable' && Number(file.archive?.size) <= AUTOMATIC_BYTES_MAX;
   const wanted = chosen || cheap || clicks > 0;
   // biome-ignore lint/correctness/useExhaustiveDependencies: the key changes with the file's content
   useLayoutEffect(() => {

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import importlib
+import math
+import warnings
 from collections.abc import Sequence
 from contextlib import suppress
+from datetime import date, datetime, time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
+from uuid import UUID
 
 from signalbox import _types, _values
-from signalbox.errors import InvalidRequest
+from signalbox.errors import ConversionWarning, InvalidRequest
 from signalbox.events import Column
 
 if TYPE_CHECKING:
@@ -127,9 +131,8 @@ def _widened(pa: Any, table: Any, inferred: bool) -> Any:
 
 
 def _as_table(pa: Any, frame: Any) -> Any:
-    if hasattr(type(frame), "itertuples"):  # pandas, whose named index holds data.
-        named = [name for name in frame.index.names if name is not None]
-        return pa.Table.from_pandas(frame.reset_index(named), preserve_index=False)
+    if hasattr(type(frame), "itertuples"):
+        return _from_pandas(pa, frame)
     if hasattr(frame, "to_arrow"):
         for name, dtype in zip(getattr(frame, "columns", ()), getattr(frame, "dtypes", ())):
             if str(dtype) == "Object":  # Polars would export the objects' addresses.
@@ -140,6 +143,51 @@ def _as_table(pa: Any, frame: Any) -> Any:
     if not hasattr(frame, "__arrow_c_stream__"):
         raise TypeError(f"{type(frame).__name__} is not a pandas, Polars or Arrow table")
     return pa.table(frame)
+
+
+def _from_pandas(pa: Any, frame: Any) -> Any:
+    """A named index holds data, and an unnamed one of integers only numbers the rows."""
+    index = frame.index
+    for level, name in enumerate(index.names):
+        kind = index.get_level_values(level).dtype
+        if name is None and len(frame) > 0 and getattr(kind, "kind", "") not in ("i", "u"):
+            warnings.warn(
+                f"The frame's unnamed index ({kind}) is not uploaded. Name it with rename_axis(),"
+                " or drop it with reset_index(drop=True).",
+                ConversionWarning,
+                stacklevel=2,
+            )
+    flat = frame.reset_index([name for name in index.names if name is not None])
+    table = pa.Table.from_pandas(flat, preserve_index=False)
+    for at, kind in enumerate(flat.dtypes):
+        plain = table.schema[at].type in (pa.string(), pa.large_string(), pa.null())
+        if str(kind) == "object" and not plain:
+            _check_unchanged(table.schema[at].name, flat.iloc[:, at], table[at].to_pylist())
+    return table
+
+
+def _check_unchanged(name: str, column: Any, stored: list[Any]) -> None:
+    """Arrow takes an object column's type from its first values, and converts the others to it."""
+    for row, (value, missing, kept) in enumerate(zip(column, column.isna(), stored), start=1):
+        if not missing and not _same(value, kept):
+            raise ValueError(
+                f"row {row}, column {name!r}: {value!r} would become {kept!r};"
+                " give the column's values one type"
+            )
+
+
+def _same(value: Any, kept: Any) -> bool:
+    if isinstance(kept, dict):  # A key that only other rows have is null.
+        return isinstance(value, dict) and all(_same(value[key], kept.get(key)) for key in value)
+    if isinstance(kept, list):
+        return len(value) == len(kept) and all(map(_same, value, kept))
+    if kept is None:
+        return value is None or str(value).lower() in ("nan", "nat", "<na>")
+    if isinstance(kept, datetime) and type(value) is date:
+        value = datetime.combine(value, time())
+    if isinstance(kept, bytes) and isinstance(value, UUID):
+        value = value.bytes
+    return bool(value == kept) or (isinstance(kept, float) and math.isnan(kept) and math.isnan(value))
 
 
 def _check_storable(pa: Any, name: str, kind: Any) -> None:

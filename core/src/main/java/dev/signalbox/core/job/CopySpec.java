@@ -57,9 +57,14 @@ public record CopySpec(
     return !load.isEmpty();
   }
 
-  /** Whether the path is inside the working directory, and names one file of a known format. */
+  /** Whether the path is inside the working directory, and names a file that can be written. */
   public static boolean isFile(String path) {
     return PathPattern.isValid(path) && path.matches("(?i)[^*?\\[]+\\.(csv|parquet)");
+  }
+
+  /** Like {@link #isFile}, for all formats that can be read. */
+  public static boolean isLoadable(String path) {
+    return PathPattern.isValid(path) && path.matches("[^*?\\[]+") && FileKind.of(path).isPresent();
   }
 
   /** The texts that may have references. */

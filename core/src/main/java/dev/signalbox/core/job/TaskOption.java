@@ -132,6 +132,10 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** The events that it may send. */
   public static final TaskOption<List<String>> SENDS = texts(29, Feature.TASK_EVENTS);
 
+  /** How to read the file that it loads. */
+  public static final TaskOption<FileFormat> FILE_FORMAT =
+      of(30, Feature.FILE_FORMATS, FileFormat.NONE, FileFormat::read, FileFormat::write);
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

@@ -101,7 +101,8 @@ public enum Feature {
   /** Before, each form of waiting for other work had its own rule. */
   READINESS(FeatureLevel.L5, "releasing waits, and backfills that wait for their inputs"),
   CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
-  TASK_EVENTS(FeatureLevel.L5, "events that tasks send");
+  TASK_EVENTS(FeatureLevel.L5, "events that tasks send"),
+  FILE_FORMATS(FeatureLevel.L5, "the keys of load");
 
   private final FeatureLevel since;
   private final String description;

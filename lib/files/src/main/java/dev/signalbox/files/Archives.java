@@ -157,14 +157,25 @@ public final class Archives {
   /** Copies one file, and then reads the archive to its end. Returns false if there is none. */
   public static boolean copy(InputStream archive, String file, OutputStream to) throws IOException {
     var tar = new TarArchiveInputStream(archive, UTF_8);
-    boolean found = false;
-    for (TarArchiveEntry entry; !found && (entry = tar.getNextEntry()) != null; ) {
-      found = !entry.isDirectory() && name(entry).equals(file);
-    }
+    boolean found = skipTo(tar, file);
     if (found) {
       tar.transferTo(to);
     }
     archive.transferTo(OutputStream.nullOutputStream());
+    return found;
+  }
+
+  /** The first bytes of one file. The rest of the archive is not read, and so not verified. */
+  public static byte[] start(InputStream archive, String file, int bytesMax) throws IOException {
+    var tar = new TarArchiveInputStream(archive, UTF_8);
+    return skipTo(tar, file) ? tar.readNBytes(bytesMax) : new byte[0];
+  }
+
+  private static boolean skipTo(TarArchiveInputStream tar, String file) throws IOException {
+    boolean found = false;
+    for (TarArchiveEntry entry; !found && (entry = tar.getNextEntry()) != null; ) {
+      found = !entry.isDirectory() && name(entry).equals(file);
+    }
     return found;
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.ml.explain;
 
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.learn.Predictor;
@@ -10,10 +12,8 @@ import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.table.ListRows;
-import dev.signalbox.ml.table.Session;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
-import dev.signalbox.ml.table.TypedRows;
 import dev.signalbox.ml.tree.Booster;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Picture;

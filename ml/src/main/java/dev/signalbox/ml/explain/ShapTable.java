@@ -1,8 +1,8 @@
 package dev.signalbox.ml.explain;
 
+import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.table.TableColumn;
-import dev.signalbox.ml.table.TypedRows;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;

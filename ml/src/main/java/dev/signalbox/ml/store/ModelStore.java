@@ -1,11 +1,11 @@
 package dev.signalbox.ml.store;
 
+import dev.signalbox.copy.db.TableName;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.StagingTable;
 import dev.signalbox.ml.table.TableColumn;
-import dev.signalbox.ml.table.TableName;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;

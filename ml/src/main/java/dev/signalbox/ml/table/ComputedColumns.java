@@ -1,7 +1,9 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
 import dev.signalbox.ml.read.Select;
-import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
@@ -100,7 +102,7 @@ public final class ComputedColumns {
     this.added = added;
     this.staging = staging;
     TableName temporary =
-        session.product() == Product.MYSQL ? staging.name() : TableLoad.temporary(session, "");
+        session.product() == Product.MYSQL ? staging.name() : session.temporary("");
     this.selected = temporary.sibling("_signalbox_selected");
     this.computed = temporary.sibling("_signalbox_computed");
   }
@@ -215,7 +217,7 @@ public final class ComputedColumns {
             + ")");
     try (Spool spool = new Spool(columns)) {
       computation.compute(described, spool);
-      return BulkInsert.write(session, computed, columns, spool);
+      return TableColumn.insert(session, computed, columns, spool);
     }
   }
 

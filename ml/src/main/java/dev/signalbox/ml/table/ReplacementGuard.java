@@ -1,7 +1,11 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.copy.db.Catalog;
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
@@ -207,7 +211,7 @@ final class ReplacementGuard {
         parts.size() == 1
             && (session.product() == Product.DUCKDB || session.product() == Product.SQLITE);
     return (searches && catalog.columns(usual).isEmpty())
-        ? List.of(usual, TableLoad.temporary(session, usual.table()), target.sibling(usual.table()))
+        ? List.of(usual, session.temporary(usual.table()), target.sibling(usual.table()))
         : List.of(usual);
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.Select;
@@ -60,7 +62,8 @@ final class SpooledColumns implements ComputedColumns.Selected, AutoCloseable {
       throws SQLException, IOException {
     columns = Select.read(context, select, this::spool);
     computation.compute(
-        this, computed.writer(Stream.concat(Stream.of(NUMBER), added.stream()).toList()));
+        this,
+        TableColumn.writer(computed, Stream.concat(Stream.of(NUMBER), added.stream()).toList()));
     List<String> kept =
         columns.stream()
             .map(Column::name)

@@ -1,11 +1,15 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.table.DriverLoad;
+import dev.signalbox.copy.table.NewTable;
+import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.core.job.CopySpec;
-import dev.signalbox.ml.table.Session.Product;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 
 /** A table that is yet to be created, and will then replace the target. */
 public record StagingTable(Session session, TableName name, TableName target, boolean marked) {
@@ -17,7 +21,7 @@ public record StagingTable(Session session, TableName name, TableName target, bo
       throws SQLException, IOException {
     if (session.product() == Product.OTHER) {
       try (TypedRows rows = new TypedRows()) {
-        source.writeTo(rows.writer(columns));
+        source.writeTo(TableColumn.writer(rows, columns));
         return write(rows);
       }
     }
@@ -28,7 +32,7 @@ public record StagingTable(Session session, TableName name, TableName target, bo
       items.add("primary key (" + session.quote(key, ", ") + ")");
     }
     create(items);
-    return BulkInsert.write(session, name, columns, source);
+    return TableColumn.insert(session, name, columns, source);
   }
 
   /** The same for rows of any types, which are converted as in a copy. */
@@ -37,19 +41,8 @@ public record StagingTable(Session session, TableName name, TableName target, bo
       DriverLoad.write(session, String.join(".", name.parts()), CopySpec.Mode.REPLACE, rows);
       return rows.count();
     }
-    Map<String, String> ownTypes = rows.declarations(session.product(), false);
-    create(
-        rows.columns().stream()
-            .map(
-                column ->
-                    session.quote(column.name())
-                        + " "
-                        + ownTypes.getOrDefault(
-                            column.name(), SqlTypes.of(column.logicalType(), session, false)))
-            .toList());
-    List<TargetColumn> columns = TargetColumn.of(session, name);
-    TableLoad.insert(session, name, columns, rows);
-    TableLoad.notes(rows.columns(), columns).forEach(session::log);
+    create(NewTable.definitions(session, rows));
+    NewTable.fill(session, name, rows);
     return rows.count();
   }
 

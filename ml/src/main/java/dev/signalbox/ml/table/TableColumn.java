@@ -1,8 +1,16 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.db.TargetColumn;
+import dev.signalbox.copy.table.BulkInsert;
+import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +43,52 @@ public record TableColumn(String name, Type type) {
     return new Frame.Column(name, sql, sql);
   }
 
-  /** Converts a row of a {@link RowWriter}. */
+  /** Inserts rows into a table with these columns, and returns their number. */
+  static long insert(
+      Session session, TableName table, List<TableColumn> columns, RowWriter.Source source)
+      throws SQLException, IOException {
+    long[] count = {0};
+    List<TargetColumn> targets = columns.stream().map(TableColumn::asTarget).toList();
+    try (BulkInsert insert = BulkInsert.open(session, table, targets)) {
+      source.writeTo(
+          row -> {
+            @Nullable Object[] cells = new Object[columns.size()];
+            for (int i = 0; i < cells.length; i++) {
+              Object value = row[i];
+              cells[i] = value == null ? null : columns.get(i).convert(value, session.product());
+            }
+            insert.add(cells);
+            count[0]++;
+          });
+      insert.finish();
+    }
+    return count[0];
+  }
+
+  private TargetColumn asTarget() {
+    Frame.Column column = asResult();
+    return new TargetColumn(
+        name, column.type(), column.logicalType(), Integer.MAX_VALUE, column.type(), false);
+  }
+
+  private @Nullable Object convert(Object value, Product product) {
+    return switch (type) {
+      case BOOLEAN -> (Boolean) value;
+      case BIGINT -> Long.valueOf(((Number) value).longValue());
+      case KEY, TEXT -> (String) value;
+      case DOUBLE -> {
+        double number = ((Number) value).doubleValue();
+        yield Double.isFinite(number) || product != Product.MYSQL ? number : null;
+      }
+    };
+  }
+
+  /** Begins a spooled result with these columns, and returns the writer of its rows. */
+  static RowWriter writer(TypedRows rows, List<TableColumn> columns) {
+    rows.begin(columns.stream().map(TableColumn::asResult).toList());
+    return row -> rows.add(values(columns, row));
+  }
+
   static List<Value> values(List<TableColumn> columns, @Nullable Object[] row) {
     List<Value> values = new ArrayList<>();
     for (int i = 0; i < row.length; i++) {

@@ -1,6 +1,10 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.copy.db.Catalog;
+import dev.signalbox.copy.db.Replacement;
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tables {
   /** Only a model's table starts with this column. */
-  public static final String MODEL_COLUMN = "signalbox_model_format";
+  public static final String MODEL_COLUMN = Catalog.MODEL_COLUMN;
 
   /** What a table holds. A table is only replaced by one with the same kind of content. */
   public enum Content {

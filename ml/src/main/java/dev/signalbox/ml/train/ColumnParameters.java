@@ -8,8 +8,11 @@ import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -29,12 +32,24 @@ final class ColumnParameters {
   private final List<String> sources;
   private final Consumer<String> log;
 
-  ColumnParameters(Attributes attributes, FeatureMapping features, Consumer<String> log) {
+  /** For each position, whether a COLUMN clause has put another column there than the query. */
+  private final List<Boolean> moved = new ArrayList<>();
+
+  ColumnParameters(Attributes attributes, Trainer.Plan plan, Consumer<String> log) {
     this.attributes = attributes;
-    this.features = features;
+    this.features = plan.features();
     this.names = features.names();
     this.sources = features.sources();
     this.log = log;
+    List<String> selected =
+        plan.selected().stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    List<String> inQueryOrder =
+        sources.stream()
+            .sorted(
+                Comparator.comparingInt(
+                    name -> selected.indexOf(name.split("\\*", -1)[0].toLowerCase(Locale.ROOT))))
+            .toList();
+    sources.forEach(name -> moved.add(!name.equals(inQueryOrder.get(moved.size()))));
   }
 
   /**
@@ -77,7 +92,11 @@ final class ColumnParameters {
 
   private Map<Integer, Double> signsByPosition() {
     List<Double> signs = attributes.numbers(MONOTONE);
-    if (signs.size() != names.size() && !arePlainColumns(signs.size())) {
+    boolean misplaced =
+        (Set.copyOf(signs).size() > 1 || signs.size() < names.size())
+            && IntStream.range(0, Math.min(signs.size(), names.size()))
+                .anyMatch(position -> signs.get(position) != 0 && moved.get(position));
+    if (misplaced || (signs.size() != names.size() && !arePlainColumns(signs.size()))) {
       throw unclearPositions(MONOTONE, "[income = 1]");
     }
     Map<Integer, Double> bound = new TreeMap<>();
@@ -93,7 +112,10 @@ final class ColumnParameters {
       List<Integer> group = new ArrayList<>();
       for (Expression item : items) {
         if (item instanceof Expression.Numeral(double position, _)) {
-          if (position < 0 || position >= names.size() || position != Math.rint(position)) {
+          if (position < 0
+              || position >= names.size()
+              || position != Math.rint(position)
+              || moved.get((int) position)) {
             throw unclearPositions(INTERACTION, "[[age, income]]");
           }
           group.add((int) position);

@@ -5,6 +5,7 @@ import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.feature.LabelDerivation;
 import dev.signalbox.ml.model.Model;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +25,11 @@ interface Trainer {
   /**
    * What to learn, from whichever rows.
    *
+   * @param selected the names of the query's columns
    * @param earlier the model to continue from
    */
-  record Plan(FeatureMapping features, Target target, @Nullable Model earlier) {}
+  record Plan(
+      FeatureMapping features, List<String> selected, Target target, @Nullable Model earlier) {}
 
   /** Chooses between classification and regression for a new model. */
   Label label(LabelDerivation values);

@@ -117,6 +117,7 @@ public final class Training implements AutoCloseable {
                 features.width(),
                 label.column(),
                 label.classifies() ? " (" + label.outputs() + " classes)" : ""));
+    List<String> columns = training.rows().columns().stream().map(Column::name).toList();
     Split split = validation == null ? split(training, earlier) : null;
     EncodedRows rows =
         encode(training, RowProperty.of(attributes, WEIGHT, training.rows().columns()), split);
@@ -131,7 +132,11 @@ public final class Training implements AutoCloseable {
     Target target = Target.of(label, rows, earlier, attributes, this::log);
     Fitting fitting =
         new Fitting(
-            estimator, attributes, context, trainer, new Trainer.Plan(features, target, earlier));
+            estimator,
+            attributes,
+            context,
+            trainer,
+            new Trainer.Plan(features, columns, target, earlier));
     if (validation != null) {
       return fitting.validated(rows, encode(validation, validationWeights(validation), null));
     }

@@ -119,7 +119,7 @@ final class TreeTrainer implements Trainer {
   /** Sets the parameters that refer to columns or classes. */
   private void constrain(
       Booster booster, TreeData train, Plan plan, String objective, Consumer<String> log) {
-    ColumnParameters columns = new ColumnParameters(attributes, plan.features(), log);
+    ColumnParameters columns = new ColumnParameters(attributes, plan, log);
     train.set(ColumnParameters.WEIGHTS, columns.weights());
     if (attributes.has(ColumnParameters.MONOTONE)) {
       booster.set(

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.predict;
 
+import dev.signalbox.sql.child.MySqlServer;
 import dev.signalbox.sql.child.SqlChild;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;

@@ -215,6 +215,8 @@ class ValidationTest {
       textBlock =
           """
           incomes  | monotone_constraints = [0, 1]          | do not clearly match the 4 features
+          incomes  | monotone_constraints = [1, 0, 0, 0] COLUMN income | do not clearly match
+          incomes  | interaction_constraints = "[[0], [1, 2, 3]]" COLUMN income | do not clearly match
           incomes  | monotone_constraints = [incom = 1]     | "incom", which is not a feature
           incomes  | monotone_constraints = [city = 1]      | categories have no order
           incomes  | monotone_constraints = [income = 0.5]  | only 1, 0 and -1

@@ -5,6 +5,7 @@ import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Statement;
@@ -12,11 +13,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
-/**
- * Copies a result or a file to a table or an artifact. Implemented in {@code ml}, which writes
- * tables.
- */
+/** Copies a result or a file to a table or an artifact. Implemented in the module {@code copy}. */
 public interface Copy extends AutoCloseable {
   /** Opens a database. Two of DuckDB must not be open at a time. */
   @FunctionalInterface
@@ -28,22 +27,29 @@ public interface Copy extends AutoCloseable {
    * What a copy can use.
    *
    * @param target the table's data source; for an artifact, the same as {@code memory}
+   * @param targetIsSource whether the table is in the data source of the program
    * @param memory an empty DuckDB database
    */
   record Context(
       CopyOrder order,
       Source target,
+      boolean targetIsSource,
       Source memory,
       Opener databases,
       Path workdir,
       StderrLog log,
       Cancellation cancellation) {}
 
-  /** Refuses an unsuitable target, before any statement runs. */
-  void check() throws RefusedException, InterruptedException;
+  /** Refuses an unsuitable target, after the setup and before any statement runs. */
+  void check(Database database) throws RefusedException, InterruptedException;
 
-  /** Reads the rows of the program's last statement. */
-  void read(Database database, Statement query) throws SQLException, IOException;
+  /**
+   * Runs the program's last statement, and may start to write its rows.
+   *
+   * @param withoutOutputs takes the task outputs out of its result
+   */
+  void read(Database database, Statement query, UnaryOperator<Rows> withoutOutputs)
+      throws SQLException, IOException;
 
   /**
    * Writes and commits. The source must be closed, because it may be the target too.
@@ -59,14 +65,14 @@ public interface Copy extends AutoCloseable {
 
   static Copy load(Context context) throws RefusedException {
     try {
-      return Class.forName("dev.signalbox.ml.copy.CopyTask")
+      return Class.forName("dev.signalbox.copy.task.CopyTask")
           .asSubclass(Copy.class)
           .getConstructor(Context.class)
           .newInstance(context);
     } catch (ReflectiveOperationException | LinkageError e) {
       throw new RefusedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
-          "this installation cannot copy rows, because it lacks the ml module. Install a complete package or image.");
+          "this installation cannot copy rows, because it lacks the copy module. Install a complete package or image.");
     }
   }
 }

@@ -27,7 +27,7 @@ record ModelLocation(@Nullable Opener other, String run) {
 
   /** The location for a program on {@code source} that stores in {@code target}. */
   ModelLocation in(Source target, Source source, Opener opener) throws RefusedException {
-    if (target.url().equals(source.url()) && target.user().equals(source.user())) {
+    if (target.isSameAs(source)) {
       return this;
     }
     if (Set.of("duckdb", "sqlite").contains(Datasource.kind(target.url()))

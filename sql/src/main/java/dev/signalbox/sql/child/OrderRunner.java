@@ -116,6 +116,9 @@ final class OrderRunner {
     Range own = extended.range(range);
     done = Math.max(done, own.from() - 1);
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
+    if (copy != null) {
+      copy.check(database);
+    }
     extended.storeIn(location, statements, database, terminal, cancellation);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);

@@ -42,6 +42,14 @@ final class OutputColumn {
     this.statement = statement;
   }
 
+  int index() {
+    return index;
+  }
+
+  String name() {
+    return name;
+  }
+
   /** Throws {@link LimitExceeded} for bytes, and for more than a task's outputs may take. */
   void add(List<Value> row) {
     if (name.endsWith(JSON)) {

@@ -81,6 +81,7 @@ public final class SqlProgram {
           switch (args.length == 0 ? "" : args[0]) {
             case "connect" -> ConnectionCheck.run(orders, frames);
             case "parquet" -> ParquetSample.run(args[1], frames, terminal);
+            case "xlsx" -> WorkbookSampler.run(args[1], frames, terminal);
             case "database" ->
                 DatabaseTransfer.run(args[1], Path.of(args[2]), orders, frames, terminal);
             default -> new SqlProgram(terminal, cancellation, frames).serve(orders, answers);
@@ -275,12 +276,12 @@ public final class SqlProgram {
             new Copy.Context(
                 wanted,
                 target,
+                !wanted.spec().loads() && target.isSameAs(source),
                 memory,
                 each -> open(each, false),
                 Path.of(workdir.current()),
                 terminal,
                 cancellation))) {
-      copy.check();
       runner.copyTo(copy);
       if (!wanted.spec().loads() && !run(runner, source, Optional.empty())) {
         return false;

@@ -105,7 +105,8 @@ final class StatementRunner {
     if (copy == null || statement.number() != copiedStatement) {
       return execute(database, statement, reader(statement), cancellation);
     }
-    copy.read(database, statement);
+    copy.read(
+        database, statement, rows -> CopiedOutputs.remove(rows, handedOn, statement.body().text()));
     // The copy reports its rows when it has committed.
     return -1;
   }
@@ -228,7 +229,11 @@ final class StatementRunner {
     for (; more; more = rows.next()) {
       count++;
       if (!outputs.isEmpty() || !output.rowFrom(rows)) {
-        copyRow(rows.values(), count, columns, outputs);
+        copyRow(rows.values(), count, columns);
+        if (!outputs.isEmpty()) {
+          List<Value> stored = rows.storedValues();
+          outputs.forEach(column -> column.add(stored));
+        }
       }
     }
     handedOn.put(outputs);
@@ -242,21 +247,16 @@ final class StatementRunner {
     long count = 0;
     for (; batch != null; batch = chunks.next()) {
       for (int row = output.batch(batch); row < batch.rows(); row++) {
-        copyRow(batch.row(row), count + row + 1, head.columns(), List.of());
+        copyRow(batch.row(row), count + row + 1, head.columns());
       }
       count += batch.rows();
     }
     return count;
   }
 
-  private void copyRow(
-      List<Value> row, long number, List<Column> columns, List<OutputColumn> outputs)
-      throws IOException {
+  private void copyRow(List<Value> row, long number, List<Column> columns) throws IOException {
     try {
       output.row(row);
-      for (OutputColumn column : outputs) {
-        column.add(row);
-      }
     } catch (LimitExceeded e) {
       throw e.at(number, columns);
     }

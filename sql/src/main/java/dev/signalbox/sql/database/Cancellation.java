@@ -2,9 +2,10 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.backoff.Backoff;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the program when the system asks for it (SIGTERM): the running statement is cancelled, what
@@ -18,7 +19,10 @@ public final class Cancellation {
 
   private final Thread program;
   private CountDownLatch finished = new CountDownLatch(0);
-  private @Nullable Running running;
+
+  /** A copy runs statements on its target while its query runs. */
+  private final Deque<Running> running = new ArrayDeque<>();
+
   private final CountDownLatch asked = new CountDownLatch(1);
   private volatile boolean ofStatement;
 
@@ -76,11 +80,11 @@ public final class Cancellation {
   }
 
   public synchronized void started(Running statement) {
-    running = statement;
+    running.push(statement);
   }
 
   public synchronized void ended() {
-    running = null;
+    running.pollFirst();
   }
 
   /** A program begins. */
@@ -122,15 +126,17 @@ public final class Cancellation {
 
   /** A statement that is just about to start does not notice. */
   private synchronized void cancelOnce() {
-    if (running == null) {
+    if (running.isEmpty()) {
       program.interrupt(); // It may be waiting for its turn at the database.
       return;
     }
-    try {
-      running.cancel();
-    } catch (SQLException e) {
-      // It has just ended by itself; the program sees `cancelled` before the next one.
-      return;
+    for (Running statement : running) {
+      try {
+        statement.cancel();
+      } catch (SQLException e) {
+        // It has just ended by itself; the program sees `cancelled` before the next one.
+        continue;
+      }
     }
   }
 }

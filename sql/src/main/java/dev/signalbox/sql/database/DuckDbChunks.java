@@ -5,6 +5,7 @@ import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.ColumnView;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Layout;
+import dev.signalbox.rows.output.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
@@ -75,6 +76,36 @@ public final class DuckDbChunks implements AutoCloseable {
       String message = String.valueOf(e.getMessage());
       throw new SQLException(WRAPPED.matcher(message).replaceFirst("$1"), e);
     }
+  }
+
+  /** The same result, one row at a time. */
+  public Rows rows(List<Column> columns) {
+    return new Rows() {
+      private ColumnBatch batch = new ColumnBatch(0, List.of());
+      private int row;
+
+      @Override
+      public List<Column> columns() {
+        return columns;
+      }
+
+      @Override
+      public boolean next() throws SQLException {
+        for (row++; row >= batch.rows(); row = 0) {
+          ColumnBatch following = DuckDbChunks.this.next();
+          if (following == null) {
+            return false;
+          }
+          batch = following;
+        }
+        return true;
+      }
+
+      @Override
+      public List<Value> values() {
+        return batch.row(row);
+      }
+    };
   }
 
   private static ColumnView view(ColumnType type, FieldVector vector, int rows)

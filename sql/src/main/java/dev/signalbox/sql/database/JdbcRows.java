@@ -53,4 +53,15 @@ final class JdbcRows implements Rows {
     }
     return row;
   }
+
+  @Override
+  public List<Value> storedValues() throws SQLException {
+    List<Value> row = values();
+    for (int i = 0; database instanceof Sqlite && i < row.size(); i++) {
+      if (row.get(i) instanceof Value.Text text && text.kind() == Value.Kind.TIMESTAMP) {
+        row.set(i, new Value.Text(text.kind(), rows.getString(i + 1)));
+      }
+    }
+    return row;
+  }
 }

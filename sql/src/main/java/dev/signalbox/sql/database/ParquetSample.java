@@ -19,9 +19,8 @@ import org.duckdb.DuckDBDriver;
 
 /** Reads the beginning of a Parquet file as text, for a preview. */
 public final class ParquetSample {
-  private static final int ROWS_MAX = 100;
-  private static final int COLUMNS_MAX = 100;
-  private static final int TEXT_CHARS_MAX = 200;
+  /** More than a sample shows, so that it can mark a value as shortened. */
+  private static final int TEXT_CHARS = 1_000;
 
   private ParquetSample() {}
 
@@ -52,14 +51,17 @@ public final class ParquetSample {
     try (ResultSet described = statement.executeQuery("describe" + from)) {
       while (described.next()) {
         columns.add(
-            new Frame.Column(shorten(described.getString(1)), shorten(described.getString(2))));
+            new Frame.Column(
+                TableSample.shorten(described.getString(1)),
+                TableSample.shorten(described.getString(2))));
       }
     }
-    int width = Math.min(columns.size(), COLUMNS_MAX);
+    int width = Math.min(columns.size(), TableSample.COLUMNS_MAX);
     List<List<Value>> rows = rows(statement, from, width);
     try (ResultSet count = statement.executeQuery("select count(*)" + from)) {
       count.next();
-      return new TableSample(columns.subList(0, width), rows, columns.size(), count.getLong(1));
+      return new TableSample(
+          columns.subList(0, width), rows, columns.size(), count.getLong(1), List.of());
     }
   }
 
@@ -67,27 +69,21 @@ public final class ParquetSample {
       throws SQLException {
     String select =
         IntStream.rangeClosed(1, width)
-            .mapToObj(column -> "left(#" + column + "::varchar, " + (TEXT_CHARS_MAX + 1) + ")")
+            .mapToObj(column -> "left(#" + column + "::varchar, " + TEXT_CHARS + ")")
             .collect(Collectors.joining(", ", "select ", ""));
     List<List<Value>> rows = new ArrayList<>();
-    try (ResultSet result = statement.executeQuery(select + from + " limit " + ROWS_MAX)) {
-      // The other half is room for the columns and the last row.
-      for (int bytes = 0; bytes < TableSample.BYTES_MAX / 2 && result.next(); ) {
+    try (ResultSet result =
+        statement.executeQuery(select + from + " limit " + TableSample.ROWS_MAX)) {
+      for (int bytes = 0; TableSample.hasRoom(rows.size(), bytes) && result.next(); ) {
         List<Value> row = new ArrayList<>();
         for (int column = 1; column <= width; column++) {
           String text = result.getString(column);
-          row.add(text == null ? Value.Null.NULL : Value.Text.of(shorten(text)));
+          row.add(text == null ? Value.Null.NULL : Value.Text.of(TableSample.shorten(text)));
         }
         rows.add(row);
         bytes += FrameCodec.packRows(List.of(row)).length;
       }
     }
     return rows;
-  }
-
-  private static String shorten(String text) {
-    return text.codePointCount(0, text.length()) <= TEXT_CHARS_MAX
-        ? text
-        : text.substring(0, text.offsetByCodePoints(0, TEXT_CHARS_MAX)) + "…";
   }
 }

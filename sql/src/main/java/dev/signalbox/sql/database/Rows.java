@@ -16,6 +16,11 @@ public interface Rows {
   /** The values of the current row. */
   List<Value> values() throws SQLException;
 
+  /** The same, but a timestamp that SQLite stores as text keeps its spelling, which it compares. */
+  default List<Value> storedValues() throws SQLException {
+    return values();
+  }
+
   /**
    * Gives each vector its value of the current row, if that is faster than {@link #values}. After
    * false, the row must be discarded.

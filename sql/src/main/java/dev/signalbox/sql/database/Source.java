@@ -52,6 +52,11 @@ public record Source(
         settings.getOrDefault("SIGNALBOX_SQL_DRIVERS", ""));
   }
 
+  /** Whether both open the same database as the same user. */
+  public boolean isSameAs(Source other) {
+    return url.equals(other.url) && user.equals(other.user);
+  }
+
   /** What it is made of. */
   public SourceUrl parts() throws RefusedException {
     return SourceUrl.parse(DialectOption.remove(url));

@@ -101,6 +101,7 @@ public final class Main {
     all.put("datasets", DatasetLatency::all);
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", LargeResults::all);
+    all.put("copies", Copies::all);
     all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
     all.put("python", PythonTasks::all);

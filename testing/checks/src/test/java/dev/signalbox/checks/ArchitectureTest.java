@@ -54,7 +54,9 @@ final class ArchitectureTest {
           Map.entry("arrow", List.of("core", "rows", "api")),
           Map.entry("jobfile", List.of("core")),
           Map.entry("sql", List.of("core", "rows")),
-          Map.entry("ml", List.of("core", "rows", "sql")),
+          Map.entry("tabular", List.of("core", "rows")),
+          Map.entry("copy", List.of("core", "rows", "sql", "tabular")),
+          Map.entry("ml", List.of("core", "rows", "sql", "tabular", "copy")),
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
           Map.entry("worker", List.of("core", "rows", "files")),
@@ -73,6 +75,7 @@ final class ArchitectureTest {
                   "sql.split",
                   "sql.extended",
                   "sql.lineage",
+                  "tabular",
                   "wire",
                   "worker")));
 

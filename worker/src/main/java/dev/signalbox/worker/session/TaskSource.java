@@ -8,7 +8,9 @@ import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.RunStage;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.core.text.Quoting;
@@ -127,16 +129,18 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
             withCopy(
                 task.action() instanceof Action.Database database
                     ? database.target()
-                    : CopySpec.NONE));
+                    : CopySpec.NONE,
+                task.get(TaskOption.FILE_FORMAT)));
   }
 
-  private SourceLogin withCopy(CopySpec copy) {
+  private SourceLogin withCopy(CopySpec copy, FileFormat format) {
     if (copy.isNone()) {
       return secrets.source();
     }
     CopyOrder order =
         new CopyOrder(
             copy.withDatasource(PolicyCheck.dataSource(copy.datasource())),
+            format,
             CopyIds.of(attempt.run(), attempt.task()),
             secrets.target().settings());
     return secrets.source().withOption(CopyOrder.SETTING, order.encode());

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
 import java.util.ArrayList;
@@ -14,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** The keys of {@code into}. */
 public final class CopyKeys {
   static final KeyTable<CopySpec> INTO = new KeyTable<>("into");
-  static final Type<String> FILE =
+  private static final Type<String> FILE =
       Type.text(
           "path",
-          path -> CopySpec.isFile(path.replaceFirst("}$", "}.csv").replaceAll("\\$\\{[^}]*}", "x")),
+          path -> CopySpec.isFile(withoutReferences(path)),
           "the relative path of one .parquet or .csv file");
   private static final int NAME_BYTES_MAX = 512;
   private static final int KEYS_MAX = 16;
@@ -62,6 +63,11 @@ public final class CopyKeys {
 
   private CopyKeys() {}
 
+  /** A path that is valid if the one with references can be. */
+  static String withoutReferences(String path) {
+    return path.replaceFirst("}$", "}.csv").replaceAll("\\$\\{[^}]*}", "x");
+  }
+
   /** Adds {@code into} and {@code load} to a task whose other settings have been read. */
   public static TaskSpec readInto(TaskSpec task, Fields fields) {
     if (!TaskKeys.INTO.isIn(fields)) {
@@ -80,9 +86,10 @@ public final class CopyKeys {
         ARTIFACT.isIn(map)
             ? ""
             : DATASOURCE.find(map).orElseGet(() -> TaskKeys.DATASOURCE.get(fields));
+    LoadKeys.Load load = LoadKeys.read(fields);
     CopySpec copy =
         new CopySpec(
-            TaskKeys.LOAD.get(fields),
+            load.file(),
             target,
             TABLE.get(map),
             MODE.get(map),
@@ -99,6 +106,7 @@ public final class CopyKeys {
       artifacts.add(copy.artifact());
     }
     return task.withAction(task.action() instanceof Action.Sql sql ? sql.into(copy) : task.action())
+        .with(TaskOption.FILE_FORMAT, load.format())
         .withFiles(task.files().withArtifacts(artifacts));
   }
 

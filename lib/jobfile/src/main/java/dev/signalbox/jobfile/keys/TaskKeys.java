@@ -168,13 +168,13 @@ public final class TaskKeys {
               "SQL statements that run in order, or `{file: PATH}` to read them from an [asset](../guides/assets.md#sql-files).")
           .alwaysWritten()
           .from(TaskKeys::sql);
-  public static final Key<TaskSpec, String> LOAD =
+  public static final Key<TaskSpec, Object> LOAD =
       TABLE
           .key(
               "load",
-              CopyKeys.FILE,
-              "A Parquet or CSV [file to load](../guides/copying.md#files) with `into`: an asset, or an upstream artifact.")
-          .from(action(Action.Copy.class, copy -> copy.target().load()));
+              anyOf(LoadKeys.PATH, LoadKeys.TABLE.type()),
+              "A CSV, TSV, JSON lines, Excel or Parquet [file to load](../guides/copying.md#files) with `into`: its path, or a [map](#files-to-load).")
+          .from(LoadKeys::write);
   public static final Key<TaskSpec, Object> INTO =
       TABLE
           .key(

@@ -6,6 +6,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
@@ -38,6 +39,9 @@ public record ContainerOrder(
    */
   private static final int VERSION_WITH_COPY = 3;
 
+  /** The same for the format of a file to load. */
+  private static final int VERSION_WITH_FORMAT = 4;
+
   private static final int BYTES_MAX = 64 * 1024 * 1024;
 
   public ContainerOrder {
@@ -50,10 +54,7 @@ public record ContainerOrder(
    * Kubernetes object.
    */
   public byte[] toBytes() {
-    int version =
-        connection.containsKey(CopyOrder.SETTING)
-            ? VERSION_WITH_COPY
-            : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
+    int version = version();
     ByteWriter body = new ByteWriter(sql.text().length() + 256);
     body.string(sql.text()).string(sql.datasource()).string(sql.setup());
     body.map(params).map(connection).varint(memoryBytes).varint(outputBytesMax);
@@ -65,6 +66,16 @@ public record ContainerOrder(
     return out.toByteArray();
   }
 
+  private int version() {
+    String copy = connection.get(CopyOrder.SETTING);
+    if (copy == null) {
+      return statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
+    }
+    return CopyOrder.decode(copy).format().equals(FileFormat.NONE)
+        ? VERSION_WITH_COPY
+        : VERSION_WITH_FORMAT;
+  }
+
   /**
    * Decodes the output of {@link #toBytes}.
    *
@@ -73,7 +84,7 @@ public record ContainerOrder(
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
     int version = packed.u8();
-    if (version < VERSION || version > VERSION_WITH_COPY) {
+    if (version < VERSION || version > VERSION_WITH_FORMAT) {
       throw new MalformedException("an order of another version: take the server's own image");
     }
     ByteReader in = Deflated.read(packed, BYTES_MAX);

@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.FileFormat;
 import java.util.Base64;
 import java.util.Map;
 
@@ -14,23 +15,35 @@ import java.util.Map;
  * @param id shared by all attempts that together must append the rows only once
  * @param target the connection settings of the target table's data source
  */
-public record CopyOrder(CopySpec spec, String id, Map<String, String> target) {
+public record CopyOrder(CopySpec spec, FileFormat format, String id, Map<String, String> target) {
   public static final String SETTING = "SIGNALBOX_SQL_COPY";
 
   public CopyOrder {
     target = Bounds.copy(target);
   }
 
-  /** The value of {@link #SETTING}. */
+  public CopyOrder(CopySpec spec, String id, Map<String, String> target) {
+    this(spec, FileFormat.NONE, id, target);
+  }
+
+  /** The value of {@link #SETTING}. Without a format, it is what older images expect. */
   public String encode() {
     ByteWriter out = new ByteWriter(256);
     spec.write(out);
-    return Base64.getEncoder().encodeToString(out.string(id).map(target).toByteArray());
+    out.string(id).map(target);
+    if (!format.equals(FileFormat.NONE)) {
+      format.write(out);
+    }
+    return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
   public static CopyOrder decode(String setting) {
     ByteReader in = new ByteReader(Base64.getDecoder().decode(setting));
-    return new CopyOrder(CopySpec.read(in), in.string(), in.map());
+    CopySpec spec = CopySpec.read(in);
+    String id = in.string();
+    Map<String, String> target = in.map();
+    return new CopyOrder(
+        spec, in.remaining() == 0 ? FileFormat.NONE : FileFormat.read(in), id, target);
   }
 
   /** Omits the target's settings, which contain a password. */

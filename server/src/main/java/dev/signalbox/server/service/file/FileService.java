@@ -83,7 +83,7 @@ public record FileService(
     table.blocking(FileServiceGrpc.getListArtifactsMethod(), this::list);
     table.blocking(FileServiceGrpc.getWriteBlobMethod(), this::write);
     table.blocking(FileServiceGrpc.getReadBlobMethod(), this::read);
-    new ParquetPreviews(this).register(table);
+    new TablePreviews(this).register(table);
   }
 
   public interface Call<T> {

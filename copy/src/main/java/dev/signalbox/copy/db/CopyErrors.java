@@ -1,0 +1,36 @@
+package dev.signalbox.copy.db;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.sql.extended.ExtendedException;
+
+/** The errors of a copy that are not the database's own. */
+public final class CopyErrors {
+  private CopyErrors() {}
+
+  /** The copy cannot be done as the job describes it. */
+  public static ExtendedException invalid(String problem) {
+    return new ExtendedException(ErrorCode.COPY_INVALID, problem);
+  }
+
+  public static ExtendedException notAtomic(String reason) {
+    return invalid(
+        reason
+            + ", so a failure could leave the table half written, and a retry could double rows. To accept that, set \"atomic: false\" in \"into\"");
+  }
+
+  /** A value does not fit its column, which another type might mend. */
+  public static ExtendedException unfit(String problem) {
+    ExtendedException error = failed(problem);
+    error.initCause(new IllegalArgumentException());
+    return error;
+  }
+
+  public static boolean isUnfit(ExtendedException error) {
+    return error.getCause() instanceof IllegalArgumentException;
+  }
+
+  /** The target failed. */
+  public static ExtendedException failed(String problem) {
+    return new ExtendedException(ErrorCode.COPY_FAILED, problem);
+  }
+}

@@ -1,0 +1,215 @@
+package dev.signalbox.copy.file;
+
+import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.tabular.Doubles;
+import dev.signalbox.tabular.FileLayout;
+import dev.signalbox.tabular.Line;
+import dev.signalbox.tabular.Line.Form;
+import dev.signalbox.tabular.Lines;
+import dev.signalbox.tabular.TableFileException;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.dhatim.fastexcel.reader.Cell;
+import org.dhatim.fastexcel.reader.CellType;
+import org.dhatim.fastexcel.reader.ExcelReaderException;
+import org.dhatim.fastexcel.reader.ReadableWorkbook;
+import org.dhatim.fastexcel.reader.ReadingOptions;
+import org.dhatim.fastexcel.reader.Row;
+import org.dhatim.fastexcel.reader.Sheet;
+import org.dhatim.fastexcel.reader.SheetVisibility;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one sheet of an Excel workbook, with the values that were saved for its formulas. */
+final class Workbook implements Lines {
+  private static final long DAY_MS = 86_400_000;
+
+  /** Excel counts 29 February 1900, which did not exist. */
+  private static final int FIRST_TRUE_DAY = 61;
+
+  /** Quoted text, escaped characters, and colours, conditions and locales in brackets. */
+  private static final Pattern LITERALS =
+      Pattern.compile("(?i)\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]|general");
+
+  private final ReadableWorkbook book;
+  private final Iterator<Row> rows;
+  private final int skip;
+  private final Map<String, Shown> formats = new HashMap<>();
+
+  /** What a number format shows. */
+  private enum Shown {
+    NUMBER,
+    PADDED,
+    DATE,
+    TIMESTAMP,
+    TIME
+  }
+
+  private Workbook(ReadableWorkbook book, FileFormat format) throws IOException {
+    this.book = book;
+    this.rows = sheet(format).openStream().iterator();
+    this.skip = format.skip();
+  }
+
+  static FileLayout layout(Path file, FileFormat format) {
+    return FileLayout.ofSheet(() -> open(file, format));
+  }
+
+  private static Workbook open(Path file, FileFormat format) throws IOException {
+    ReadableWorkbook book;
+    try {
+      book = new ReadableWorkbook(file.toFile(), new ReadingOptions(true, false));
+    } catch (IOException | ExcelReaderException | NullPointerException e) {
+      throw new TableFileException(
+          "the file is not an .xlsx workbook, or it is damaged or protected by a password");
+    }
+    try {
+      return new Workbook(book, format);
+    } catch (IOException | RuntimeException e) {
+      book.close();
+      throw e;
+    }
+  }
+
+  private Sheet sheet(FileFormat format) throws IOException {
+    List<Sheet> filled = new ArrayList<>();
+    for (Sheet each : book.getSheets().toList()) {
+      if (each.getName().equalsIgnoreCase(format.sheet())) {
+        return each;
+      }
+      try (Stream<Row> all = each.openStream()) {
+        if (each.getVisibility() == SheetVisibility.VISIBLE
+            && all.anyMatch(row -> row.getFirstNonEmptyCell().isPresent())) {
+          filled.add(each);
+        }
+      }
+    }
+    if (filled.isEmpty()) {
+      throw new TableFileException("the workbook is empty");
+    }
+    if (filled.size() == 1 && format.sheet().isEmpty()) {
+      return filled.getFirst();
+    }
+    throw new TableFileException(
+        filled.stream()
+            .map(each -> Quoting.quote(each.getName()))
+            .collect(Collectors.joining(", ", "the workbook's sheets are ", "")),
+        "Set \"sheet\" in \"load\" to one of them",
+        format.withSheet(filled.getFirst().getName()));
+  }
+
+  @Override
+  public @Nullable Line next() {
+    try {
+      while (rows.hasNext()) {
+        Row row = rows.next();
+        if (row.getRowNum() > skip) {
+          return line(row);
+        }
+      }
+      return null;
+    } catch (ExcelReaderException e) {
+      throw new TableFileException("the sheet is damaged: " + e.getMessage());
+    }
+  }
+
+  private Line line(Row row) {
+    String[] texts = new String[row.getCellCount()];
+    Form[] forms = new Form[texts.length];
+    for (int at = 0; at < texts.length; at++) {
+      Field field = row.getOptionalCell(at).map(this::field).orElse(Field.EMPTY);
+      texts[at] = field.text;
+      forms[at] = field.form;
+    }
+    return new Line(row.getRowNum(), texts, forms);
+  }
+
+  private record Field(String text, Form form) {
+    static final Field EMPTY = new Field("", Form.NULL);
+  }
+
+  private Field field(Cell cell) {
+    Object value = cell.getValue();
+    String raw = Objects.requireNonNullElse(cell.getRawValue(), "");
+    boolean formula = cell.getType() == CellType.FORMULA;
+    if (cell.getType() == CellType.ERROR || (formula && raw.matches("#[A-Z/0]+[!?]?"))) {
+      return new Field(raw, Form.ERROR);
+    }
+    if (formula && value == null && cell.getRawValue() == null) {
+      return new Field("=" + cell.getFormula(), Form.ERROR);
+    }
+    return switch (value) {
+      case null -> Field.EMPTY;
+      case Boolean truth -> new Field(truth.toString(), Form.BOOLEAN);
+      case BigDecimal number -> number(number, cell);
+      default -> new Field(value.toString(), value.equals("") ? Form.NULL : Form.STRING);
+    };
+  }
+
+  private Field number(BigDecimal number, Cell cell) {
+    String format = Objects.requireNonNullElse(cell.getDataFormatString(), "");
+    Shown shown = formats.computeIfAbsent(format, Workbook::shown);
+    // Excel writes 17 digits of a double, and other programs write all digits of an integer.
+    String digits =
+        number.scale() == 0 ? number.toPlainString() : Doubles.text(number.doubleValue());
+    if (shown == Shown.PADDED && digits.matches("\\d+")) {
+      return new Field(
+          "0".repeat(Math.max(0, format.length() - digits.length())) + digits, Form.STRING);
+    }
+    if (shown == Shown.NUMBER || shown == Shown.PADDED) {
+      return new Field(digits, Form.NUMBER);
+    }
+    long ms = Math.round(number.doubleValue() * DAY_MS);
+    if (shown == Shown.TIME && ms >= 0 && (ms < DAY_MS || format.contains("["))) {
+      String rest =
+          DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(ms % DAY_MS * 1_000_000));
+      return new Field(
+          "%02d%s".formatted(ms / 3_600_000, rest.substring(2)),
+          ms < DAY_MS ? Form.TIME : Form.STRING);
+    }
+    return date(ms, shown);
+  }
+
+  private Field date(long ms, Shown shown) {
+    LocalDate start =
+        book.isDate1904()
+            ? LocalDate.of(1904, 1, 1)
+            : LocalDate.of(1899, 12, (ms >= 0 && ms < FIRST_TRUE_DAY * DAY_MS) ? 31 : 30);
+    LocalDateTime time = start.atStartOfDay().plus(ms, ChronoUnit.MILLIS);
+    return new Field(
+        (shown == Shown.DATE && ms % DAY_MS == 0)
+            ? time.toLocalDate().toString()
+            : DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time),
+        Form.DATE);
+  }
+
+  private static Shown shown(String format) {
+    String codes = LITERALS.matcher(format).replaceAll("").toLowerCase(Locale.ROOT);
+    boolean time = codes.matches(".*[hs].*");
+    if (codes.matches(".*[yd].*") || (!time && codes.contains("m"))) {
+      return time ? Shown.TIMESTAMP : Shown.DATE;
+    }
+    return time ? Shown.TIME : format.matches("00+") ? Shown.PADDED : Shown.NUMBER;
+  }
+
+  @Override
+  public void close() throws IOException {
+    book.close();
+  }
+}

@@ -1,0 +1,103 @@
+package dev.signalbox.copy.table;
+
+import dev.signalbox.copy.db.Catalog;
+import dev.signalbox.copy.db.CopyErrors;
+import dev.signalbox.copy.db.Replacement;
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.db.TransactionalReplacement;
+import dev.signalbox.copy.type.SqlTypes;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.sql.CopyOrder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records each append in its own transaction, so that a later attempt knows whether it has
+ * committed.
+ */
+final class AppendLog {
+  private static final String TABLE = "_signalbox_appends";
+
+  private final Session session;
+  private final TableName table;
+  private final TableName target;
+  private final String id;
+  private final boolean used;
+  private @Nullable Map<String, String> earlier;
+
+  AppendLog(Session session, TableName target, CopyOrder order) {
+    this.session = session;
+    this.target = target;
+    this.table = target.sibling(TABLE);
+    this.id =
+        UUID.nameUUIDFromBytes((order.id() + "/" + target.table()).getBytes(StandardCharsets.UTF_8))
+            .toString();
+    this.used = order.spec().mode() == Mode.APPEND && order.spec().atomic();
+  }
+
+  /** The replacement must hold the target's lock, so that an earlier attempt has ended. */
+  void open(Replacement replacement, boolean targetExists) throws SQLException {
+    if (!used) {
+      return;
+    }
+    if (new Catalog(session).columns(table).isEmpty()) {
+      if (replacement instanceof TransactionalReplacement transaction) {
+        transaction.lock(table.schema());
+      }
+      create();
+    }
+    String where = " from " + session.quote(table) + " where id = ?";
+    for (String outputs : session.strings("select outputs" + where, List.of(id))) {
+      // A retry may have dropped or emptied the table first.
+      if (targetExists
+          && !session.string("select 1 from " + session.quote(target) + " limit 1").isEmpty()) {
+        earlier = new ByteReader(Base64.getDecoder().decode(outputs)).map();
+      } else {
+        session.update("delete" + where, List.of(id));
+      }
+    }
+  }
+
+  private void create() throws SQLException {
+    try {
+      session.execute(
+          "create table if not exists "
+              + session.quote(table)
+              + " (id varchar(36) primary key, outputs "
+              + SqlTypes.of(ColumnType.of(TypeId.VARCHAR), session, false)
+              + ", appended_at timestamp default current_timestamp)");
+    } catch (SQLException e) {
+      throw CopyErrors.invalid(
+          "cannot create "
+              + TABLE
+              + ", which keeps a retry from doubling rows. Create it, or set \"atomic: false\". The database says: "
+              + e.getMessage());
+    }
+  }
+
+  /** The task outputs of the attempt that has committed. A new watermark would skip rows. */
+  Optional<Map<String, String>> earlier() {
+    return Optional.ofNullable(earlier);
+  }
+
+  void add(Map<String, String> outputs) throws SQLException {
+    if (used) {
+      session.update(
+          "insert into " + session.quote(table) + " (id, outputs) values (?, ?)",
+          List.of(
+              id,
+              Base64.getEncoder().encodeToString(new ByteWriter(64).map(outputs).toByteArray())));
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.signalbox.copy.table;
+
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.type.SourceColumn;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+
+/** The rows of a copy. Their column types can change until the last row has been read. */
+public interface RowSource {
+  /** Takes one row at a time. */
+  @FunctionalInterface
+  interface Sink {
+    void add(List<Value> row) throws SQLException, IOException;
+  }
+
+  /**
+   * The columns, with types that hold all values so far.
+   *
+   * @param product where a table may be created for them
+   * @param grows whether later copies add their values to that table
+   */
+  List<SourceColumn> columns(Product product, boolean grows);
+
+  /** Whether all rows have been seen, so that the types are final. */
+  boolean isComplete();
+
+  /** Reads what is left, so that it is complete. */
+  void complete() throws SQLException, IOException;
+
+  /** The number of rows, once it is complete. */
+  long count();
+
+  /** Roughly the size of all rows, once it is complete. */
+  long bytes() throws IOException;
+
+  /**
+   * Reads all rows from the first.
+   *
+   * @param targets the type of each value's column, for sources whose values are text
+   * @param again whether the rows may be read once more
+   */
+  void read(List<TypeId> targets, boolean again, Sink sink) throws SQLException, IOException;
+
+  /** Where a row is, for a message. */
+  default String place(long row) {
+    return "row " + row;
+  }
+
+  /** What to do about a value that does not fit. */
+  default String advice() {
+    return "Cast it in the query, or change the table";
+  }
+}

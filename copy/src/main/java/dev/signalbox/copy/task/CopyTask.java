@@ -1,0 +1,402 @@
+package dev.signalbox.copy.task;
+
+import dev.signalbox.copy.db.CopyErrors;
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.copy.db.TargetName;
+import dev.signalbox.copy.file.CsvWriter;
+import dev.signalbox.copy.file.FileRows;
+import dev.signalbox.copy.file.ParquetFile;
+import dev.signalbox.copy.table.DriverLoad;
+import dev.signalbox.copy.table.PostgresPipe;
+import dev.signalbox.copy.table.RowSource;
+import dev.signalbox.copy.table.TableLoad;
+import dev.signalbox.copy.table.TypedRows;
+import dev.signalbox.copy.type.SourceColumn;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FileKind;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.sql.child.Copy;
+import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.Rows;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Statement;
+import dev.signalbox.tabular.TableFileException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a query or a file to a table or an artifact. Rows stream into the target's transaction,
+ * which commits after the source is closed.
+ */
+public final class CopyTask implements Copy {
+  private static final String ROWS_OUTPUT = "rows";
+  private static final Set<String> EMBEDDED = Set.of(Datasource.DEFAULT, "duckdb", "sqlite");
+
+  private final Copy.Context context;
+  private final CopySpec spec;
+  private final boolean embedded;
+  private @Nullable Session target;
+
+  /** The table as the program's own connection sees it, if the data source is the same. */
+  private @Nullable TableName chosen;
+
+  private @Nullable TypedRows spool;
+  private @Nullable RowSource rows;
+  private @Nullable PostgresPipe pipe;
+
+  /** Has all rows, and waits for its commit. */
+  private @Nullable TableLoad load;
+
+  private boolean tried;
+
+  /** Of the target while the query ran. It is reported afterwards, because the query is right. */
+  private @Nullable RefusedException failure;
+
+  public CopyTask(Copy.Context context) {
+    this.context = context;
+    this.spec = context.order().spec();
+    this.embedded = EMBEDDED.contains(Datasource.kind(context.target().url()));
+  }
+
+  @Override
+  public void check(Database database) throws RefusedException, InterruptedException {
+    try {
+      checkArtifact();
+      // An embedded database always has transactions, and opening it may lock the source.
+      if (embedded) {
+        return;
+      }
+      chooseTable(session(database));
+      if (target().product() == Product.OTHER) {
+        DriverLoad.check(spec);
+      } else {
+        newLoad().close();
+      }
+      if (!PostgresPipe.supports(target())) {
+        closeTarget();
+      }
+    } catch (SQLException | IOException | ExtendedException e) {
+      throw refusal(e);
+    }
+  }
+
+  private void checkArtifact() {
+    if (!spec.artifact().isEmpty() && !CopySpec.isFile(spec.artifact())) {
+      throw CopyErrors.invalid(
+          Quoting.quote(spec.artifact())
+              + " is not the relative path of one .parquet or .csv file");
+    }
+  }
+
+  private void chooseTable(Session source) throws SQLException, IOException {
+    if (context.targetIsSource()
+        && spec.artifact().isEmpty()
+        && source.product() != Product.OTHER) {
+      chosen = TargetName.resolve(source, spec.table());
+    }
+  }
+
+  private TableLoad newLoad()
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    return new TableLoad(
+        target(),
+        context.order(),
+        chosen == null ? TargetName.resolve(target(), spec.table()) : chosen);
+  }
+
+  private Session target() throws RefusedException, InterruptedException {
+    if (target == null) {
+      target = session(context.databases().open(context.target()));
+    }
+    return target;
+  }
+
+  private Session session(Database database) {
+    return new Session(database, context.log(), context.cancellation());
+  }
+
+  private void closeTarget() throws SQLException {
+    Session open = target;
+    target = null;
+    if (open != null) {
+      open.database().close();
+    }
+  }
+
+  @Override
+  public void read(Database database, Statement query, UnaryOperator<Rows> withoutOutputs)
+      throws SQLException, IOException {
+    Session source = session(database);
+    try {
+      chooseTable(source);
+      if (!tryPipe(source, query.body().text())) {
+        // A server may end a connection that is idle during a long query.
+        closeTarget();
+        read(source, query.body().text(), withoutOutputs);
+      }
+    } catch (QueryRows.SourceFailure e) {
+      throw e.error;
+    } catch (TargetFailure e) {
+      failure = e.refusal;
+      database.failed();
+    } catch (ExtendedException e) {
+      failure = refusal(e);
+      database.failed();
+    }
+  }
+
+  /** Carries a refusal out of the reader of the source's result. */
+  private static final class TargetFailure extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final RefusedException refusal;
+
+    TargetFailure(RefusedException refusal) {
+      super(refusal);
+      this.refusal = refusal;
+    }
+  }
+
+  private boolean tryPipe(Session source, String query) throws SQLException, IOException {
+    Session open = target;
+    if (open == null
+        || !PostgresPipe.supports(source)
+        || !open.database().connection().isValid(20)) {
+      return false;
+    }
+    PostgresPipe direct =
+        new PostgresPipe(
+            source,
+            open,
+            context.order(),
+            chosen == null ? TargetName.resolve(open, spec.table()) : chosen);
+    pipe = direct.transfer(query) ? direct : null;
+    return pipe != null;
+  }
+
+  private void read(Session source, String query, UnaryOperator<Rows> withoutOutputs)
+      throws SQLException, IOException {
+    // Two database files are not held at once: copies in opposite directions would deadlock. The
+    // source's own transaction could hold locks that the target waits for.
+    boolean streams =
+        spec.artifact().isEmpty()
+            && spec.atomic()
+            && switch (source.product()) {
+              case DUCKDB, SQLITE -> !embedded;
+              case POSTGRES, MYSQL -> !source.database().inTransaction();
+              case OTHER -> false;
+            };
+    TypedRows stored = new TypedRows(Path.of(context.memory().defaultPath()).resolveSibling(""));
+    spool = stored;
+    new ExactQuery(source, query)
+        .run(
+            withoutOutputs,
+            (result, origins) -> {
+              QueryRows all = new QueryRows(source, result, origins, stored, !spec.loads());
+              rows = all;
+              if (all.isComplete() || !streams || !stream(all)) {
+                all.complete();
+              }
+            });
+    if (rows == null || stored.columns().isEmpty()) {
+      throw CopyErrors.invalid("the last statement has no result to copy");
+    }
+    for (Column column : stored.degraded()) {
+      context
+          .log()
+          .line(
+              "Column %s is read as text, because no other type holds all of its values."
+                  .formatted(Quoting.quote(column.name())));
+    }
+  }
+
+  private boolean stream(RowSource all) {
+    try {
+      if (target().product() != Product.OTHER && tryWrite(all)) {
+        return true;
+      }
+      closeTarget();
+      return false;
+    } catch (SQLException | IOException | ExtendedException e) {
+      throw new TargetFailure(refusal(e));
+    } catch (RefusedException e) {
+      throw new TargetFailure(e);
+    } catch (InterruptedException e) {
+      throw new QueryRows.SourceFailure(new SQLException("cancelled", "57014", e));
+    }
+  }
+
+  private boolean tryWrite(RowSource all)
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    tried = true;
+    TableLoad attempt = newLoad();
+    load = attempt;
+    if (!attempt.write(all)) {
+      attempt.close();
+      load = null;
+    }
+    return load != null;
+  }
+
+  private RowSource openFile()
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    checkArtifact();
+    Path file = context.workdir().resolve(spec.load());
+    if (!CopySpec.isLoadable(spec.load())) {
+      throw CopyErrors.invalid(
+          Quoting.quote(spec.load()) + " is not the relative path of one " + FileKind.EXTENSIONS);
+    }
+    if (!Files.isRegularFile(file)) {
+      throw CopyErrors.invalid(
+          "the file "
+              + Quoting.quote(spec.load())
+              + " does not exist. Add it to \"assets\", or to the \"artifacts\" of a task in \"needs\"");
+    }
+    FileKind kind = FileKind.of(spec.load()).orElseThrow();
+    if (kind != FileKind.PARQUET) {
+      return new FileRows(file, kind, context.order().format(), context.cancellation());
+    }
+    try (Database memory = context.databases().open(context.memory())) {
+      Session duckDb = session(memory);
+      read(duckDb, new ParquetFile(duckDb, file).query(), rows -> rows);
+    } catch (QueryRows.SourceFailure e) {
+      throw e.error;
+    } catch (TargetFailure e) {
+      throw e.refusal;
+    }
+    return Objects.requireNonNull(rows);
+  }
+
+  @Override
+  public Map<String, String> finish(Map<String, String> earlier)
+      throws RefusedException, InterruptedException {
+    if (failure != null) {
+      throw failure;
+    }
+    try {
+      Map<String, String> outputs = new TreeMap<>(earlier);
+      if (pipe == null) {
+        outputs = write(spec.loads() ? openFile() : Objects.requireNonNull(rows), outputs);
+      } else {
+        outputs.put(ROWS_OUTPUT, Long.toString(pipe.rows()));
+        outputs = pipe.commit(outputs);
+      }
+      String count = outputs.getOrDefault(ROWS_OUTPUT, "");
+      context
+          .log()
+          .line(
+              "Copied " + count + (count.equals("1") ? " row" : " rows") + " into " + name() + ".");
+      return outputs;
+    } catch (SQLException | IOException | ExtendedException | TableFileException e) {
+      throw refusal(e);
+    }
+  }
+
+  private Map<String, String> write(RowSource all, Map<String, String> outputs)
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    if (!spec.artifact().isEmpty()) {
+      all.complete();
+      writeArtifact(all);
+    } else if (target().product() == Product.OTHER) {
+      all.complete();
+      DriverLoad.write(target(), spec, all);
+    } else if (load == null && (tried || !spec.atomic() || !tryWrite(all))) {
+      all.complete();
+      TableLoad careful = newLoad();
+      load = careful;
+      careful.writeComplete(all);
+    }
+    if (all instanceof FileRows file) {
+      describe(file);
+    }
+    outputs.put(ROWS_OUTPUT, Long.toString(all.count()));
+    return load == null ? outputs : load.commit(outputs);
+  }
+
+  private void describe(FileRows file) {
+    file.notes().forEach(context.log()::line);
+    context
+        .log()
+        .line(
+            file.columns(Product.OTHER, spec.mode() != Mode.REPLACE).stream()
+                .map(column -> column.name() + " " + column.typeName().replace("ANY", "(empty)"))
+                .collect(Collectors.joining(", ", "The columns of " + spec.load() + ": ", "")));
+  }
+
+  private void writeArtifact(RowSource all)
+      throws IOException, SQLException, RefusedException, InterruptedException {
+    Path file = context.workdir().resolve(spec.artifact());
+    Path partial =
+        Files.createDirectories(file.resolveSibling(""))
+            .resolve("." + UUID.randomUUID() + ".partial");
+    try {
+      if (FileKind.of(spec.artifact()).orElseThrow() == FileKind.PARQUET) {
+        new ParquetFile(target(), partial).write(all);
+      } else {
+        List<SourceColumn> columns = all.columns(Product.OTHER, false);
+        try (CsvWriter csv =
+            new CsvWriter(partial, columns.stream().map(SourceColumn::name).toList())) {
+          all.read(columns.stream().map(column -> column.type().id()).toList(), false, csv::add);
+        }
+      }
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(partial);
+    }
+  }
+
+  private String name() {
+    return spec.artifact().isEmpty()
+        ? spec.table() + " (" + context.target().name().replace(":…", "") + ")"
+        : spec.artifact();
+  }
+
+  private RefusedException refusal(Exception error) {
+    String reason =
+        error instanceof IOException ? error.toString() : String.valueOf(error.getMessage());
+    ErrorCode code = ErrorCode.COPY_FAILED;
+    if (error instanceof ExtendedException own) {
+      reason = own.code().textOf(reason);
+      code = own.code() == code ? code : ErrorCode.COPY_INVALID;
+    } else if (error instanceof TableFileException file) {
+      reason = spec.load() + ": " + file.withRemedy();
+      code = ErrorCode.COPY_INVALID;
+    } else if (error instanceof SQLException sql && target != null) {
+      reason = target.database().failure(sql, "").withState();
+    }
+    return new RefusedException(code, "cannot copy into " + name() + ": " + reason);
+  }
+
+  @Override
+  public void close() throws SQLException, IOException {
+    try {
+      if (load != null) {
+        load.close();
+      }
+      closeTarget();
+    } finally {
+      if (spool != null) {
+        spool.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package dev.signalbox.copy.task;
+
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.table.RowSource;
+import dev.signalbox.copy.table.TypedRows;
+import dev.signalbox.copy.type.SourceColumn;
+import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.sql.database.Rows;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of a query that is still running. The first rows wait in a temporary file, and the
+ * others pass straight through unless they may be needed again.
+ */
+final class QueryRows implements RowSource {
+  /** The source has failed, and not the target that was reading from it. */
+  static final class SourceFailure extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    final SQLException error;
+
+    SourceFailure(SQLException error) {
+      super(error);
+      this.error = error;
+    }
+  }
+
+  /** A smaller result is read to its end before the target is opened. */
+  private static final int FIRST_ROWS = 10_000;
+
+  private final Session source;
+  private final Rows rows;
+  private final TypedRows stored;
+  private final boolean hasQuery;
+  private boolean complete;
+  private long passed;
+
+  /**
+   * Reads the first rows.
+   *
+   * @param hasQuery whether the user wrote the query, and so could cast a value
+   */
+  QueryRows(Session source, Rows rows, List<Origin> origins, TypedRows stored, boolean hasQuery)
+      throws IOException {
+    this.source = source;
+    this.rows = rows;
+    this.stored = stored;
+    this.hasQuery = hasQuery;
+    stored.begin(rows.columns(), origins);
+    store(FIRST_ROWS);
+  }
+
+  private void store(long count) throws IOException {
+    while (stored.count() < count && !complete) {
+      List<Value> row = next();
+      if (row != null) {
+        stored.add(row);
+      }
+    }
+  }
+
+  private @Nullable List<Value> next() {
+    try {
+      source.checkCancelled();
+      complete = !rows.next();
+      return complete ? null : rows.values();
+    } catch (SQLException e) {
+      throw new SourceFailure(e);
+    }
+  }
+
+  @Override
+  public List<SourceColumn> columns(Product product, boolean grows) {
+    return stored.columns(product, grows);
+  }
+
+  @Override
+  public boolean isComplete() {
+    return complete;
+  }
+
+  @Override
+  public void complete() throws IOException {
+    requireAll();
+    store(Long.MAX_VALUE);
+  }
+
+  private void requireAll() {
+    if (passed > 0) {
+      throw new IllegalStateException("rows that were not stored cannot be read again");
+    }
+  }
+
+  @Override
+  public long count() {
+    return stored.count() + passed;
+  }
+
+  @Override
+  public long bytes() throws IOException {
+    return stored.bytes();
+  }
+
+  @Override
+  public void read(List<TypeId> targets, boolean again, Sink sink)
+      throws SQLException, IOException {
+    requireAll();
+    stored.read(targets, again, sink);
+    for (List<Value> row = complete ? null : next(); row != null; row = next()) {
+      if (again) {
+        stored.add(row);
+      } else {
+        passed++;
+      }
+      sink.add(row);
+    }
+  }
+
+  @Override
+  public String advice() {
+    return hasQuery ? stored.advice() : "Change the data or the table";
+  }
+}

@@ -1,0 +1,157 @@
+package dev.signalbox.copy.type;
+
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TargetColumn;
+import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns rows into the {@link Cells} of a table's columns, by {@link ConversionTable}. */
+public final class Conversion {
+  /** A value does not fit its column. */
+  public static final class UnfitValueException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public UnfitValueException(String columnAndValue) {
+      super(columnAndValue);
+    }
+  }
+
+  private final List<TargetColumn> columns;
+  private final TargetType[] types;
+  private final Origin[] origins;
+
+  /** It asks the database about its settings, so no rows may be under way on the connection. */
+  public Conversion(Session session, List<SourceColumn> sources, List<TargetColumn> columns)
+      throws SQLException {
+    this.columns = columns;
+    this.types = new TargetType[columns.size()];
+    this.origins = sources.stream().map(SourceColumn::origin).toArray(Origin[]::new);
+    for (int i = 0; i < types.length; i++) {
+      types[i] = new TargetType(session, columns.get(i));
+    }
+  }
+
+  /** What a file's fields should be read as. */
+  public List<TypeId> targets() {
+    return Stream.of(types)
+        .map(
+            to ->
+                switch (to.kind) {
+                  case INSTANT -> TypeId.TIMESTAMPTZ;
+                  case BITS -> TypeId.OTHER;
+                  case ANY -> to.hasNumericAffinity() ? TypeId.OTHER : TypeId.ANY;
+                  default -> to.type.id();
+                })
+        .toList();
+  }
+
+  /** Whether MySQL must take the rows in UTC, because a repeated local hour is ambiguous. */
+  public boolean needsUtcSession() {
+    return Stream.of(types).anyMatch(to -> to.product == Product.MYSQL && !to.zone.isEmpty());
+  }
+
+  public @Nullable Object[] of(List<Value> row) {
+    @Nullable Object[] cells = new Object[types.length];
+    for (int i = 0; i < cells.length; i++) {
+      try {
+        cells[i] = cell(row.get(i), i);
+      } catch (Unfit e) {
+        throw new UnfitValueException(
+            describe(columns.get(i), Texts.of(row.get(i))) + " " + e.getMessage());
+      }
+    }
+    return cells;
+  }
+
+  /** The part of a message that names a column and a value. */
+  public static String describe(TargetColumn column, String value) {
+    return "column %s (%s): %s"
+        .formatted(Quoting.quote(column.name()), column.typeName(), Quoting.quote(value));
+  }
+
+  private @Nullable Object cell(Value value, int at) {
+    Object cell = ConversionTable.convert(value, origins[at], types[at]);
+    if (cell == null && types[at].product == Product.MYSQL) {
+      Unfit.unless(
+          types[at].kind != TargetKind.INSTANT || !columns.get(at).required(),
+          "would become the current time");
+    }
+    return cell;
+  }
+
+  /** Adds the names of the columns in which this row's values do not fit. */
+  public void findUnfit(List<Value> row, Set<String> names) {
+    for (int i = 0; i < types.length; i++) {
+      try {
+        if (!names.contains(columns.get(i).name())) {
+          cell(row.get(i), i);
+        }
+      } catch (Unfit e) {
+        names.add(columns.get(i).name());
+      }
+    }
+  }
+
+  /** Lines for the log, about the columns whose values are exact but lose their type or zone. */
+  public List<String> notes(List<SourceColumn> sources) {
+    return IntStream.range(0, types.length)
+        .boxed()
+        .flatMap(
+            i ->
+                change(sources.get(i), types[i]).stream()
+                    .map(change -> subject(sources.get(i)) + change))
+        .toList();
+  }
+
+  private static String subject(SourceColumn source) {
+    return "Column %s (%s) is stored "
+        .formatted(
+            Quoting.quote(source.name()),
+            source.type().id() == TypeId.OTHER ? source.typeName() : source.type());
+  }
+
+  private static Optional<String> change(SourceColumn source, TargetType to) {
+    TypeId from = SqlTypes.family(source.type().id());
+    if (source.evidence() == SourceColumn.Evidence.NO_VALUES) {
+      return Optional.empty();
+    }
+    if (from == TypeId.TIMESTAMPTZ && to.kind == TargetKind.TIMESTAMP) {
+      return Optional.of(
+          source.origin() == Origin.SESSION_TIME
+              ? "in the local time of the source's session, without a time zone."
+              : "in UTC, without a time zone.");
+    }
+    if (!to.zone.isEmpty()
+        && (from == TypeId.DATE || from == TypeId.TIMESTAMP || from == TypeId.VARCHAR)) {
+      return Optional.of(
+          "as an instant. Values without an offset are read in the target's time zone, "
+              + to.zone
+              + ".");
+    }
+    // A file's text reaches a text column unchanged.
+    return Optional.of("as text.")
+        .filter(_ -> source.evidence() == SourceColumn.Evidence.DECLARED)
+        .filter(_ -> becomesText(source.type(), to.type));
+  }
+
+  private static boolean becomesText(ColumnType from, ColumnType to) {
+    if (from.id() == to.id() && from.fields().size() == to.fields().size()) {
+      return IntStream.range(0, to.fields().size())
+          .anyMatch(i -> becomesText(from.fields().get(i).type(), to.fields().get(i).type()));
+    }
+    return (to.id() == TypeId.VARCHAR || to.id() == TypeId.JSON)
+        && from.id() != TypeId.VARCHAR
+        && from.id() != TypeId.ANY;
+  }
+}

@@ -1,0 +1,162 @@
+package dev.signalbox.copy.type;
+
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.sql.split.Dialect;
+import java.util.stream.Collectors;
+
+/**
+ * The column types of new tables. Where a database has no type that keeps every value, it gets
+ * text.
+ */
+public final class SqlTypes {
+  private static final String TEXT = "TEXT";
+
+  private SqlTypes() {}
+
+  /** The type that stands for all widths of this one. */
+  public static TypeId family(TypeId id) {
+    return switch (id) {
+      case TINYINT, SMALLINT, INTEGER, UTINYINT, USMALLINT, UINTEGER, UBIGINT -> TypeId.BIGINT;
+      case FLOAT -> TypeId.DOUBLE;
+      case TIME_NS -> TypeId.TIME;
+      case TIMESTAMP_NS -> TypeId.TIMESTAMP;
+      default -> id;
+    };
+  }
+
+  public static String of(ColumnType type, Session session, boolean key) {
+    return switch (session.product()) {
+      case DUCKDB -> duckDb(type, session, false);
+      case POSTGRES -> postgres(signed(type));
+      case SQLITE -> sqlite(signed(type));
+      case MYSQL -> mysql(signed(type), session.database().dialect(), key);
+      case OTHER -> other(signed(type), session.engine());
+    };
+  }
+
+  /** Whether a column of this type is meant for such values, although they may not all fit. */
+  public static boolean suits(ColumnType source, ColumnType column) {
+    TypeId from = family(source.id());
+    TypeId to = family(column.id());
+    return switch (to) {
+      case ANY, OTHER, VARCHAR -> true;
+      case DECIMAL, DOUBLE ->
+          from == TypeId.BIGINT || from == TypeId.DECIMAL || from == TypeId.DOUBLE;
+      case BIGINT -> from == to || (from == TypeId.DECIMAL && source.scale() == 0);
+      case TIMESTAMP, TIMESTAMPTZ -> from == TypeId.TIMESTAMP || from == TypeId.TIMESTAMPTZ;
+      case UUID, JSON, INTERVAL -> from == to || from == TypeId.VARCHAR;
+      case LIST -> from == to && suits(source.element(), column.element());
+      case STRUCT, MAP -> source.equals(column);
+      default -> from == to;
+    };
+  }
+
+  private static ColumnType signed(ColumnType type) {
+    return switch (type.id()) {
+      case TINYINT, UTINYINT -> ColumnType.of(TypeId.SMALLINT);
+      case USMALLINT -> ColumnType.of(TypeId.INTEGER);
+      case UINTEGER -> ColumnType.of(TypeId.BIGINT);
+      case UBIGINT -> ColumnType.decimal(20, 0);
+      default -> type;
+    };
+  }
+
+  private static boolean within(ColumnType decimal, int digits) {
+    return decimal.precision() > 0 && decimal.precision() <= digits;
+  }
+
+  /** Parquet has no offsets, and its intervals are unsigned milliseconds. */
+  public static String duckDb(ColumnType type, Session session, boolean parquet) {
+    return switch (type.id()) {
+      case ANY, OTHER -> TEXT;
+      case INTERVAL, TIMETZ -> parquet ? TEXT : type.toString();
+      case DECIMAL -> within(type, 38) ? type.toString() : TEXT;
+      case LIST -> duckDb(type.element(), session, parquet) + "[]";
+      case STRUCT, MAP ->
+          (type.id() == TypeId.STRUCT && type.fields().getFirst().name().isEmpty())
+              ? "JSON"
+              : type.fields().stream()
+                  .map(
+                      field ->
+                          (type.id() == TypeId.MAP ? "" : session.quote(field.name()) + " ")
+                              + duckDb(field.type(), session, parquet))
+                  .collect(Collectors.joining(", ", type.id() + "(", ")"));
+      default -> type.toString();
+    };
+  }
+
+  private static String postgres(ColumnType type) {
+    return switch (type.id()) {
+      case FLOAT -> "REAL";
+      case DOUBLE -> "DOUBLE PRECISION";
+      case DECIMAL -> within(type, 1000) ? type.toString() : "NUMERIC";
+      case BLOB -> "BYTEA";
+      case TIME_NS, TIMESTAMP_NS -> family(type.id()).name();
+      case VARCHAR, ANY, OTHER -> TEXT;
+      case STRUCT, MAP -> "JSON";
+      case LIST ->
+          type.element().fields().isEmpty() ? postgres(signed(type.element())) + "[]" : "JSON";
+      default -> type.toString();
+    };
+  }
+
+  private static String sqlite(ColumnType type) {
+    return switch (family(type.id())) {
+      case BOOLEAN, BIGINT, DOUBLE, BLOB, DATE, TIME, TIMESTAMP, UUID -> family(type.id()).name();
+      // SQLite stores them as doubles.
+      case DECIMAL -> within(type, 15) ? type.toString() : TEXT;
+      default -> TEXT;
+    };
+  }
+
+  private static String mysql(ColumnType type, Dialect dialect, boolean key) {
+    // The default collations would merge keys that differ in case, accents or trailing spaces.
+    String text =
+        key
+            ? "VARCHAR(255) COLLATE "
+                + (dialect == Dialect.MYSQL ? "utf8mb4_0900_bin" : "utf8mb4_nopad_bin")
+            : "LONGTEXT CHARACTER SET utf8mb4";
+    return switch (family(type.id())) {
+      case BOOLEAN, BIGINT, DATE, JSON -> type.toString();
+      case DOUBLE -> "DOUBLE";
+      case DECIMAL -> (within(type, 65) && type.scale() <= 30) ? type.toString() : text;
+      case BLOB -> key ? "VARBINARY(255)" : "LONGBLOB";
+      case TIME -> "TIME(6)";
+      case TIMESTAMP, TIMESTAMPTZ -> "DATETIME(6)";
+      case UUID -> "CHAR(36)";
+      default -> text;
+    };
+  }
+
+  private static String other(ColumnType type, Dialect dialect) {
+    boolean hive = dialect == Dialect.HIVE || dialect == Dialect.SPARK;
+    boolean clickHouse = dialect == Dialect.CLICKHOUSE;
+    boolean trino = dialect == Dialect.TRINO;
+    String text = hive ? "STRING" : dialect == Dialect.SQLSERVER ? "NVARCHAR(MAX)" : "VARCHAR";
+    int digits = (type.id() == TypeId.TIMESTAMP_NS || type.id() == TypeId.TIME_NS) ? 9 : 6;
+    String name =
+        switch (family(type.id())) {
+          case BOOLEAN, BIGINT -> type.toString();
+          case DOUBLE -> hive ? "DOUBLE" : "DOUBLE PRECISION";
+          case DECIMAL -> within(type, 38) ? type.toString() : text;
+          case DATE -> clickHouse ? "Date32" : "DATE";
+          case BLOB -> hive ? "BINARY" : trino ? "VARBINARY" : text;
+          case TIME -> trino ? "TIME(" + digits + ")" : text;
+          case UUID -> (trino || clickHouse) ? "UUID" : text;
+          case TIMESTAMP, TIMESTAMPTZ -> {
+            boolean zoned = type.id() == TypeId.TIMESTAMPTZ;
+            yield switch (dialect) {
+              // The server's zone would skip an hour of local times each year.
+              case CLICKHOUSE -> "DateTime64(" + digits + ", 'UTC')";
+              case SPARK -> zoned ? "TIMESTAMP" : "TIMESTAMP_NTZ";
+              case HIVE -> "TIMESTAMP";
+              default -> "TIMESTAMP(" + digits + ")" + (zoned ? " WITH TIME ZONE" : "");
+            };
+          }
+          default -> text;
+        };
+    return clickHouse ? "Nullable(" + name + ")" : name;
+  }
+}

@@ -1,0 +1,89 @@
+package dev.signalbox.copy.task;
+
+import static dev.signalbox.copy.task.Copies.into;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.rows.sql.CopyOrder;
+import dev.signalbox.sql.child.SqlChild;
+import dev.signalbox.sql.child.TestDatabase;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class DuckDbCopyTest extends CopyContract {
+  @Override
+  String createDatabase() throws Exception {
+    return TestDatabase.DUCKDB.createUrl(dir);
+  }
+
+  @Test
+  void parquetKeepsEveryType() throws Exception {
+    List<String> original =
+        sql(
+            new GeneratedTable(7).sql()
+                + "; create table back as from original limit 0; from original");
+    copies.export(url, "from original", "year=1/it's.parquet");
+    assertThat(copies.log()).contains("(INTERVAL) is stored as text");
+    copies.load("year=1/it's.parquet", url, "back", Mode.APPEND);
+    assertThat(sql("from back")).isEqualTo(original);
+  }
+
+  @Test
+  void csvKeepsNullAndTheEmptyStringApart() throws Exception {
+    for (String query :
+        List.of(
+            "select unnest(['', null, 'a\"\n,']) s",
+            "select '1' s, 2 n, 0.1::double x, true b, date '2026-01-31' d",
+            "select '1' \"a b\"")) {
+      copies.export(url, query, "t.csv");
+      copies.load("t.csv", url, "t", Mode.REPLACE);
+      assertThat(sql("from t")).isEqualTo(sql(query));
+    }
+  }
+
+  @Test
+  void csvIsReadAsSpreadsheetsSaveIt() throws Exception {
+    for (String text :
+        List.of(
+            "zip,n\n01067,1",
+            "zip;n;\r\n01067;1;\r\n\r\n",
+            "sep=|\nzip|n\n01067|1\n",
+            "\nzip\tn\r01067\t1\r")) {
+      for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+        Files.writeString(dir.resolve("t.csv"), "\ufeff" + text, charset);
+        copies.load("t.csv", url, "t", Mode.REPLACE);
+        assertThat(sql("select zip, n from t")).as(text).containsExactly("[\"01067\",1]");
+      }
+    }
+    Files.writeString(dir.resolve("t.csv"), "a,b\n1,2\n3\n");
+    assertThatThrownBy(() -> copies.load("t.csv", url, "t", Mode.REPLACE))
+        .hasMessageContaining("t.csv: line 3: expected 2 fields");
+  }
+
+  @Test
+  void programWithoutAFinalQueryDoesNotStart() throws Exception {
+    CopyOrder order = new CopyOrder(into(url, "t", Mode.REPLACE), "", Map.of());
+    SqlChild.Result result =
+        SqlChild.Setup.in(dir)
+            .env(Map.of(CopyOrder.SETTING, order.encode()))
+            .run("create table s (n int); delete from s returning n");
+    assertThat(result.stderr()).startsWith("SB-COPY-400");
+    assertThat(result.ends()).isEmpty();
+  }
+
+  @Test
+  void resultMayBeLargerThanTheHeap() throws Exception {
+    CopyOrder order = new CopyOrder(into(url, "t", Mode.REPLACE), "", Map.of());
+    SqlChild.Result result =
+        SqlChild.Setup.in(dir)
+            .env(Map.of(CopyOrder.SETTING, order.encode()))
+            .run("select repeat('x', 1000) || range s from range(100000)", "-Xmx48m");
+    assertThat(result.stderr()).contains("Copied 100000 rows");
+    assertThat(dir.resolve("values")).hasContent("rows=100000");
+  }
+}

@@ -1,0 +1,84 @@
+package dev.signalbox.copy.task;
+
+import static dev.signalbox.copy.task.Copies.into;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.sql.child.TestDatabase;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("exhaustive")
+class PostgresCopyTest extends CopyContract {
+  @Override
+  String createDatabase() throws Exception {
+    return TestDatabase.POSTGRES.createUrl(dir);
+  }
+
+  @Test
+  void replaceKeepsGrantsAndViewsOfATableWithoutIndexes() throws Exception {
+    sql("create table t (n int); grant select on t to public");
+    copy("select 1 n", Mode.REPLACE);
+    assertThat(sql("select has_table_privilege('public', 't', 'select')"))
+        .containsExactly("[true]");
+    sql("drop table t; create table t (n int); create view v as table t");
+    copies.copy(url, "select 2 n", into(url, "t", Mode.REPLACE));
+    assertThatThrownBy(() -> copy("select 1 m", Mode.REPLACE))
+        .hasMessageContaining("the table has no column \"m\"");
+    assertThat(sql("table v")).containsExactly("[2]");
+  }
+
+  @Test
+  void ownTypesPassWhateverTheSessionSettings() throws Exception {
+    sql(
+        "create type mood as enum ('ok'); create table s as select 0.1::float8 + 0.2 x, '::1'::inet i, '{}'::jsonb j, 'ok'::mood m, 'a'::char(3) c, 1 / 3.0 n");
+    copies.copy(
+        url + "?options=-c%20extra_float_digits=-5",
+        "table s",
+        into(url, "public.\"T\"", Mode.REPLACE));
+    assertThat(copies.log()).contains("\"m\" (mood) is stored as text");
+    assertThat(sql("select *, host(i) from \"T\"")).isEqualTo(sql("select *, host(i) from s"));
+  }
+
+  @Test
+  void narrowerColumnsAreChecked() throws Exception {
+    sql(
+        "create domain cents as numeric(9,2); create table t (d numeric(9,2), c cents, s timestamp(0), v varchar(2), f real, a numeric(9,1)[])");
+    for (String item :
+        List.of(
+            "1.234 d",
+            "1.234 c",
+            "timestamp '2026-01-01 10:00:00.5' s",
+            "'ab '::varchar v",
+            "0.123456789::float8 f",
+            "array[1.25] a")) {
+      assertThatThrownBy(
+              () -> copies.copy(url, "select " + item, into(url, "t", Mode.APPEND)), item)
+          .hasMessageContaining("row 1, column");
+    }
+  }
+
+  @Test
+  void sourceThatFailsLateChangesNothing() throws Exception {
+    copy("select 7 n", Mode.REPLACE);
+    assertThatThrownBy(
+            () ->
+                copies.copy(
+                    url,
+                    "select 1 / (50000 - i) n from generate_series(1, 50000) i",
+                    into(url, "t", Mode.APPEND)))
+        .hasMessageContaining("division by zero");
+    assertThat(sql("table t")).containsExactly("[7]");
+  }
+
+  @Test
+  void extremeValuesSurviveDuckDb() throws Exception {
+    sql(
+        "create table s as select date '0044-03-15 BC' a, timestamp 'infinity' b, timestamptz '12000-01-01 00:00Z' c, time '24:00' d, 'NaN'::numeric e, '-Infinity'::float8 f, array[[1,2],[3,4]] g, 1e50 h, array[1 / 3.0] i; create table t (like s)");
+    copies.copy(url, "table s", into("default", "s", Mode.REPLACE));
+    copies.copy("default", "from s", into(url, "t", Mode.APPEND));
+    assertThat(sql("table t")).isEqualTo(sql("table s"));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.signalbox.core.job;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The formats of tables in files, which a file's name selects. */
+public enum FileKind {
+  CSV("csv(\\.gz)?"),
+  TSV("tsv(\\.gz)?"),
+  JSON_LINES("(jsonl|ndjson)(\\.gz)?"),
+  XLSX("xlsx"),
+  PARQUET("parquet");
+
+  /** For messages. */
+  public static final String EXTENSIONS =
+      ".csv, .tsv or .jsonl file, with or without .gz, or of one .xlsx or .parquet file";
+
+  private final String extensions;
+
+  FileKind(String extensions) {
+    this.extensions = extensions;
+  }
+
+  public static Optional<FileKind> of(String path) {
+    return Stream.of(values())
+        .filter(kind -> path.matches("(?is).+\\." + kind.extensions))
+        .findFirst();
+  }
+
+  public boolean isDelimited() {
+    return this == CSV || this == TSV;
+  }
+}

@@ -1,0 +1,193 @@
+package dev.signalbox.jobfile.keys;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.job.FileKind;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of {@code load}. */
+final class LoadKeys {
+  /** A file, and how to read it. */
+  record Load(String file, FileFormat format) {}
+
+  static final KeyTable<Load> TABLE = new KeyTable<>("load");
+
+  static final Type<String> PATH =
+      Type.text(
+          "path",
+          path -> CopySpec.isLoadable(CopyKeys.withoutReferences(path)),
+          "the relative path of one " + FileKind.EXTENSIONS);
+
+  private static final int COLUMNS_MAX = 2_000;
+  private static final int NAME_BYTES_MAX = 512;
+  private static final int SKIP_MAX = 1_000_000;
+  private static final Pattern TYPE =
+      Pattern.compile(
+          "(?i)text|boolean|integer|bigint|double|date|time|timestamp|timestamptz|uuid|json|decimal\\((\\d{1,2}), ?(\\d{1,2})\\)");
+  private static final String TYPE_NAMES =
+      "text, boolean, integer, bigint, double, decimal(DIGITS,SCALE), date, time, timestamp, timestamptz, uuid or json";
+
+  private static final Key<Load, String> FILE =
+      TABLE.key("file", PATH, "An asset, or an upstream artifact.").required().from(Load::file);
+  private static final Key<Load, String> DELIMITER =
+      TABLE
+          .key(
+              "delimiter",
+              Type.text(
+                  "text",
+                  text ->
+                      text.matches("tab|\\\\t|[^\"\\r\\n\\p{Alnum}\\x00\\x{10000}-\\x{10ffff}]"),
+                  "one character such as \";\", or tab"),
+              "The character between the fields of a CSV or TSV file, or `tab`.")
+          .from(load -> load.format.delimiter().replace("\t", "tab"));
+  private static final Key<Load, String> ENCODING =
+      TABLE
+          .key(
+              "encoding",
+              Type.text(
+                  "text",
+                  name -> name.matches("\\p{Alnum}[\\w.:+-]{0,40}") && Charset.isSupported(name),
+                  "the name of an encoding, such as windows-1252, iso-8859-2 or shift_jis"),
+              "The encoding of a file that is not UTF-8 or UTF-16, such as `windows-1252`.")
+          .from(load -> load.format.encoding());
+  private static final Key<Load, String> DECIMAL =
+      TABLE
+          .key(
+              "decimal",
+              Type.text("text", text -> text.matches("[.,]"), "\".\" or \",\""),
+              "The decimal separator: `\".\"` or `\",\"`. The other one can separate thousands.")
+          .from(load -> load.format.decimal());
+  private static final Key<Load, List<String>> DATE_FORMAT =
+      TABLE
+          .key(
+              "date-format",
+              Type.oneOrMore(
+                  pattern -> isDateFormat(pattern.text()),
+                  "formats with a year, a month and a day, such as \"%d.%m.%Y\" or \"%m/%d/%Y %I:%M %p\""),
+              "How dates and timestamps are written if not in ISO 8601, with the [directives](copying.md#dates) of `strptime`.")
+          .from(load -> load.format.dateFormats());
+  private static final Key<Load, Integer> SKIP =
+      TABLE
+          .key(
+              "skip",
+              Type.integer(0, SKIP_MAX),
+              "The number of lines before the header, or before the first row with `names`.")
+          .alwaysWritten()
+          .from(load -> load.format.skip() == FileFormat.FIND_HEADER ? null : load.format.skip());
+  private static final Key<Load, List<String>> NAMES =
+      TABLE
+          .key(
+              "names",
+              Type.texts(Type.SCALAR, COLUMNS_MAX, NAME_BYTES_MAX, "[item, price]"),
+              "The names of the columns, for a file without a header.")
+          .from(load -> load.format.names());
+  private static final Key<Load, Map<String, String>> TYPES =
+      TABLE
+          .key(
+              "types",
+              Type.STRING.map().as(Map.of(), LoadKeys::types),
+              "Types by column name, instead of those that the values suggest: " + TYPE_NAMES + ".")
+          .from(load -> load.format.types());
+  private static final Key<Load, String> SHEET =
+      TABLE
+          .key("sheet", Type.text(NAME_BYTES_MAX), "The sheet of a workbook that has several.")
+          .from(load -> load.format.sheet());
+
+  private LoadKeys() {}
+
+  private static boolean isDateFormat(String pattern) {
+    return pattern.length() <= 100
+        && pattern.matches("(%[YymdHIMSfbBpz%]|[^%])+")
+        && Stream.of("[Yy]", "[mbB]", "d").allMatch(part -> pattern.matches(".*%" + part + ".*"))
+        && pattern.contains("%I") == pattern.contains("%p")
+        && (pattern.matches(".*%[HI].*") || !pattern.matches(".*%[MSfz].*"));
+  }
+
+  private static Optional<Map<String, String>> types(Fields fields, String key) {
+    Map<String, String> types = new TreeMap<>();
+    boolean valid = false;
+    if (fields.node(key).orElseThrow() instanceof YamlNode.Mapping map) {
+      valid = map.entries().size() <= COLUMNS_MAX;
+      for (YamlNode.Entry entry : map.entries()) {
+        String type = entry.value() instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+        valid &= isType(type) && Bounds.bytes(entry.key().text()) <= NAME_BYTES_MAX;
+        types.put(entry.key().text(), type);
+      }
+    }
+    if (!valid) {
+      TYPES.reject(
+          fields,
+          "must map column names to "
+              + TYPE_NAMES
+              + "; inside braces, write \"decimal(10,2)\" in quotes");
+    }
+    return valid ? Optional.of(types) : Optional.empty();
+  }
+
+  private static boolean isType(String text) {
+    Matcher type = TYPE.matcher(text);
+    return type.matches()
+        && (type.group(1) == null
+            || Math.max(1, Integer.parseInt(type.group(2))) <= Integer.parseInt(type.group(1)));
+  }
+
+  /** The task's {@code load}: a path, or a map. The file is empty if it has none. */
+  static Load read(Fields task) {
+    if (!(TaskKeys.LOAD.node(task).orElse(null) instanceof YamlNode.Mapping)) {
+      String name = TaskKeys.LOAD.name();
+      return new Load(
+          task.has(name) ? PATH.parser().apply(task, name).orElse("") : "", FileFormat.NONE);
+    }
+    Fields map = TABLE.open(task, TaskKeys.LOAD);
+    String file = FILE.get(map);
+    FileKind.of(file).ifPresent(kind -> rejectUnused(kind, map));
+    return new Load(
+        file,
+        new FileFormat(
+            DELIMITER.get(map).replaceFirst("tab|\\\\t", "\t"),
+            ENCODING.get(map),
+            DECIMAL.get(map),
+            DATE_FORMAT.get(map),
+            SKIP.find(map).orElse(FileFormat.FIND_HEADER),
+            NAMES.get(map),
+            TYPES.get(map),
+            SHEET.get(map)));
+  }
+
+  private static void rejectUnused(FileKind kind, Fields map) {
+    List<Key<Load, ?>> unused =
+        switch (kind) {
+          case CSV, TSV -> List.of(SHEET);
+          case JSON_LINES -> List.of(DELIMITER, SKIP, NAMES, SHEET);
+          case XLSX -> List.of(DELIMITER, ENCODING);
+          case PARQUET -> TABLE.keys().subList(1, TABLE.keys().size());
+        };
+    unused.stream()
+        .filter(key -> key.isIn(map))
+        .forEach(key -> key.reject(map, "does not apply to this type of file"));
+  }
+
+  static @Nullable Object write(TaskSpec task) {
+    if (!(task.action() instanceof Action.Copy copy) || !copy.loadsFile()) {
+      return null;
+    }
+    FileFormat format = task.get(TaskOption.FILE_FORMAT);
+    return format.equals(FileFormat.NONE)
+        ? copy.target().load()
+        : TABLE.write(new Load(copy.target().load(), format));
+  }
+}

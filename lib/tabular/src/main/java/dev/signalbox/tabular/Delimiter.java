@@ -1,0 +1,126 @@
+package dev.signalbox.tabular;
+
+import dev.signalbox.core.job.FileFormat;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * How a text file separates its fields.
+ *
+ * @param quotes whether double quotes enclose fields, which some writers of TSV do not use
+ * @param skip the number of lines that are not parsed
+ */
+record Delimiter(char character, boolean quotes, int skip) {
+  private static final String CANDIDATES = ",;\t|";
+  private static final Pattern EXCEL_HINT = Pattern.compile("(?i)\ufeff?\"?sep=(.)\"?");
+
+  /**
+   * How well a delimiter explains the sample.
+   *
+   * @param header the index of the first record with several fields
+   * @param regular whether all later records have the header's width
+   * @param split the number of records with several fields
+   */
+  private record Fit(Delimiter delimiter, boolean regular, int header, int width, long split) {}
+
+  /** Chooses the delimiter under which all records of the sample have the width of the header. */
+  static Delimiter find(TextFile file, FileFormat format, char usual) throws IOException {
+    Matcher hint = EXCEL_HINT.matcher(file.sample().lines().findFirst().orElse(""));
+    int skip = Math.max(format.skip(), hint.matches() ? 1 : 0);
+    String given =
+        (format.delimiter().isEmpty() && hint.matches()) ? hint.group(1) : format.delimiter();
+    List<Fit> fits = new ArrayList<>();
+    for (char each : (given.isEmpty() ? CANDIDATES : given).toCharArray()) {
+      if (each == usual || !given.isEmpty() || file.sample().indexOf(each) >= 0) {
+        Fit quoted = new Delimiter(each, true, skip).fit(file);
+        Fit bare =
+            (each == '\t' && !quoted.regular) ? new Delimiter(each, false, skip).fit(file) : quoted;
+        fits.add(bare.regular ? bare : quoted);
+      }
+    }
+    if (!given.isEmpty()) {
+      return fits.getFirst().delimiter;
+    }
+    List<Fit> regular =
+        fits.stream()
+            .filter(Fit::regular)
+            .sorted(Comparator.comparingInt(Fit::header).thenComparingInt(fit -> -fit.width))
+            .toList();
+    return regular.isEmpty()
+        ? closest(fits, file).orElse(new Delimiter(usual, true, skip))
+        : best(regular, format);
+  }
+
+  /** Text and numbers often have commas, so the wider reading is not always the right one. */
+  private static Delimiter best(List<Fit> regular, FileFormat format) {
+    Fit first = regular.getFirst();
+    List<Delimiter> tied =
+        regular.stream().filter(fit -> fit.header == first.header).map(Fit::delimiter).toList();
+    return tied.stream()
+        .filter(each -> tied.size() == 1 || each.character == '\t')
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new TableFileException(
+                    "both \"%s\" and \"%s\" could be the delimiter"
+                        .formatted(tied.getFirst().character, tied.getLast().character),
+                    "Set \"delimiter\" in \"load\"",
+                    format.withDelimiter(String.valueOf(first.delimiter.character))));
+  }
+
+  /** An irregular file is not one text column: its delimiter will show the line that is wrong. */
+  private static Optional<Delimiter> closest(List<Fit> fits, TextFile file) {
+    long lines = file.sample().lines().filter(line -> !line.isBlank()).count();
+    return fits.stream()
+        .filter(fit -> fit.header == 0 || 2 * fit.split >= lines)
+        .filter(fit -> fit.split > 0)
+        .max(Comparator.comparing((Fit fit) -> fit.header == 0).thenComparingLong(Fit::split))
+        .map(Fit::delimiter);
+  }
+
+  private Fit fit(TextFile file) throws IOException {
+    List<Line> lines = new ArrayList<>();
+    boolean parsed = true;
+    try (Lines in = open(new StringReader(file.sample()))) {
+      for (Line line = in.next(); line != null; line = in.next()) {
+        if (!line.isBlank()) {
+          lines.add(line);
+        }
+      }
+      if (!file.isComplete() && lines.size() > 1) {
+        lines.removeLast();
+      }
+    } catch (TableFileException e) {
+      // The sample may end inside quotes.
+      parsed = !file.isComplete() && String.valueOf(e.getMessage()).endsWith("not closed");
+    }
+    int header = 0;
+    while (header < lines.size() && lines.get(header).width() < 2) {
+      header++;
+    }
+    int width = header < lines.size() ? lines.get(header).width() : 0;
+    if (width == 0 && !lines.isEmpty() && lines.stream().allMatch(line -> line.size() > 1)) {
+      // One column, and an empty one after it.
+      return new Fit(this, parsed, 0, 1, lines.size());
+    }
+    boolean regular =
+        parsed
+            && width > 0
+            && lines.stream()
+                .skip(header)
+                .allMatch(line -> line.size() >= width && line.width() <= width);
+    return new Fit(
+        this, regular, header, width, lines.stream().filter(line -> line.size() > 1).count());
+  }
+
+  Lines open(Reader text) throws IOException {
+    return new DelimitedLines(text, character, quotes, skip);
+  }
+}

@@ -1,0 +1,33 @@
+package dev.signalbox.tabular;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+
+/** Doubles as decimal numbers. */
+public final class Doubles {
+  private Doubles() {}
+
+  /** Whether the nearest double has the same digits. */
+  public static boolean hasSameDigits(BigDecimal number) {
+    if (number.precision() <= 15 && Math.abs(number.scale()) < 290) {
+      return true;
+    }
+    double real = number.doubleValue();
+    return Double.isFinite(real)
+        && (BigDecimal.valueOf(real).compareTo(number) == 0
+            || (number.scale() > 0
+                && real != 0
+                && new BigDecimal(real)
+                        .setScale(number.scale(), RoundingMode.HALF_EVEN)
+                        .compareTo(number)
+                    == 0));
+  }
+
+  /** The shortest digits that mean this double, with an exponent only for extreme values. */
+  public static String text(double number) {
+    double size = Math.abs(number);
+    return (size == 0 || (size >= 1e-20 && size < 1e21))
+        ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
+        : Double.toString(number);
+  }
+}

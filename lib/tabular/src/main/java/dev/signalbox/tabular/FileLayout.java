@@ -1,0 +1,90 @@
+package dev.signalbox.tabular;
+
+import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.job.FileKind;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How to get the records of a file.
+ *
+ * @param delimiter 0 if the format has none
+ * @param keys the column names, if they are not in a header
+ * @param undecodable the error for bytes after the sample that are not text
+ */
+public record FileLayout(
+    Lines.Opener lines,
+    char delimiter,
+    Optional<List<String>> keys,
+    TableFileException undecodable) {
+
+  /** Decides the encoding and the delimiter. JSON lines are read to their end, for all keys. */
+  public static FileLayout ofText(FileKind kind, TextFile.Bytes bytes, FileFormat format)
+      throws IOException {
+    TextFile text = new TextFile(bytes, format);
+    TableFileException undecodable = text.notEncoded("a part of the file");
+    if (kind.isDelimited()) {
+      Delimiter delimiter = Delimiter.find(text, format, kind == FileKind.TSV ? '\t' : ',');
+      return new FileLayout(
+          () -> delimiter.open(text.open()), delimiter.character(), Optional.empty(), undecodable);
+    }
+    Map<String, Integer> keys = new LinkedHashMap<>();
+    try (Lines all = new JsonLines(text.open(), keys)) {
+      for (Line line = all.next(); line != null; line = all.next()) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException();
+        }
+      }
+    } catch (CharacterCodingException e) {
+      throw undecodable;
+    }
+    return new FileLayout(
+        () -> new JsonLines(text.open(), keys),
+        '\0',
+        Optional.of(List.copyOf(keys.keySet())),
+        undecodable);
+  }
+
+  /** Each row of a sheet is one record. */
+  public static FileLayout ofSheet(Lines.Opener rows) {
+    return new FileLayout(
+        rows, '\0', Optional.empty(), new TableFileException("the sheet is not valid XML"));
+  }
+
+  boolean isSpreadsheet() {
+    return delimiter == 0 && keys.isEmpty();
+  }
+
+  /** The first records. */
+  List<Line> sample() throws IOException {
+    List<Line> sample = new ArrayList<>();
+    try (Lines in = lines.open()) {
+      long chars = 0;
+      for (Line line = in.next(); line != null; line = in.next()) {
+        sample.add(line);
+        for (String text : line.texts()) {
+          chars += text.length() + 1;
+        }
+        if (chars >= TextFile.SAMPLE_BYTES && sample.size() > 1) {
+          break;
+        }
+      }
+    } catch (CharacterCodingException e) {
+      throw undecodable;
+    }
+    return sample;
+  }
+
+  Header header(List<Line> sample, FileFormat format) {
+    if (keys.isPresent() && keys.get().isEmpty()) {
+      throw new TableFileException("the file has no object with a key, so its columns are unknown");
+    }
+    return Header.find(sample, keys.map(format::withNames).orElse(format), isSpreadsheet());
+  }
+}

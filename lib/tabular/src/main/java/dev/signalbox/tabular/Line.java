@@ -1,0 +1,46 @@
+package dev.signalbox.tabular;
+
+/**
+ * One record of a file.
+ *
+ * @param number the line or spreadsheet row at which it starts, from 1
+ */
+public record Line(long number, String[] texts, Form[] forms) {
+  /** What the file itself says about a field. */
+  public enum Form {
+    /** Its text is empty. */
+    NULL,
+    /** Delimited text without quotes. */
+    PLAIN,
+    QUOTED,
+    /** A string of a format that has types. */
+    STRING,
+    /** With a decimal point, and without grouping. */
+    NUMBER,
+    BOOLEAN,
+    /** A date or a timestamp in ISO 8601. */
+    DATE,
+    TIME,
+    JSON,
+    /** A spreadsheet's error, or a formula whose value was not saved. */
+    ERROR
+  }
+
+  int size() {
+    return texts.length;
+  }
+
+  /** The number of fields up to the last that is not blank. */
+  int width() {
+    int width = texts.length;
+    while (width > 0 && texts[width - 1].isBlank()) {
+      width--;
+    }
+    return width;
+  }
+
+  /** Whether it has neither text nor a delimiter. */
+  boolean isBlank() {
+    return texts.length <= 1 && width() == 0;
+  }
+}

@@ -1,0 +1,132 @@
+package dev.signalbox.tabular;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads numbers as they are written in different countries. */
+final class NumberText {
+  /** The decimal separator is not known. */
+  static final char UNKNOWN = 0;
+
+  /** With a sign, or after a fraction. Otherwise it may be a code, such as 2E5. */
+  private static final String EXPONENT = "((?<=[.,]\\d{1,20})[eE]\\d{1,3}|[eE][-+]\\d{1,3})?";
+
+  private static final Pattern WITH_POINT = pattern(",", "\\.");
+  private static final Pattern WITH_COMMA = pattern(".", ",");
+  private static final Pattern NOT_FINITE = Pattern.compile("-?(inf|Infinity)|NaN|nan");
+
+  /** Phone numbers and IP addresses. */
+  private static final Pattern GROUPED_CODE = Pattern.compile("\\d+( \\d+)+|(\\d{3}\\.){3}\\d{3}");
+
+  private NumberText() {}
+
+  /** Without leading zeros or a plus sign, which codes and phone numbers would lose. */
+  private static Pattern pattern(String group, String decimal) {
+    String grouped = "[1-9]\\d{0,2}([" + group + " '\u2019\u00a0\u202f])\\d{3}(?:\\3\\d{3}){0,99}";
+    String indian = group.equals(",") ? "|[1-9]\\d?(?:,\\d\\d){1,9},\\d{3}" : "";
+    return Pattern.compile(
+        ("([-\u2212]?)(0|[1-9]\\d{0,999}|" + grouped + indian + "|(?=" + decimal + "))")
+            + ("(?:" + decimal + "(\\d{1,999}))?" + EXPONENT));
+  }
+
+  /** The number with a point and without grouping; null if it is none with this separator. */
+  static @Nullable String read(String text, char decimal) {
+    int separator = simpleSeparator(text, decimal);
+    if (separator >= 0) {
+      return (separator == text.length() || decimal == '.') ? text : text.replace(',', '.');
+    }
+    if (text.isEmpty() || Character.isLetter(text.charAt(0))) {
+      return null;
+    }
+    Matcher parts = (decimal == ',' ? WITH_COMMA : WITH_POINT).matcher(text);
+    if (!parts.matches() || (parts.group(2).isEmpty() && parts.group(4) == null)) {
+      return null;
+    }
+    StringBuilder number = new StringBuilder(parts.group(1).isEmpty() ? "" : "-");
+    (parts.group(2).isEmpty() ? "0" : parts.group(2))
+        .chars()
+        .filter(c -> c >= '0' && c <= '9')
+        .forEach(number::appendCodePoint);
+    if (parts.group(4) != null) {
+      number.append('.').append(parts.group(4));
+    }
+    return number.append(Objects.requireNonNullElse(parts.group(5), "")).toString();
+  }
+
+  /**
+   * For a short number with only a sign, digits and this separator: the separator's index, or the
+   * length if it has none. Otherwise -1.
+   */
+  static int simpleSeparator(String text, char decimal) {
+    int length = text.length();
+    int start = (length > 0 && text.charAt(0) == '-') ? 1 : 0;
+    int separator = length;
+    for (int at = start; at < length; at++) {
+      char c = text.charAt(at);
+      if (c == decimal && separator == length && at < length - 1) {
+        separator = at;
+      } else if (c < '0' || c > '9') {
+        return -1;
+      }
+    }
+    boolean valid = separator > start && (separator == start + 1 || text.charAt(start) != '0');
+    return (valid && length <= 100) ? separator : -1;
+  }
+
+  static Optional<Double> notFinite(String text) {
+    return (text.length() <= "-Infinity".length() && NOT_FINITE.matcher(text).matches())
+        ? Optional.of(
+            text.equalsIgnoreCase("nan")
+                ? Double.NaN
+                : text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY)
+        : Optional.empty();
+  }
+
+  static boolean mayBeCode(String text) {
+    return GROUPED_CODE.matcher(text).matches();
+  }
+
+  /** What the fields of one column say about its decimal separator. */
+  static final class Evidence {
+    private boolean point;
+    private boolean comma;
+    private boolean text;
+    private boolean whole;
+    private boolean roundThousands;
+
+    void add(String field) {
+      String withPoint = read(field, '.');
+      String withComma = read(field, ',');
+      if (withPoint == null || withComma == null) {
+        point |= withPoint != null;
+        comma |= withComma != null && !mayBeCode(field);
+        text |= withPoint == null && withComma == null && notFinite(field).isEmpty();
+      } else if (withPoint.equals(withComma)) {
+        whole = true;
+      } else {
+        roundThousands |= field.endsWith("0") && field.contains(".");
+      }
+    }
+
+    /** {@link #UNKNOWN} if no field shows it, or if they disagree. */
+    char separator() {
+      return point == comma ? UNKNOWN : point ? '.' : ',';
+    }
+
+    boolean isContradictory() {
+      return point && comma;
+    }
+
+    boolean hasOnlyNumbers() {
+      return !text;
+    }
+
+    /** A program that writes twelve as 12.000 would not write 950 beside it. */
+    boolean doubtsPoint() {
+      return whole && roundThousands;
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package dev.signalbox.tabular;
+
+import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.tabular.FileColumn.Quotes;
+import dev.signalbox.tabular.Line.Form;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A table in a file. Its header and number formats are decided from a sample, and its column types
+ * from all rows that have been read. Its methods throw {@link TableFileException}.
+ */
+public final class TableFile {
+  /** Takes one row at a time. */
+  @FunctionalInterface
+  public interface Sink<E extends Exception> {
+    void add(List<Value> row) throws E, IOException;
+  }
+
+  private final FileLayout layout;
+  private final Header header;
+  private final List<FileColumn> columns = new ArrayList<>();
+  private long line;
+  private long emptyRows;
+  private long characters;
+
+  public TableFile(FileLayout layout, FileFormat format) throws IOException {
+    this.layout = layout;
+    List<Line> sample = layout.sample();
+    this.header = layout.header(sample, format);
+    List<Line> rows = sample.stream().filter(this::isRow).map(this::fields).toList();
+    FileColumn.Style style =
+        new FileColumn.Style(
+            layout.delimiter(),
+            quotes(sample),
+            new DateText(format.dateFormats()),
+            !format.decimal().isEmpty());
+    addColumns(rows, style, format);
+    for (Line row : rows) {
+      for (int at = 0; at < columns.size(); at++) {
+        columns.get(at).observe(row.texts()[at], row.forms()[at]);
+      }
+    }
+  }
+
+  private Map<String, ColumnType> declaredTypes(FileFormat format) {
+    Map<String, ColumnType> types = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    format.types().forEach((name, type) -> types.put(name, ColumnType.parse(type)));
+    for (String name : types.keySet()) {
+      if (header.names().stream().noneMatch(name::equalsIgnoreCase)) {
+        throw new TableFileException(
+            "\"types\" names the column %s, but the file has %s"
+                .formatted(Quoting.quote(name), String.join(", ", header.names())));
+      }
+    }
+    return types;
+  }
+
+  private Quotes quotes(List<Line> sample) {
+    boolean all = layout.delimiter() != 0;
+    boolean needless = false;
+    for (Line each : sample) {
+      for (int at = 0; each.number() >= header.line() && at < each.size(); at++) {
+        all &= each.forms()[at] != Form.PLAIN || each.isBlank();
+        needless =
+            needless
+                || (each.forms()[at] == Form.QUOTED
+                    && each.texts()[at]
+                        .chars()
+                        .noneMatch(
+                            c -> c == layout.delimiter() || c == '"' || c == '\n' || c == '\r'));
+      }
+    }
+    return all ? Quotes.EVERYWHERE : needless ? Quotes.MARK_TEXT : Quotes.WHERE_NEEDED;
+  }
+
+  /** A column's own numbers decide its separator. If they cannot, those of the other columns do. */
+  private void addColumns(List<Line> rows, FileColumn.Style style, FileFormat format) {
+    List<NumberText.Evidence> all = new ArrayList<>();
+    Set<Character> shown = new HashSet<>();
+    for (int at = 0; at < header.names().size(); at++) {
+      NumberText.Evidence evidence = new NumberText.Evidence();
+      boolean numbers = true;
+      for (Line row : rows) {
+        String text = row.texts()[at];
+        if (!text.isBlank() && row.forms()[at] != Form.NUMBER) {
+          evidence.add(text.strip());
+          numbers &= style.mayBeNumber(text, row.forms()[at]);
+        }
+      }
+      if (numbers && evidence.hasOnlyNumbers() && evidence.separator() != NumberText.UNKNOWN) {
+        shown.add(evidence.separator());
+      }
+      all.add(evidence);
+    }
+    char common = shown.size() == 1 ? shown.iterator().next() : NumberText.UNKNOWN;
+    Map<String, ColumnType> types = declaredTypes(format);
+    for (String name : header.names()) {
+      NumberText.Evidence own = all.get(columns.size());
+      boolean doubtful = own.isContradictory() || (common != ',' && own.doubtsPoint());
+      char found = (own.separator() != NumberText.UNKNOWN || doubtful) ? own.separator() : common;
+      columns.add(
+          new FileColumn(
+              name,
+              types.get(name),
+              style,
+              style.decimalIsGiven() ? format.decimal().charAt(0) : found,
+              shown.isEmpty() && !doubtful && layout.delimiter() == ','));
+    }
+  }
+
+  /** An empty line is a NULL in a text file of one column, and is skipped in others. */
+  private boolean isRow(Line each) {
+    boolean empty =
+        layout.isSpreadsheet()
+            ? each.width() == 0
+            : (layout.delimiter() != 0 && header.names().size() > 1 && each.isBlank());
+    return each.number() > header.line() && !empty;
+  }
+
+  /** A row's fields, one for each column. */
+  private Line fields(Line row) {
+    int end = header.first() + header.names().size();
+    if (row.size() == end && header.first() == 0) {
+      return row;
+    }
+    boolean before = Stream.of(row.texts()).limit(header.first()).anyMatch(text -> !text.isBlank());
+    if (before || row.width() > end || (row.size() < end && layout.delimiter() != 0)) {
+      throw new TableFileException(
+          "line %d: expected %d fields, but found %d"
+              .formatted(row.number(), header.names().size(), row.size()),
+          "If the header is not on line %d, set \"skip\" in \"load\". If the delimiter is wrong, set \"delimiter\""
+              .formatted(Math.max(1, header.line())),
+          null);
+    }
+    String[] texts = new String[header.names().size()];
+    Form[] forms = new Form[texts.length];
+    for (int at = 0; at < texts.length; at++) {
+      boolean present = header.first() + at < row.size();
+      texts[at] = present ? row.texts()[header.first() + at] : "";
+      forms[at] = present ? row.forms()[header.first() + at] : Form.NULL;
+    }
+    return new Line(row.number(), texts, forms);
+  }
+
+  public List<FileColumn> columns() {
+    return columns;
+  }
+
+  /** The line of the row that was read last. */
+  public long line() {
+    return line;
+  }
+
+  /** Of the fields that have been read. */
+  public long characters() {
+    return characters;
+  }
+
+  /** What a user should know about how the file was read. */
+  public List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    if (header.titles() > 0) {
+      notes.add("The header is on line " + header.line() + ". The lines before it are skipped.");
+    }
+    if (emptyRows > 0) {
+      notes.add("Rows in which every field is empty, and so NULL: " + emptyRows + ".");
+    }
+    return notes;
+  }
+
+  /**
+   * Reads all rows from the start.
+   *
+   * @param targets the type of the column that each value goes to. It settles how a field is read.
+   */
+  public <E extends Exception> void read(List<TypeId> targets, Sink<E> sink) throws E, IOException {
+    TypeId[] types = targets.toArray(TypeId[]::new);
+    emptyRows = 0;
+    characters = 0;
+    try (Lines in = layout.lines().open()) {
+      for (Line each = in.next(); each != null; each = in.next()) {
+        if (isRow(each)) {
+          line = each.number();
+          emptyRows += each.width() == 0 ? 1 : 0;
+          sink.add(values(fields(each), types));
+        }
+      }
+    } catch (CharacterCodingException e) {
+      throw layout.undecodable();
+    }
+  }
+
+  private List<Value> values(Line row, TypeId[] targets) {
+    Value[] values = new Value[targets.length];
+    for (int at = 0; at < values.length; at++) {
+      characters += row.texts()[at].length();
+      try {
+        values[at] = columns.get(at).read(row.texts()[at], row.forms()[at], targets[at]);
+      } catch (TableFileException e) {
+        throw e.at("line " + row.number() + ", column " + Quoting.quote(columns.get(at).name()));
+      }
+    }
+    return Arrays.asList(values);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.signalbox.tabular;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Saves random tables in many spellings. Each must load to the same rows, or be refused with the
+ * key that then makes it load.
+ */
+class SpellingsTest {
+  private static final int SEEDS = Integer.getInteger("signalbox.seeds", 3_000);
+  private static final Pattern KEY =
+      Pattern.compile("\"(delimiter|encoding|decimal|date-format|skip)\\b");
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void eachSpellingGivesTheSameRowsOrNamesItsKey(boolean tableExists) throws IOException {
+    int unaided = 0;
+    List<String> wrong = new ArrayList<>();
+    for (int seed = 0; seed < SEEDS && wrong.size() < 10; seed++) {
+      Spelling spelling = new Spelling(seed);
+      // With commas between the fields, 12.345 is standard CSV for a fraction.
+      FileFormat format =
+          spelling.groupsWithPointsBetweenCommas()
+              ? spelling.with(FileFormat.NONE, "decimal")
+              : FileFormat.NONE;
+      while (true) {
+        try {
+          List<List<Object>> rows = load(spelling, format, tableExists);
+          unaided += format.equals(FileFormat.NONE) ? 1 : 0;
+          if (!rows.equals(expected(spelling))) {
+            wrong.add("seed %d: %s gives %s".formatted(seed, spelling.text(), rows));
+          }
+          break;
+        } catch (TableFileException e) {
+          FileFormat before = format;
+          for (Matcher key = KEY.matcher(e.withRemedy()); key.find(); ) {
+            format = spelling.with(format, key.group(1));
+          }
+          if (format.equals(before)) {
+            wrong.add(
+                "seed %d: %s is refused: %s".formatted(seed, spelling.text(), e.withRemedy()));
+            break;
+          }
+        }
+      }
+    }
+    assertThat(wrong).isEmpty();
+    assertThat(unaided).as("files that need no key").isGreaterThan(SEEDS / 2);
+  }
+
+  private static List<List<Object>> expected(Spelling spelling) {
+    return Stream.concat(Stream.of(List.<Object>copyOf(spelling.names)), spelling.rows.stream())
+        .map(
+            row ->
+                row.stream()
+                    .map(value -> value instanceof BigDecimal n ? n.stripTrailingZeros() : value)
+                    .toList())
+        .toList();
+  }
+
+  private static List<List<Object>> load(Spelling spelling, FileFormat given, boolean tableExists)
+      throws IOException {
+    FileFormat format =
+        (tableExists || spelling.hasIsoDates()) ? given : spelling.with(given, "date-format");
+    byte[] bytes = spelling.bytes();
+    TableFile file =
+        new TableFile(
+            FileLayout.ofText(spelling.kind(), () -> new ByteArrayInputStream(bytes), format),
+            format);
+    List<List<Object>> rows = new ArrayList<>();
+    rows.add(file.columns().stream().<Object>map(FileColumn::name).toList());
+    if (!rows.getFirst().equals(spelling.names)) {
+      return rows;
+    }
+    if (!tableExists) {
+      file.columns().stream()
+          .flatMap(column -> column.doubt().stream())
+          .findFirst()
+          .ifPresent(
+              doubt -> {
+                throw doubt;
+              });
+    }
+    List<TypeId> types =
+        tableExists
+            ? spelling.types
+            : file.columns().stream().map(column -> column.type(false).id()).toList();
+    file.<RuntimeException>read(
+        types, row -> rows.add(row.stream().map(SpellingsTest::plain).toList()));
+    return rows;
+  }
+
+  private static Object plain(Value value) {
+    return switch (value) {
+      case Value.Null _ -> null;
+      case Value.Int(long number) -> BigDecimal.valueOf(number).stripTrailingZeros();
+      case Value.Text(Kind kind, String text) when kind == Kind.DECIMAL ->
+          new BigDecimal(text).stripTrailingZeros();
+      case Value.Text(Kind kind, String text) -> kind == Kind.DATE ? LocalDate.parse(text) : text;
+      default -> value;
+    };
+  }
+}

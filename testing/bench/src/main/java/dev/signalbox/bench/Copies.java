@@ -1,0 +1,33 @@
+package dev.signalbox.bench;
+
+import java.util.List;
+
+/** A million rows between databases, beside their own export and import. */
+final class Copies {
+  private Copies() {}
+
+  static List<Figure> all() throws Exception {
+    String python =
+        DataFrames.environment("python/testing/make-environment", "testing/e2e/target/pytest")
+            + "/bin/python";
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
+      return Models.execute(
+              python,
+              BenchServer.root() + "/testing/bench/copies.py",
+              server.address(),
+              server.dataDir().toString())
+          .lines()
+          .map(line -> figure(line.split(" ", -1)))
+          .toList();
+    }
+  }
+
+  private static Figure figure(String[] words) {
+    double ours = Double.parseDouble(words[1]);
+    double peer = Double.parseDouble(words[2]);
+    return words[0].endsWith("_memory")
+        ? new Figure(
+            words[0], ours, "MB", peer, "a tenth of the rows", "<= 1.1", ours <= 1.1 * peer)
+        : new Figure(words[0], ours, "ms", peer, "their own tools", "<= 1.5", ours <= 1.5 * peer);
+  }
+}
