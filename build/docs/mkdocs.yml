@@ -139,6 +139,7 @@ nav:
           - reference/datasets.md
           - reference/schedules.md
           - reference/webhooks.md
+          - reference/copying.md
           - reference/files.md
           - reference/python.md
           - reference/airflow-import.md

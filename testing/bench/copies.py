@@ -160,12 +160,15 @@ class Bench:
         )
 
     def memory(self, data_dir: str) -> None:
-        """The peak of the SQL process so far, and after ten times the rows."""
-        before = peak_mb(data_dir)
-        task = {"datasource": self.url, "sql": SELECT.format(10 * ROWS)}
-        self.copy(task, f"duckdb:{self.home}/target.duckdb", 10 * ROWS)
-        self.copy({"sql": SELECT.format(10 * ROWS)}, self.url, 10 * ROWS)
-        print("copy_ten_million_rows_memory", peak_mb(data_dir), before, flush=True)
+        """The peak of the SQL process after ten times the rows, and before."""
+        peaks = []
+        for rows in (ROWS, 10 * ROWS):
+            self.psql("drop table source, target", f"create table source as {SELECT.format(rows)}")
+            duckdb = f"duckdb:{self.home}/{rows}.duckdb"
+            self.copy({"datasource": self.url, "sql": "table source"}, duckdb, rows)
+            self.copy({"datasource": duckdb, "sql": "from target"}, self.url, rows)
+            peaks.append(peak_mb(data_dir))
+        print("copy_ten_million_rows_memory", *reversed(peaks), flush=True)
 
 
 def peak_mb(data_dir: str) -> float:

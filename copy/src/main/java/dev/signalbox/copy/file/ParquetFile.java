@@ -162,8 +162,7 @@ public final class ParquetFile {
       if (!column.doubt().isEmpty()) {
         throw CopyErrors.invalid(column.doubt());
       }
-      definitions.add(
-          duckDb.quote(column.name()) + " " + SqlTypes.duckDb(column.type(), duckDb, true));
+      definitions.add(duckDb.quote(column.name()) + " " + SqlTypes.duckDb(column.type(), true));
     }
     duckDb.execute(
         "create temporary table "

@@ -151,7 +151,7 @@ final class Workbook implements Lines {
     if (cell.getType() == CellType.ERROR || (formula && raw.matches("#[A-Z/0]+[!?]?"))) {
       return new Field(raw, Form.ERROR);
     }
-    if (formula && value == null && cell.getRawValue() == null) {
+    if (formula && value == null) {
       return new Field("=" + cell.getFormula(), Form.ERROR);
     }
     return switch (value) {

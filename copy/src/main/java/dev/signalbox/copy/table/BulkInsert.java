@@ -24,7 +24,7 @@ public interface BulkInsert extends AutoCloseable {
     };
   }
 
-  /** Adds a row, with one cell for each column. The array is not retained. */
+  /** Adds a row, with one cell for each column. */
   void add(@Nullable Object[] row) throws SQLException;
 
   /** Sends the last rows, and waits until the database has accepted all. */

@@ -239,7 +239,14 @@ public final class TableLoad implements AutoCloseable {
       session.control("set @signalbox_zone = @@time_zone, time_zone = '+00:00'");
     }
     try {
-      BulkInsert.copy(rows, again, conversion, BulkInsert.open(session, destination, columns));
+      // PostgreSQL's COPY does not wait for the server anyway.
+      BulkInsert.copy(
+          rows,
+          again,
+          conversion,
+          session.product() == Product.POSTGRES
+              ? BulkInsert.open(session, destination, columns)
+              : new BackgroundInsert(session, destination, columns));
     } finally {
       if (inUtc) {
         session.control("set time_zone = @signalbox_zone");

@@ -28,6 +28,7 @@ import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Statement;
 import dev.signalbox.tabular.TableFileException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -379,6 +381,9 @@ public final class CopyTask implements Copy {
       code = own.code() == code ? code : ErrorCode.COPY_INVALID;
     } else if (error instanceof TableFileException file) {
       reason = spec.load() + ": " + file.withRemedy();
+      code = ErrorCode.COPY_INVALID;
+    } else if (error instanceof EOFException || error instanceof ZipException) {
+      reason = spec.load() + ": the compressed file is damaged or incomplete";
       code = ErrorCode.COPY_INVALID;
     } else if (error instanceof SQLException sql && target != null) {
       reason = target.database().failure(sql, "").withState();

@@ -50,7 +50,7 @@ public final class Conversion {
                 switch (to.kind) {
                   case INSTANT -> TypeId.TIMESTAMPTZ;
                   case BITS -> TypeId.OTHER;
-                  case ANY -> to.hasNumericAffinity() ? TypeId.OTHER : TypeId.ANY;
+                  case ANY -> to.hasNumericAffinity() ? TypeId.DECIMAL : TypeId.ANY;
                   default -> to.type.id();
                 })
         .toList();

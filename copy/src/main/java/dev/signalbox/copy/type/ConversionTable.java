@@ -40,7 +40,9 @@ final class ConversionTable {
   record Entry(TargetKind to, List<SourceKind> from, Rule rule, String condition) {}
 
   static final List<Entry> ENTRIES =
-      Stream.of(numbers(), texts(), times(), others()).flatMap(List::stream).toList();
+      Stream.of(numbers(), texts(), labelsAndBytes(), times(), instantsAndIntervals(), others())
+          .flatMap(List::stream)
+          .toList();
 
   private static final @Nullable Rule[][] RULES = index();
 
@@ -110,7 +112,11 @@ final class ConversionTable {
             INTERVAL),
         to(TargetKind.TEXT, Temporals::utcText, "In ISO 8601 and UTC.", SESSION_TIME),
         to(TargetKind.TEXT, Texts::decoded, "The bytes are UTF-8 text.", BINARY),
-        to(TargetKind.TEXT, Texts::limited, "As JSON, with binary elements in Base64.", LIST),
+        to(TargetKind.TEXT, Texts::limited, "As JSON, with binary elements in Base64.", LIST));
+  }
+
+  private static List<Entry> labelsAndBytes() {
+    return List.of(
         to(
             TargetKind.ENUM,
             Texts::label,
@@ -162,7 +168,11 @@ final class ConversionTable {
             TargetKind.TIMESTAMP,
             Temporals::shown,
             "As the local time that the query shows, which is logged.",
-            SESSION_TIME),
+            SESSION_TIME));
+  }
+
+  private static List<Entry> instantsAndIntervals() {
+    return List.of(
         to(
             TargetKind.INSTANT,
             Temporals::instant,

@@ -1,9 +1,11 @@
 package dev.signalbox.copy.type;
 
 import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
@@ -27,12 +29,16 @@ public final class SqlTypes {
   }
 
   public static String of(ColumnType type, Session session, boolean key) {
-    return switch (session.product()) {
-      case DUCKDB -> duckDb(type, session, false);
+    return of(type, session.product(), session.engine(), key);
+  }
+
+  static String of(ColumnType type, Product product, Dialect engine, boolean key) {
+    return switch (product) {
+      case DUCKDB -> duckDb(type, false);
       case POSTGRES -> postgres(signed(type));
       case SQLITE -> sqlite(signed(type));
-      case MYSQL -> mysql(signed(type), session.database().dialect(), key);
-      case OTHER -> other(signed(type), session.engine());
+      case MYSQL -> mysql(signed(type), engine, key);
+      case OTHER -> other(signed(type), engine);
     };
   }
 
@@ -68,20 +74,22 @@ public final class SqlTypes {
   }
 
   /** Parquet has no offsets, and its intervals are unsigned milliseconds. */
-  public static String duckDb(ColumnType type, Session session, boolean parquet) {
+  public static String duckDb(ColumnType type, boolean parquet) {
     return switch (type.id()) {
       case ANY, OTHER -> TEXT;
       case INTERVAL, TIMETZ -> parquet ? TEXT : type.toString();
       case DECIMAL -> within(type, 38) ? type.toString() : TEXT;
-      case LIST -> duckDb(type.element(), session, parquet) + "[]";
+      case LIST -> duckDb(type.element(), parquet) + "[]";
       case STRUCT, MAP ->
           (type.id() == TypeId.STRUCT && type.fields().getFirst().name().isEmpty())
               ? "JSON"
               : type.fields().stream()
                   .map(
                       field ->
-                          (type.id() == TypeId.MAP ? "" : session.quote(field.name()) + " ")
-                              + duckDb(field.type(), session, parquet))
+                          (type.id() == TypeId.MAP
+                                  ? ""
+                                  : '"' + field.name().replace("\"", "\"\"") + "\" ")
+                              + duckDb(field.type(), parquet))
                   .collect(Collectors.joining(", ", type.id() + "(", ")"));
       default -> type.toString();
     };

@@ -10,6 +10,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -170,7 +171,7 @@ final class Temporals {
     for (int digits = to.kind == TargetKind.DATE ? 9 : to.scale; digits < 9; digits++) {
       unit *= 10;
     }
-    Unfit.unless(time.getNano() % unit == 0, Unfit.ROUNDED);
+    Unfit.unless(time.get(ChronoField.NANO_OF_SECOND) % unit == 0, Unfit.ROUNDED);
     int year = time.getYear();
     boolean inRange =
         switch (to.product) {

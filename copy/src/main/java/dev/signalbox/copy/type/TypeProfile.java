@@ -74,6 +74,15 @@ public final class TypeProfile {
       finite = false;
       return;
     }
+    int point = decimal.indexOf('.');
+    if (declared.id() == TypeId.DECIMAL && point > 0 && decimal.indexOf('E', point) < 0) {
+      // A database's own decimals are plain, and a copy can have millions of them.
+      int start = decimal.startsWith("-") ? 1 : 0;
+      wholeDigits = Math.max(wholeDigits, decimal.charAt(start) == '0' ? 0 : point - start);
+      scale = Math.max(scale, decimal.length() - point - 1);
+      fitsDouble = false;
+      return;
+    }
     BigDecimal number = new BigDecimal(decimal);
     wholeDigits =
         Math.max(wholeDigits, number.signum() == 0 ? 0 : number.precision() - number.scale());

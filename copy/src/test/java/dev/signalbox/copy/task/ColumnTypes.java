@@ -22,7 +22,7 @@ final class ColumnTypes {
    * @param read SQL that gives the text of a {@link Datum} for the column {@code #}
    * @param values SQL literals
    */
-  record Type(String declaration, Meaning meaning, String read, List<String> values) {}
+  record TypeCase(String declaration, Meaning meaning, String read, List<String> values) {}
 
   private static final List<String> TEXTS =
       List.of(
@@ -70,7 +70,7 @@ final class ColumnTypes {
           "2026-06-01 12:00:00.123456");
 
   private final Random random;
-  private final List<Type> types = new ArrayList<>();
+  private final List<TypeCase> types = new ArrayList<>();
   private final boolean backslashes;
 
   private ColumnTypes(Random random, boolean backslashes) {
@@ -78,7 +78,7 @@ final class ColumnTypes {
     this.backslashes = backslashes;
   }
 
-  static List<Type> of(TestDatabase database, Random random) {
+  static List<TypeCase> of(TestDatabase database, Random random) {
     ColumnTypes all = new ColumnTypes(random, database == TestDatabase.MARIADB);
     switch (database) {
       case DUCKDB -> all.duckDb();
@@ -99,7 +99,7 @@ final class ColumnTypes {
   }
 
   private void literals(String declaration, Meaning meaning, String read, List<String> values) {
-    types.add(new Type(declaration, meaning, read, values));
+    types.add(new TypeCase(declaration, meaning, read, values));
   }
 
   private String quoted(String text) {

@@ -10,6 +10,7 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -182,5 +183,17 @@ final class Copies implements AutoCloseable {
   public void close() {
     duckDbs.kept().ifPresent(DuckDbEngine::close);
     TimeZone.setDefault(zone);
+  }
+
+  boolean fits(String url, TargetColumn column, Value value) throws Exception {
+    try (Database database = open(source(url));
+        TypedRows rows = new TypedRows(dir)) {
+      Session session = new Session(database, log, cancellation);
+      rows.begin(List.of(new Column(column.name(), "ANY")));
+      Set<String> unfit = new HashSet<>();
+      new Conversion(session, rows.columns(session.product(), false), List.of(column))
+          .findUnfit(List.of(value), unfit);
+      return unfit.isEmpty();
+    }
   }
 }

@@ -10,8 +10,10 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
+import dev.signalbox.sql.database.RefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -227,5 +229,117 @@ abstract class CopyContract {
     copies.copy(source, "select 1.0 / 3 a", into(url, "t", Mode.APPEND));
 
     assertThat(sql("select min(a) from t").getFirst()).contains("0.33333333333333333333");
+  }
+
+  void load(String text, Mode mode) throws Exception {
+    Files.writeString(dir.resolve("a.csv"), text);
+    copies.load("a.csv", url, "t", mode);
+  }
+
+  @Test
+  void replaceKeepsATableThatTheValuesFit() throws Exception {
+    sql("create table t (n bigint, note varchar(9), loaded int default 7)");
+    copy("select unnest([3, null])::double n, 5 note", Mode.REPLACE);
+    assertThat(sql("select * from t where n > 0")).containsExactly("[3,\"5\",7]");
+    assertThatThrownBy(() -> copy("select 0.5::double n", Mode.REPLACE))
+        .hasMessageContainingAll("row 1, column \"n\"", "\"0.5\" would be rounded");
+    assertThatThrownBy(() -> copy("select 1 n, 2 other", Mode.REPLACE))
+        .hasMessageContaining("no column \"other\"");
+    copy("select null::text n where false", Mode.REPLACE);
+    copy("select 4 n", Mode.APPEND);
+    assertThat(sql("select * from t")).containsExactly("[4,null,7]");
+  }
+
+  @Test
+  void replaceWidensATableThatACopyCreated() throws Exception {
+    load("zip,price\n01067,10\n", Mode.REPLACE);
+    load("zip,price\n12345,10.5\n", Mode.REPLACE);
+    assertThat(sql("select * from t")).containsExactly("[\"12345\",10.5]");
+    assertThatThrownBy(() -> load("zip,price\n1,N/A\n", Mode.REPLACE))
+        .hasMessageContainingAll("line 2, column \"price\"", "is not a number")
+        .hasMessageNotContaining("query");
+    sql("drop table t");
+    copy("select 1.25::decimal(4,2) d, 1 id", Mode.REPLACE);
+    copy("select 1234.25::decimal(12,2) d, 1 id", Mode.REPLACE);
+    assertThat(sql("select d from t")).containsExactly("[1234.25]");
+  }
+
+  @Test
+  void widenedTableKeepsItsIndexAndItsView() throws Exception {
+    copy("select 1 id, 2 n", Mode.REPLACE);
+    sql("create unique index i on t (id); create view v as select id from t");
+    copy("select 1 id, 2 n, 'a' note", Mode.REPLACE);
+    assertThat(sql("select note from t")).containsExactly("[\"a\"]");
+    assertThatThrownBy(() -> copy("select 1 id, 2 n from range(2)", Mode.REPLACE))
+        .hasMessageContaining("SB-COPY-500");
+    assertThatThrownBy(() -> copy("select 1 renamed, 2 n, 'a' note", Mode.REPLACE))
+        .hasMessageContaining("no column \"renamed\"");
+    assertThat(sql("select * from v")).containsExactly("[1]");
+  }
+
+  /** The first rows choose the table while the others are still to come. */
+  @ParameterizedTest
+  @EnumSource(Mode.class)
+  void lateValuesStillDecideTheTypesOfANewTable(Mode mode) throws Exception {
+    String source = TestDatabase.SQLITE.createUrl(dir);
+    String query =
+        "with recursive r(id) as (select 1 union all select id + 1 from r where id < 12000)"
+            + " select id, iif(id = 11999, 0.5, 1) n from r";
+    copies.copy(
+        source, query, mode == Mode.MERGE ? into(url, "t", mode, "id") : into(url, "t", mode));
+    assertThat(sql("select count(*), min(n) from t")).containsExactly("[12000,0.5]");
+  }
+
+  @Test
+  void lateLinesOfAFileDecideItsTypesToo() throws Exception {
+    String lines = ("1," + "x".repeat(100) + "\n").repeat(3000);
+    load("n,s\n" + lines + "0.5,y\n", Mode.APPEND);
+    assertThat(sql("select count(*), min(n) from t")).containsExactly("[3001,0.5]");
+    assertThatThrownBy(() -> load("n,s\n" + lines + "1,2,3\n", Mode.REPLACE))
+        .hasMessageContaining("line 3002: expected 2 fields");
+    assertThat(sql("select count(*) from t")).containsExactly("[3001]");
+  }
+
+  @Test
+  void failureOfEitherSideWhileRowsStreamChangesNothing() throws Exception {
+    sql("create table t (n smallint not null); insert into t values (7)");
+    String source = TestDatabase.POSTGRES.createUrl(dir);
+    String rows = " n from generate_series(1, 90000) i";
+    CopySpec spec = into(url, "t", Mode.REPLACE);
+    assertThatThrownBy(() -> copies.copy(source, "select 1 / (30000 - i)" + rows, spec))
+        .isInstanceOf(SQLException.class)
+        .hasMessageContaining("division by zero");
+    assertThatThrownBy(() -> copies.copy(source, "select (i / 30000) * 0.5" + rows, spec))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("row 30000, column \"n\"");
+    assertThatThrownBy(
+            () -> copies.copy(source, "select nullif(i / 30000, 1)::smallint" + rows, spec))
+        .isInstanceOf(RefusedException.class);
+    assertThat(sql("select n from t")).containsExactly("[7]");
+  }
+
+  @Test
+  void largeTableCanBeItsOwnSource() throws Exception {
+    copy("select range::int n from range(15000)", Mode.REPLACE);
+    sql("create index i on t (n)");
+    copies.copy(url, "select n + 0.0 n from t", into(url, "t", Mode.APPEND));
+    copies.copy(url, "select n, 'a' note from t", into(url, "t", Mode.REPLACE));
+    assertThat(sql("select count(*), max(n), count(note) from t"))
+        .containsExactly("[30000,14999,30000]");
+  }
+
+  @Test
+  void columnOfOutputsSetsThemAndIsNotCopied() throws Exception {
+    SqlChild.Setup setup =
+        SqlChild.Setup.in(dir)
+            .env(
+                Map.of(
+                    CopyOrder.SETTING,
+                    new CopyOrder(into(url, "t", Mode.REPLACE), "", Map.of()).encode()));
+    assertThat(setup.run("select id, id \"values.last\" from range(3) r(id)").stderr())
+        .contains("max(id) OVER ()");
+    setup.run("select id, max(id) over () \"values.last\" from range(2) r(id)");
+    assertThat(dir.resolve("values")).hasContent("last=1\nrows=2");
+    assertThat(sql("select * from t order by id")).containsExactly("[0]", "[1]");
   }
 }

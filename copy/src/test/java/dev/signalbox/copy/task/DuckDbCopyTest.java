@@ -86,4 +86,37 @@ class DuckDbCopyTest extends CopyContract {
     assertThat(result.stderr()).contains("Copied 100000 rows");
     assertThat(dir.resolve("values")).hasContent("rows=100000");
   }
+
+  @Test
+  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+    sql(
+        "create schema trial; create schema other; create table t as select 1 n; create table other.t (n int)");
+    copies.copy(url, "set search_path = 'trial,other'; select 2 n", into(url, "t", Mode.REPLACE));
+    copies.copy(url, "use trial; select 3 n", into(url, "fresh", Mode.REPLACE));
+    assertThat(sql("from main.t; from other.t; from trial.fresh"))
+        .containsExactly("[1]", "[2]", "[3]");
+    assertThatThrownBy(
+            () ->
+                copies.copy(
+                    url, "attach ':memory:' as m; use m; select 4 n", into(url, "u", Mode.REPLACE)))
+        .hasMessageContaining("\"m.main\" does not exist");
+  }
+
+  @Test
+  void sequenceIsAdvanced() throws Exception {
+    sql("create sequence s; create table t (id int default nextval('s'), n int)");
+    copy("select 40 id", Mode.APPEND);
+    assertThat(sql("select nextval('s')")).containsExactly("[41]");
+  }
+
+  @Test
+  void rowsThatNeedACastMayTakeSeveralBatches() throws Exception {
+    sql("create table t (u uuid, s text, e enum('a'), n int default 7)");
+    String rows =
+        "select uuid() u, repeat('x', 9000) s, if(range = ?, 'b', 'a') e from range(4000)";
+    assertThatThrownBy(() -> copy(rows.replace("?", "3500"), Mode.APPEND))
+        .hasMessageContainingAll("row 3501, column \"e\"", "\"b\"");
+    copy(rows.replace("?", "-1"), Mode.APPEND);
+    assertThat(sql("select count(distinct u), min(n) from t")).containsExactly("[4000,7]");
+  }
 }

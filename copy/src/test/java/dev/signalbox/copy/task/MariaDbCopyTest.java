@@ -1,6 +1,7 @@
 package dev.signalbox.copy.task;
 
 import static dev.signalbox.copy.task.Copies.MEMORY;
+import static dev.signalbox.copy.task.Copies.into;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -92,5 +93,48 @@ class MariaDbCopyTest extends CopyContract {
     }
     assertThatThrownBy(() -> copies.export(url, "select f from t", "t.csv"))
         .hasMessageContaining("CAST(f AS DOUBLE)");
+  }
+
+  @Test
+  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+    String other = url.substring(url.lastIndexOf('/') + 1) + "_trial";
+    sql("create table t as select 1 n; create database " + other);
+    copies.copy(url, "use " + other + "; select 2 n", into(url, "t", Mode.REPLACE));
+    assertThat(sql("select * from t; select * from " + other + ".t")).containsExactly("[1]", "[2]");
+  }
+
+  @Test
+  void queryAndDefaultsKeepTheZoneOfTheirSession() throws Exception {
+    String east = url + "?sessionVariables=time_zone='+02:00'";
+    sql("create table t (seen timestamp null, loaded datetime default current_timestamp)");
+    copies.copy(
+        MEMORY,
+        "select timestamptz '2026-06-01 12:00Z' + to_hours(range) seen from range(3)",
+        into(east, "t", Mode.APPEND));
+    assertThat(copies.sql(east, "select distinct abs(timestampdiff(hour, loaded, now())) from t"))
+        .containsExactly("[0]");
+    copies.export(
+        east, "select seen from t where seen > '2026-06-01 14:00' order by seen desc", "t.csv");
+    assertThat(dir.resolve("t.csv"))
+        .hasContent("seen\n\"2026-06-01T16:00:00+02:00\"\n\"2026-06-01T15:00:00+02:00\"");
+  }
+
+  @Test
+  void zeroDateStaysInMariaDbAndIsNamedElsewhere() throws Exception {
+    sql(
+        "set sql_mode = ''; create table s (born date); create table t (born date); insert into s values ('0000-00-00')");
+    copies.copy(url, "select * from s", into(url, "t", Mode.REPLACE));
+    assertThat(sql("select * from t")).containsExactly("[\"0000-00-00\"]");
+    copies.copy(MEMORY, "select current_date born", into("default", "t", Mode.REPLACE));
+    assertThatThrownBy(
+            () -> copies.copy(url, "select * from s", into("default", "t", Mode.REPLACE)))
+        .hasMessageContainingAll("row 1, column \"born\"", "\"0000-00-00\"");
+  }
+
+  @Test
+  void nullDoesNotBecomeTheCurrentTime() throws Exception {
+    sql("create table t (seen timestamp not null)");
+    assertThatThrownBy(() -> copy("select null::timestamptz seen", Mode.APPEND))
+        .hasMessageContaining("would become the current time");
   }
 }

@@ -1,6 +1,6 @@
 package dev.signalbox.copy.task;
 
-import dev.signalbox.copy.task.ColumnTypes.Type;
+import dev.signalbox.copy.task.ColumnTypes.TypeCase;
 import dev.signalbox.copy.task.Datum.Meaning;
 import dev.signalbox.sql.child.RealServers;
 import dev.signalbox.sql.child.TestDatabase;
@@ -21,6 +21,7 @@ import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** An empty database in a time zone, which tests reach through its own JDBC driver. */
 final class OwnDriver {
@@ -113,7 +114,7 @@ final class OwnDriver {
   }
 
   /** The columns {@code c0}, {@code c1} and so on, by {@code id}. Null stands for NULL. */
-  List<List<Datum>> read(String table, List<Type> types) throws SQLException {
+  List<List<Datum>> read(String table, List<TypeCase> types) throws SQLException {
     String query =
         IntStream.range(0, types.size())
             .mapToObj(i -> types.get(i).read().replace("#", "c" + i))
@@ -124,7 +125,7 @@ final class OwnDriver {
         ResultSet rows = ask.executeQuery(query)) {
       while (rows.next()) {
         List<Datum> row = new ArrayList<>();
-        for (Type type : types) {
+        for (TypeCase type : types) {
           row.add(datum(rows, row.size() + 1, type.meaning()));
         }
         all.add(row);
@@ -133,7 +134,7 @@ final class OwnDriver {
     return all;
   }
 
-  private Datum datum(ResultSet rows, int column, Meaning meaning) throws SQLException {
+  private @Nullable Datum datum(ResultSet rows, int column, Meaning meaning) throws SQLException {
     if (database != TestDatabase.SQLITE) {
       String text = rows.getString(column);
       return text == null ? null : new Datum(meaning, text);

@@ -4,7 +4,10 @@ import static dev.signalbox.copy.task.Copies.into;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -80,5 +83,54 @@ class PostgresCopyTest extends CopyContract {
     copies.copy(url, "table s", into("default", "s", Mode.REPLACE));
     copies.copy("default", "from s", into(url, "t", Mode.APPEND));
     assertThat(sql("table t")).isEqualTo(sql("table s"));
+  }
+
+  @Test
+  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+    sql(
+        "create schema trial; create table t as select 1 n; create table trial.t (n int); create table u (n int)");
+    copies.copy(url, "set search_path = trial; select 2 n", into(url, "t", Mode.REPLACE));
+    copies.copy(url, "set search_path = trial, public; select 3 n", into(url, "u", Mode.REPLACE));
+    copies.copy(url, "set search_path = trial; select 4.5 n", into(url, "fresh", Mode.REPLACE));
+    assertThat(sql("table public.t; table trial.t; table public.u; table trial.fresh"))
+        .containsExactly("[1]", "[2]", "[3]", "[4.5]");
+  }
+
+  @Test
+  void namesThatWouldBeCutAreRefused() {
+    String name = "é".repeat(32);
+    assertThatThrownBy(
+            () -> copies.copy(Copies.MEMORY, "select 1 n", into(url, name, Mode.REPLACE)))
+        .hasMessageContaining("63 bytes");
+    assertThatThrownBy(() -> copy("select 1 " + name, Mode.REPLACE))
+        .hasMessageContaining("63 bytes");
+  }
+
+  @Test
+  void sequencesAreAdvancedAndNeverSetBack() throws Exception {
+    sql(
+        "create sequence s start 90; create table t (a serial, b int generated always as identity, c int default nextval('s'))");
+    copies.copy(url, "select 1 a, 20 b, 30 c", into(url, "t", Mode.REPLACE));
+    assertThat(sql("insert into t default values returning *")).containsExactly("[2,21,90]");
+  }
+
+  @Test
+  void widenedTableKeepsItsGrants() throws Exception {
+    copy("select 1 n", Mode.REPLACE);
+    sql("grant select on t to public");
+    copies.copy(url, "select 3000000000 n", into(url, "t", Mode.REPLACE));
+    assertThat(sql("select n, has_table_privilege('public', 't', 'select') from t"))
+        .containsExactly("[3000000000,true]");
+  }
+
+  /** The test server is older than negative scales. */
+  @Test
+  void decimalWithANegativeScaleIsChecked() throws Exception {
+    TargetColumn hundreds =
+        new TargetColumn(
+            "n", "numeric(6,-2)", ColumnType.parse("numeric(6,-2)"), 0, "numeric(6,-2)", false);
+    assertThat(copies.fits(url, hundreds, new Value.Int(99_999_900))).isTrue();
+    assertThat(copies.fits(url, hundreds, new Value.Int(150))).isFalse();
+    assertThat(copies.fits(url, hundreds, new Value.Int(100_000_000))).isFalse();
   }
 }

@@ -1,32 +1,14 @@
 package dev.signalbox.copy.task;
 
-import static dev.signalbox.copy.task.Copies.into;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.copy.task.ColumnTypes.Type;
-import dev.signalbox.copy.task.Datum.Meaning;
-import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.copy.task.ColumnTypes.TypeCase;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
-import dev.signalbox.sql.database.RefusedException;
 import java.nio.file.Path;
-import java.sql.SQLException;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
-import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -43,19 +25,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1800)
 class TypeMatrixTest {
   private static final long SEED = Long.getLong("signalbox.seed", 72);
-  private static final Pattern REFUSAL =
-      Pattern.compile("row (\\d+), column \"c(\\d+)\" \\(.*?\\): \"");
 
   /** The values that a database cannot hold in any column of their kind. */
   private static final String IMPOSSIBLE =
       "(?is)(double|float) (nan|-?inf.*)|(local|instant) (-?infinity|-635\\d{8}.*|3165\\d{8}.*)|(local|time) .*\\.\\d{7,}|bytes .*";
 
   @TempDir Path dir;
-  private Copies copies;
-  private OwnDriver source;
-  private OwnDriver target;
-  private List<Type> types;
-  private final List<String> changed = new ArrayList<>();
 
   static Stream<Arguments> pairs() {
     return Stream.of(TestDatabase.values())
@@ -82,176 +57,26 @@ class TypeMatrixTest {
 
   private void check(TestDatabase from, TestDatabase to, boolean all) throws Exception {
     Random random = new Random(SEED);
-    try (Copies own = new Copies(dir)) {
-      copies = own;
-      source = new OwnDriver(from, dir, "Europe/Berlin");
-      target = new OwnDriver(to, dir, "America/New_York");
-      types = ColumnTypes.of(from, random);
-      fill();
-      List<Type> targets = ColumnTypes.of(to, random);
-      source.execute("insert into work select * from original");
+    try (Copies copies = new Copies(dir)) {
+      DatabasePair pair =
+          new DatabasePair(
+              copies,
+              new OwnDriver(from, dir, "Europe/Berlin"),
+              new OwnDriver(to, dir, "America/New_York"),
+              ColumnTypes.of(from, random));
+      List<TypeCase> targets = ColumnTypes.of(to, random);
       int round = (int) (SEED + from.ordinal() + to.ordinal());
       for (Mode mode : all ? List.of(Mode.values()) : List.of(Mode.values()[round % 3])) {
-        assertThat(copyIntoNewTable(mode, targets))
+        assertThat(pair.copyIntoNewTable(mode, targets))
             .as("refused by a new table")
             .allMatch(datum -> (datum.meaning() + " " + datum.text()).matches(IMPOSSIBLE));
       }
-      for (Type type : targets) {
+      for (TypeCase type : targets) {
         if (++round % TestDatabase.values().length == 0 || all) {
-          copyIntoColumnsOf(type, Mode.values()[round % 3]);
+          pair.copyIntoColumnsOf(type, Mode.values()[round % 3]);
         }
       }
-    }
-    assertThat(changed).as("-Dsignalbox.seed=%d", SEED).isEmpty();
-  }
-
-  private static String create(String table, List<Type> columns, String key) {
-    return IntStream.range(0, columns.size())
-        .mapToObj(i -> "c" + i + " " + columns.get(i).declaration())
-        .collect(
-            Collectors.joining(", ", "create table " + table + " (id integer" + key + ", ", ")"));
-  }
-
-  private void fill() throws SQLException {
-    int rows = types.stream().mapToInt(type -> type.values().size()).max().orElseThrow() + 1;
-    StringJoiner values = new StringJoiner(", ", "insert into original values ", "");
-    for (int row = 0; row < rows; row++) {
-      StringJoiner tuple = new StringJoiner(", ", "(", ")").add(Integer.toString(row + 1));
-      for (Type type : types) {
-        tuple.add(row < type.values().size() ? type.values().get(row) : "null");
-      }
-      values.add(tuple.toString());
-    }
-    source.execute(create("original", types, ""), values.toString(), create("work", types, ""));
-  }
-
-  /** MariaDB sends only six digits of a FLOAT, so a copy asks for this cast. */
-  private String query() {
-    return IntStream.range(0, types.size())
-        .mapToObj(
-            i ->
-                (source.database == TestDatabase.MARIADB && types.get(i).meaning() == Meaning.FLOAT)
-                    ? "cast(c%d as double) c%1$d".formatted(i)
-                    : "c" + i)
-        .collect(Collectors.joining(", ", "select id, ", " from work order by id"));
-  }
-
-  private List<Datum> copyIntoNewTable(Mode mode, List<Type> known) throws Exception {
-    List<List<Datum>> all = source.read("original", types);
-    String table = "new_" + mode.name().toLowerCase(Locale.ROOT);
-    List<Datum> refused = new ArrayList<>();
-    for (int[] cell : copyWithoutRefusedCells(table, mode, true)) {
-      refused.add(all.get(cell[0] - 1).get(cell[1]));
-    }
-    compare(table, target.declarations(table).stream().map(name -> reader(name, known)).toList());
-    return refused;
-  }
-
-  /** How to read a column that a copy has declared. */
-  private static Type reader(String declaration, List<Type> known) {
-    String base =
-        declaration
-            .replaceFirst("(?s)^(struct|map)\\(.*|^.*\\[\\]$", "integer[]")
-            .replaceFirst("^time(stamp)? with time zone", "time$1tz")
-            .replaceFirst(" without time zone|\\(.*", "")
-            .replaceFirst("^long|^character varying", "");
-    return Stream.of(
-            base,
-            base.replace("timestamp", "datetime")
-                .replace("bigint", "integer")
-                .replace("double", "real"),
-            "text")
-        .flatMap(
-            name ->
-                known.stream()
-                    .filter(type -> type.declaration().matches(Pattern.quote(name) + "([ (].*)?")))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private void copyIntoColumnsOf(Type type, Mode mode) throws Exception {
-    List<Type> columns = Collections.nCopies(types.size(), type);
-    source.execute("delete from work", "insert into work select * from original");
-    target.execute("drop table if exists t", create("t", columns, " primary key"));
-    Map<Integer, Set<Integer>> unfit = copies.unfitCells(source.url, query(), target.url, "t");
-    clear(unfit);
-    if (mode != Mode.APPEND) {
-      target.execute("insert into t (id) values (1)");
-    }
-    Set<Integer> refused = new HashSet<>(unfit.keySet());
-    copyWithoutRefusedCells("t", mode, false).forEach(cell -> refused.add(cell[1]));
-    compare("t", columns);
-    if (source.database == target.database) {
-      assertThat(refused.stream().map(column -> types.get(column).declaration()))
-          .as("refused by its own type")
-          .doesNotContain(type.declaration());
-    }
-  }
-
-  private void clear(Map<Integer, Set<Integer>> rowsByColumn) throws SQLException {
-    source.execute(
-        rowsByColumn.entrySet().stream()
-            .map(
-                each ->
-                    "update work set c%d = null where id in (%s)"
-                        .formatted(
-                            each.getKey(), each.getValue().toString().replaceAll("[\\[\\]]", "")))
-            .toArray(String[]::new));
-  }
-
-  /** Each refusal must name a row, a column and a value. Returns those cells. */
-  private List<int[]> copyWithoutRefusedCells(String table, Mode mode, boolean create)
-      throws Exception {
-    List<int[]> refused = new ArrayList<>();
-    CopySpec spec =
-        mode == Mode.MERGE ? into(target.url, table, mode, "id") : into(target.url, table, mode);
-    while (true) {
-      try {
-        copies.copy(source.url, query(), spec);
-        return refused;
-      } catch (RefusedException e) {
-        Matcher place = REFUSAL.matcher(e.getMessage());
-        assertThat(place.find()).as(e.getMessage()).isTrue();
-        int[] cell = {Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2))};
-        assertThat(refused).as(e.getMessage()).doesNotContain(cell);
-        refused.add(cell);
-        // The database itself has rejected it, as it would most values of this column.
-        boolean column = !create && e.getMessage().matches("(?s).*(is rejected|not a value of).*");
-        source.execute(
-            "update work set c%d = null where id %s %d"
-                .formatted(cell[1], column ? ">=" : "=", cell[0]));
-      }
-    }
-  }
-
-  private void compare(String table, List<Type> columns) throws SQLException {
-    List<List<Datum>> sent = source.read("work", types);
-    List<List<Datum>> stored = target.read(table, columns);
-    assertThat(stored).hasSameSizeAs(sent);
-    Datum.Zones zones =
-        new Datum.Zones(
-            source.database == TestDatabase.MARIADB ? source.zone : ZoneOffset.UTC, target.zone);
-    for (int row = 0; row < sent.size(); row++) {
-      for (int column = 0; column < types.size(); column++) {
-        Datum before = sent.get(row).get(column);
-        if (before != null
-            && before.meaning() == Meaning.FLOAT
-            && source.database == TestDatabase.MARIADB) {
-          before = new Datum(Meaning.DOUBLE, before.text());
-        }
-        Datum after = stored.get(row).get(column);
-        if (!Objects.equals(before, after)
-            && (before == null || after == null || !before.isStoredAs(after, zones))) {
-          changed.add(
-              "%s %s is %s in %s %s"
-                  .formatted(
-                      types.get(column).declaration(),
-                      before,
-                      after,
-                      table,
-                      columns.get(column).declaration()));
-        }
-      }
+      assertThat(pair.changed).as("-Dsignalbox.seed=%d", SEED).isEmpty();
     }
   }
 }

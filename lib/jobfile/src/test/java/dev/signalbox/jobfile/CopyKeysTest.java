@@ -33,6 +33,12 @@ class CopyKeysTest {
     {load: ../a.csv, into: {artifact: a.csv}}              | relative path
     {sql: x, into: {artifact: a.json}}                     | .parquet or .csv
     {sql: x, into: {artifact: a.csv, mode: append}}        | cannot be used with "artifact"
+    {load: a.txt, into: {artifact: a.csv}}                 | .xlsx or .parquet
+    {load: {decimal: ','}, into: {artifact: a.csv}}        | the required key "file"
+    {load: {file: a.csv, sheet: s}, into: {artifact: b.csv}}           | does not apply
+    {load: {file: a.csv, encoding: ansi9}, into: {artifact: b.csv}}    | such as windows-1252
+    {load: {file: a.csv, date-format: DD.MM}, into: {artifact: b.csv}} | a year, a month and a day
+    {load: {file: a.csv, types: {n: serial}}, into: {artifact: b.csv}} | must map column names
     {sql: x, into: {}}                                     | needs a "table"
     {load: a.csv, into: {datasource: d}}                   | needs a "table"
     {sql: x, into: {datasource: d, mode: replace}}         | needs a "table"
@@ -50,6 +56,7 @@ class CopyKeysTest {
   @ValueSource(
       strings = {
         "{sql: x, into: {artifact: a.csv}}",
+        "{load: {file: a.tsv.gz, delimiter: tab, encoding: latin1, decimal: ',', date-format: '%d.%m.%Y', skip: 0, names: [a, 1], types: {a: 'decimal(9,2)'}}, into: {artifact: a.csv}}",
         "{sql: x, datasource: s, into: {datasource: default, table: t, mode: replace}}",
         "{load: a.csv, datasource: w, into: {table: t, mode: merge, keys: [a, b], atomic: false}}"
       })

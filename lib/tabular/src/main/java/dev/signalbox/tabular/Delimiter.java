@@ -24,11 +24,13 @@ record Delimiter(char character, boolean quotes, int skip) {
   /**
    * How well a delimiter explains the sample.
    *
-   * @param header the index of the first record with several fields
+   * @param header the line of the first record with several fields
    * @param regular whether all later records have the header's width
+   * @param first whether no record precedes the header
    * @param split the number of records with several fields
    */
-  private record Fit(Delimiter delimiter, boolean regular, int header, int width, long split) {}
+  private record Fit(
+      Delimiter delimiter, boolean regular, long header, int width, long split, boolean first) {}
 
   /** Chooses the delimiter under which all records of the sample have the width of the header. */
   static Delimiter find(TextFile file, FileFormat format, char usual) throws IOException {
@@ -51,7 +53,7 @@ record Delimiter(char character, boolean quotes, int skip) {
     List<Fit> regular =
         fits.stream()
             .filter(Fit::regular)
-            .sorted(Comparator.comparingInt(Fit::header).thenComparingInt(fit -> -fit.width))
+            .sorted(Comparator.comparingLong(Fit::header).thenComparingInt(fit -> -fit.width))
             .toList();
     return regular.isEmpty()
         ? closest(fits, file).orElse(new Delimiter(usual, true, skip))
@@ -79,9 +81,9 @@ record Delimiter(char character, boolean quotes, int skip) {
   private static Optional<Delimiter> closest(List<Fit> fits, TextFile file) {
     long lines = file.sample().lines().filter(line -> !line.isBlank()).count();
     return fits.stream()
-        .filter(fit -> fit.header == 0 || 2 * fit.split >= lines)
+        .filter(fit -> fit.first || 2 * fit.split >= lines)
         .filter(fit -> fit.split > 0)
-        .max(Comparator.comparing((Fit fit) -> fit.header == 0).thenComparingLong(Fit::split))
+        .max(Comparator.comparing(Fit::first).thenComparingLong(Fit::split))
         .map(Fit::delimiter);
   }
 
@@ -108,7 +110,7 @@ record Delimiter(char character, boolean quotes, int skip) {
     int width = header < lines.size() ? lines.get(header).width() : 0;
     if (width == 0 && !lines.isEmpty() && lines.stream().allMatch(line -> line.size() > 1)) {
       // One column, and an empty one after it.
-      return new Fit(this, parsed, 0, 1, lines.size());
+      return new Fit(this, parsed, lines.getFirst().number(), 1, lines.size(), true);
     }
     boolean regular =
         parsed
@@ -116,8 +118,9 @@ record Delimiter(char character, boolean quotes, int skip) {
             && lines.stream()
                 .skip(header)
                 .allMatch(line -> line.size() >= width && line.width() <= width);
-    return new Fit(
-        this, regular, header, width, lines.stream().filter(line -> line.size() > 1).count());
+    long split = lines.stream().filter(line -> line.size() > 1).count();
+    long number = header < lines.size() ? lines.get(header).number() : Long.MAX_VALUE;
+    return new Fit(this, regular, number, width, split, header == 0);
   }
 
   Lines open(Reader text) throws IOException {

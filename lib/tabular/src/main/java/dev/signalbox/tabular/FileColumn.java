@@ -141,12 +141,12 @@ public final class FileColumn {
       case JSON -> new Value.Text(Kind.JSON, text);
       case PLAIN, QUOTED, STRING -> {
         Value date = style.dates.read(text);
-        yield (date != null || !style.mayBeNumber(text, form)) ? date : scalar(text, form);
+        yield (date != null || !style.mayBeNumber(text, form)) ? date : scalar(text);
       }
     };
   }
 
-  private @Nullable Value scalar(String text, Form form) {
+  private @Nullable Value scalar(String text) {
     int separator = NumberText.simpleSeparator(text, decimal);
     if (separator == text.length() || (separator >= 0 && decimal == '.')) {
       return number(text);
@@ -175,11 +175,9 @@ public final class FileColumn {
   }
 
   private static @Nullable Value word(String text) {
-    return switch (text) {
-      case "true", "True", "TRUE", "false", "False", "FALSE" ->
-          new Value.Bool(Boolean.parseBoolean(text));
-      default -> NumberText.notFinite(text).map(Value.Real::new).orElse(null);
-    };
+    return (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"))
+        ? new Value.Bool(Boolean.parseBoolean(text))
+        : NumberText.notFinite(text).map(Value.Real::new).orElse(null);
   }
 
   /** The first number that has only one reading settles the decimal separator. */

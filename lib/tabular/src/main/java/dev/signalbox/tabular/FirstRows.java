@@ -74,6 +74,8 @@ public final class FirstRows {
   }
 
   /**
+   * Previews a file of any format.
+   *
    * @param complete whether the source has all rows of the file, so that they can be counted
    */
   public static TableSample of(Source source, boolean complete) throws IOException {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** One random table, and one of the ways in which people and programs would save it. */
 final class Spelling {
@@ -82,7 +83,7 @@ final class Spelling {
     return choices[random.nextInt(choices.length)];
   }
 
-  private Object value(TypeId type, int bound, int scale) {
+  private @Nullable Object value(TypeId type, int bound, int scale) {
     if (type != TypeId.VARCHAR && random.nextInt(8) == 0) {
       return null;
     }
@@ -121,7 +122,7 @@ final class Spelling {
     text.append(trailingDelimiter ? String.valueOf(delimiter) : "").append(newline);
   }
 
-  private String field(Object value) {
+  private String field(@Nullable Object value) {
     String text =
         switch (value) {
           case null -> "";

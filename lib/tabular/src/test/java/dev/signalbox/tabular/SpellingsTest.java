@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -106,7 +107,7 @@ class SpellingsTest {
     return rows;
   }
 
-  private static Object plain(Value value) {
+  private static @Nullable Object plain(Value value) {
     return switch (value) {
       case Value.Null _ -> null;
       case Value.Int(long number) -> BigDecimal.valueOf(number).stripTrailingZeros();

@@ -130,13 +130,14 @@ public final class Cancellation {
       program.interrupt(); // It may be waiting for its turn at the database.
       return;
     }
-    for (Running statement : running) {
-      try {
-        statement.cancel();
-      } catch (SQLException e) {
-        // It has just ended by itself; the program sees `cancelled` before the next one.
-        continue;
-      }
+    running.forEach(Cancellation::cancelIfRunning);
+  }
+
+  private static void cancelIfRunning(Running statement) {
+    try {
+      statement.cancel();
+    } catch (SQLException e) {
+      // It has just ended by itself; the program sees `cancelled` before the next one.
     }
   }
 }

@@ -48,6 +48,22 @@ class CopyTest {
     return cli.succeeds("sql", "--datasource", source, "--output", "csv", "-e", query);
   }
 
+  @Test
+  void keysOfALoadReachEachItemOfItsLoop() throws Exception {
+    Files.writeString(temp.resolve("north.csv"), "n\n12.000\n");
+    Files.writeString(
+        temp.resolve("stock.yaml"),
+        """
+    tasks:
+      stock:
+        for-each: [north]
+        load: {file: "${each}.csv", decimal: ","}
+        into: {table: stock, mode: replace}
+    """);
+    cli.succeeds("run", "stock.yaml");
+    assertThat(rows("default", "from stock").lines()).containsExactly("n", "12000");
+  }
+
   /** The missing artifact fails each attempt after its commit. */
   @Test
   void committedAppendIsNotRepeatedByAttemptsOrRetries() throws Exception {
