@@ -95,13 +95,18 @@ public final class FileRows implements RowSource {
   }
 
   @Override
+  public boolean hasGuessedHeader() {
+    return file.hasGuessedHeader();
+  }
+
+  @Override
   public String place(long row) {
     return "line " + file.line();
   }
 
   @Override
   public String advice() {
-    return "Correct the file, change the table, or set the column's type with \"types\" in \"load\"";
+    return "Correct the file, or change the table's column. \"types\" in \"load\" sets the type in a table that is created or replaced";
   }
 
   /** Lines for the log about how the file was read. */

@@ -17,16 +17,20 @@ import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.dhatim.fastexcel.reader.Cell;
+import org.dhatim.fastexcel.reader.CellRangeAddress;
 import org.dhatim.fastexcel.reader.CellType;
 import org.dhatim.fastexcel.reader.ExcelReaderException;
 import org.dhatim.fastexcel.reader.ReadableWorkbook;
@@ -47,7 +51,15 @@ final class Workbook implements Lines {
   private static final Pattern LITERALS =
       Pattern.compile("(?i)\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]|general");
 
+  /** How a workbook stores the characters that XML lacks. */
+  private static final Pattern ESCAPE = Pattern.compile("_x(\\p{XDigit}{4})_");
+
   private final ReadableWorkbook book;
+  private final SheetSettings settings;
+
+  /** The merged cells that reach the current row. */
+  private final Map<CellRangeAddress, Field> spanning = new LinkedHashMap<>();
+
   private final Iterator<Row> rows;
   private final int skip;
   private final Map<String, Shown> formats = new HashMap<>();
@@ -61,33 +73,56 @@ final class Workbook implements Lines {
     TIME
   }
 
-  private Workbook(ReadableWorkbook book, FileFormat format) throws IOException {
+  private Workbook(ReadableWorkbook book, Sheet sheet, int skip, SheetSettings settings)
+      throws IOException {
     this.book = book;
-    this.rows = sheet(format).openStream().iterator();
-    this.skip = format.skip();
+    this.rows = sheet.openStream().iterator();
+    this.skip = skip;
+    this.settings = settings;
   }
 
-  static FileLayout layout(Path file, FileFormat format) {
-    return FileLayout.ofSheet(() -> open(file, format));
+  static FileLayout layout(Path file, FileFormat format) throws IOException {
+    int index;
+    SheetSettings settings;
+    try (ReadableWorkbook book = open(file)) {
+      Sheet sheet = sheet(book, format);
+      index = sheet.getIndex();
+      settings = SheetSettings.read(file, sheet.getId());
+    } catch (ExcelReaderException | IllegalStateException e) {
+      throw unreadable(e);
+    }
+    return FileLayout.ofSheet(
+        () -> {
+          ReadableWorkbook book = open(file);
+          try {
+            return new Workbook(book, book.getSheet(index).orElseThrow(), format.skip(), settings);
+          } catch (IOException | RuntimeException e) {
+            book.close();
+            throw e;
+          }
+        },
+        settings.merged().isEmpty()
+            ? List.of()
+            : List.of("Cells that are merged across rows give their value to each of these rows."));
   }
 
-  private static Workbook open(Path file, FileFormat format) throws IOException {
-    ReadableWorkbook book;
+  private static ReadableWorkbook open(Path file) {
     try {
-      book = new ReadableWorkbook(file.toFile(), new ReadingOptions(true, false));
+      return new ReadableWorkbook(file.toFile(), new ReadingOptions(true, false));
     } catch (IOException | ExcelReaderException | NullPointerException e) {
       throw new TableFileException(
           "the file is not an .xlsx workbook, or it is damaged or protected by a password");
     }
-    try {
-      return new Workbook(book, format);
-    } catch (IOException | RuntimeException e) {
-      book.close();
-      throw e;
-    }
   }
 
-  private Sheet sheet(FileFormat format) throws IOException {
+  private static TableFileException unreadable(RuntimeException e) {
+    return new TableFileException(
+        String.valueOf(e.getMessage()).endsWith("cell type : d")
+            ? "the workbook stores dates in ISO 8601, as Strict Open XML does; save it as an ordinary .xlsx workbook"
+            : "the sheet is damaged: " + e.getMessage());
+  }
+
+  private static Sheet sheet(ReadableWorkbook book, FileFormat format) throws IOException {
     List<Sheet> filled = new ArrayList<>();
     for (Sheet each : book.getSheets().toList()) {
       if (each.getName().equalsIgnoreCase(format.sheet())) {
@@ -119,47 +154,65 @@ final class Workbook implements Lines {
     try {
       while (rows.hasNext()) {
         Row row = rows.next();
+        Line line = line(row);
         if (row.getRowNum() > skip) {
-          return line(row);
+          return line;
         }
       }
       return null;
-    } catch (ExcelReaderException e) {
-      throw new TableFileException("the sheet is damaged: " + e.getMessage());
+    } catch (ExcelReaderException | IllegalStateException e) {
+      throw unreadable(e);
     }
   }
 
   private Line line(Row row) {
-    String[] texts = new String[row.getCellCount()];
-    Form[] forms = new Form[texts.length];
-    for (int at = 0; at < texts.length; at++) {
-      Field field = row.getOptionalCell(at).map(this::field).orElse(Field.EMPTY);
-      texts[at] = field.text;
-      forms[at] = field.form;
+    spanning.keySet().removeIf(range -> range.getLastRow() + 1 < row.getRowNum());
+    for (CellRangeAddress range : settings.merged().getOrDefault(row.getRowNum(), List.of())) {
+      spanning.put(range, field(row, range.getFirstColumn()));
     }
-    return new Line(row.getRowNum(), texts, forms);
+    int width =
+        spanning.keySet().stream().mapToInt(range -> range.getFirstColumn() + 1).max().orElse(0);
+    Field[] fields = new Field[Math.max(width, row.getCellCount())];
+    Arrays.setAll(fields, at -> field(row, at));
+    spanning.forEach((range, field) -> fields[range.getFirstColumn()] = field);
+    return new Line(
+        row.getRowNum(),
+        Stream.of(fields).map(Field::text).toArray(String[]::new),
+        Stream.of(fields).map(Field::form).toArray(Form[]::new));
+  }
+
+  private Field field(Row row, int column) {
+    return row.getOptionalCell(column).map(this::valueOf).orElse(Field.EMPTY);
   }
 
   private record Field(String text, Form form) {
     static final Field EMPTY = new Field("", Form.NULL);
   }
 
-  private Field field(Cell cell) {
+  private Field valueOf(Cell cell) {
     Object value = cell.getValue();
     String raw = Objects.requireNonNullElse(cell.getRawValue(), "");
     boolean formula = cell.getType() == CellType.FORMULA;
     if (cell.getType() == CellType.ERROR || (formula && raw.matches("#[A-Z/0]+[!?]?"))) {
       return new Field(raw, Form.ERROR);
     }
-    if (formula && value == null) {
+    if (formula && (value == null || (settings.uncalculated() && raw.equals("0")))) {
       return new Field("=" + cell.getFormula(), Form.ERROR);
     }
     return switch (value) {
       case null -> Field.EMPTY;
       case Boolean truth -> new Field(truth.toString(), Form.BOOLEAN);
       case BigDecimal number -> number(number, cell);
-      default -> new Field(value.toString(), value.equals("") ? Form.NULL : Form.STRING);
+      default -> new Field(unescaped(value.toString()), value.equals("") ? Form.NULL : Form.STRING);
     };
+  }
+
+  private static String unescaped(String text) {
+    return ESCAPE
+        .matcher(text)
+        .replaceAll(
+            code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 16))));
   }
 
   private Field number(BigDecimal number, Cell cell) {

@@ -6,18 +6,30 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Updates and adds rows by their keys. Unlike an upsert, it needs no unique index. */
 final class Merge {
-  /** A timestamp in SQLite, without the differences between its usual spellings. */
-  private static final String SPELLING =
-      "rtrim(rtrim(replace(#, 'T', ' ') || iif(instr(#, '.'), '', '.'), '0'), '.')";
+  /** What follows the seconds of a timestamp in SQLite, without the fraction. */
+  private static final String OFFSET = "ltrim(substr(#, 20), '.0123456789')";
+
+  /** The same for all usual spellings of one time. SQLite's own functions round the fraction. */
+  private static final String TIME =
+      "coalesce(datetime(substr(#, 1, 19) || %1$s) || rtrim(rtrim(replace(substr(#, 20), %1$s, ''), '0'), '.'), #)"
+          .formatted(OFFSET);
+
+  private static final String UUID = "lower(replace(#, '-', ''))";
 
   private final Session session;
   private final String table;
@@ -26,7 +38,19 @@ final class Merge {
   private final List<String> keys;
   private final List<String> others;
 
-  Merge(Session session, TableName target, TableName staged, List<String> columns, CopySpec spec) {
+  /** SQLite compares spellings, so it has an expression that is the same for all, by key. */
+  private final Map<String, String> normalForms = new LinkedHashMap<>();
+
+  /**
+   * @param types for each column, its types in the source and in the table
+   */
+  Merge(
+      Session session,
+      TableName target,
+      TableName staged,
+      Map<String, List<TypeId>> types,
+      CopySpec spec) {
+    Set<String> columns = types.keySet();
     this.session = session;
     this.table = session.quote(target);
     this.staged = staged;
@@ -34,22 +58,26 @@ final class Merge {
     Predicate<String> isKey = name -> spec.keys().stream().anyMatch(name::equalsIgnoreCase);
     this.keys = columns.stream().filter(isKey).toList();
     this.others = columns.stream().filter(isKey.negate()).toList();
+    for (String key : session.product() == Product.SQLITE ? keys : List.<String>of()) {
+      List<TypeId> both = types.getOrDefault(key, List.of());
+      if (both.contains(TypeId.TIMESTAMP) || both.contains(TypeId.TIMESTAMPTZ)) {
+        normalForms.put(key, TIME);
+      } else if (both.contains(TypeId.UUID)) {
+        normalForms.put(key, UUID);
+      }
+    }
   }
 
   /**
    * Updates the rows that exist, and returns the clauses that select the others from the staged
-   * table, whose alias is {@code s}.
-   *
-   * @param timestamps the columns that hold timestamps
+   * table, whose alias is {@code s}. Empty if there are known to be none.
    */
-  String update(List<String> timestamps) throws SQLException, IOException {
+  Optional<String> update() throws SQLException, IOException {
     if (session.product() == Product.POSTGRES) {
       session.execute("analyze " + rows);
     }
-    for (String key : keys) {
-      if (session.product() == Product.SQLITE && timestamps.contains(key)) {
-        respell(session.quote(key));
-      }
+    for (String key : normalForms.keySet()) {
+      respell(key);
     }
     requireDistinctKeys();
     String matches = each(keys, "t.# = s.#", " and ");
@@ -61,46 +89,42 @@ final class Merge {
               : "update %s as t set %s from %s s where %s"
                   .formatted(table, each(others, "# = s.#", ", "), rows, matches));
     }
-    return " left join %s t on %s where t.%s is null"
-        .formatted(table, matches, session.quote(keys.getFirst()));
+    String clauses =
+        " left join %s t on %s where t.%s is null"
+            .formatted(table, matches, session.quote(keys.getFirst()));
+    // MySQL refuses an INSERT without a required column, even one of no rows.
+    boolean needless =
+        session.product() == Product.MYSQL
+            && session
+                .string("select exists (select 1 from " + rows + " s" + clauses + ")")
+                .equals("0");
+    return needless ? Optional.empty() : Optional.of(clauses);
   }
 
-  /** SQLite compares spellings, so a key that the table lacks takes that of the same time there. */
+  private String normal(String alias, String key) {
+    return normalForms.getOrDefault(key, "#").replace("#", alias + session.quote(key));
+  }
+
+  /** A key that the table lacks takes the spelling of the same value there. */
   private void respell(String key) throws SQLException {
     String index = session.quote(staged.sibling("_signalbox_spelling"));
     session.execute(
         "create index %s on %s (%s)"
-            .formatted(index, session.quote(staged.table()), SPELLING.replace("#", key)));
+            .formatted(index, session.quote(staged.table()), normal("", key)));
+    String same =
+        keys.stream()
+            .map(each -> normal("t.", each) + " = " + normal("s.", each))
+            .collect(Collectors.joining(" and "));
     session.execute(
         """
         update %1$s as s set %3$s = found.k from (
-          select s.rowid r, min(iif(%6$s, t.%3$s, null)) k from %2$s t cross join %1$s s on %4$s = %5$s
+          select s.rowid r, min(t.%3$s) k from %2$s t cross join %1$s s on %4$s
           where typeof(t.%3$s) = 'text' and typeof(s.%3$s) = 'text'
-          group by s.rowid having not max(t.%3$s = s.%3$s and %6$s) and max(%6$s)
+          group by s.rowid having not max(t.%3$s = s.%3$s)
         ) found where s.rowid = found.r
         """
-            .formatted(
-                rows,
-                table,
-                key,
-                SPELLING.replace("#", "s." + key),
-                SPELLING.replace("#", "t." + key),
-                sameOtherKeys(key)));
+            .formatted(rows, table, session.quote(key), same));
     session.execute("drop index " + index);
-  }
-
-  private String sameOtherKeys(String key) {
-    List<String> rest = keys.stream().filter(each -> !session.quote(each).equals(key)).toList();
-    return rest.isEmpty()
-        ? "1"
-        : each(
-            rest,
-            "(t.# = s.# or "
-                + SPELLING.replace("#", "t.#")
-                + " = "
-                + SPELLING.replace("#", "s.#")
-                + ")",
-            " and ");
   }
 
   private void requireDistinctKeys() throws SQLException, IOException {
@@ -112,14 +136,21 @@ final class Merge {
                 .formatted(names, table, rows)
             : rows;
     session.query(
-        "select %1$s from %2$s group by %1$s having count(*) > 1 or %3$s limit 1"
-            .formatted(names, source, each(keys, "# is null", " or ")),
+        "select %s from %s group by %s having count(*) > 1 or %s limit 1"
+            .formatted(
+                names,
+                source,
+                keys.stream().map(key -> normal("", key)).collect(Collectors.joining(", ")),
+                each(keys, "# is null", " or ")),
         bad -> {
           if (bad.next()) {
+            List<Value> key = bad.values();
             throw CopyErrors.invalid(
                 "the key "
-                    + JsonText.TRUSTING.of(new Value.Array(bad.values()))
-                    + " has a NULL, or occurs twice in the result");
+                    + JsonText.TRUSTING.of(new Value.Array(key))
+                    + (key.contains(Value.Null.NULL)
+                        ? " has a NULL"
+                        : " occurs twice in the result"));
           }
           return 0;
         });

@@ -17,6 +17,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.TypeId;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +44,9 @@ final class Planner {
   /** Whether a staging table can take the old one's place without a loss. */
   private final boolean swappable;
 
+  /** The text columns that an earlier file has left without a value, and so without a type. */
+  private final Set<String> untyped = new HashSet<>();
+
   /** The target must be locked against other copies. */
   Planner(Session session, CopySpec spec, TableName target) throws SQLException {
     this.session = session;
@@ -59,10 +63,30 @@ final class Planner {
                 : (product == Product.MYSQL
                     && old.marked()
                     && !ExistingTable.hasLinksInMySql(session, target)));
+    if (old != null && old.marked() && old.plain() && spec.loads()) {
+      for (TargetColumn column : old.columns()) {
+        if (column.type().id() == TypeId.VARCHAR && !hasValues(column)) {
+          untyped.add(column.name());
+        }
+      }
+    }
+  }
+
+  private boolean hasValues(TargetColumn column) throws SQLException {
+    return !session
+        .string(
+            "select count(*) from (select 1 x from %s where %s is not null limit 1) one"
+                .formatted(session.quote(target), session.quote(column.name())))
+        .equals("0");
   }
 
   boolean exists() {
     return exists;
+  }
+
+  boolean replacesAllColumns(List<SourceColumn> result) {
+    ExistingTable table = old;
+    return table != null && result.stream().allMatch(each -> column(table, each).isEmpty());
   }
 
   /** The columns of a table that may be changed if values do not fit them; otherwise empty. */
@@ -172,7 +196,8 @@ final class Planner {
 
   /** Whether the result has a type where the table has text, or the other way round. */
   private boolean crossesText(SourceColumn source, TargetColumn column) {
-    return source.evidence() == Evidence.DECLARED
+    return (source.evidence() == Evidence.DECLARED
+            || (source.evidence() == Evidence.GUESSED && untyped.contains(column.name())))
         && column.type().id() != TypeId.OTHER
         && TEXT.matcher(source.declare(session, false)).matches()
             != (column.type().id() == TypeId.VARCHAR || column.type().id() == TypeId.JSON);

@@ -103,15 +103,30 @@ public final class PostgresPipe {
   }
 
   private static SourceColumn describe(Column column) {
-    String type = plain(column.type());
-    return new SourceColumn(
-        column.name(),
-        type,
-        column.logicalType(),
-        SourceColumn.Origin.ORDINARY,
-        SourceColumn.Evidence.DECLARED,
-        PORTABLE.matcher(type).matches() ? type : "",
-        "");
+    return withOwnType(
+        new SourceColumn(
+            column.name(),
+            plain(column.type()),
+            column.logicalType(),
+            SourceColumn.Origin.ORDINARY,
+            SourceColumn.Evidence.DECLARED,
+            "",
+            ""));
+  }
+
+  /** A column that keeps its type in a new table, if every PostgreSQL database has that type. */
+  public static SourceColumn withOwnType(SourceColumn column) {
+    String type = plain(column.typeName());
+    return PORTABLE.matcher(type).matches()
+        ? new SourceColumn(
+            column.name(),
+            type,
+            column.type(),
+            column.origin(),
+            column.evidence(),
+            type,
+            column.doubt())
+        : column;
   }
 
   /** Empty if it fails as a subquery. Running it alone then reports the error at its place. */

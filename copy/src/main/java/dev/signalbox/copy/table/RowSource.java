@@ -44,6 +44,11 @@ public interface RowSource {
    */
   void read(List<TypeId> targets, boolean again, Sink sink) throws SQLException, IOException;
 
+  /** Whether the column names could be a title or a row of data. */
+  default boolean hasGuessedHeader() {
+    return false;
+  }
+
   /** Where a row is, for a message. */
   default String place(long row) {
     return "row " + row;

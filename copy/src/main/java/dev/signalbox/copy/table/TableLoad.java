@@ -22,10 +22,11 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * Replaces, extends or merges a table in one transaction, on a connection of its own: {@link
@@ -137,6 +138,10 @@ public final class TableLoad implements AutoCloseable {
   private List<SourceColumn> columnsOf(RowSource rows, Planner planner) {
     boolean grows = spec.mode() != Mode.REPLACE;
     sources = rows.columns(session.product(), grows);
+    if (rows.hasGuessedHeader() && planner.replacesAllColumns(sources)) {
+      throw CopyErrors.invalid(
+          "the file's first line names none of the table's columns. If it is not the header, set \"skip\" or \"names\" in \"load\". If it is, set \"skip: 0\"");
+    }
     for (SourceColumn column : sources) {
       // A guess would decide the type of all later rows.
       if (grows
@@ -180,7 +185,7 @@ public final class TableLoad implements AutoCloseable {
         plan.statements().stream().filter(sql -> mysql && sql.startsWith("delete ")).toList();
     for (String statement : plan.statements()) {
       if (!deletes.contains(statement)) {
-        session.execute(statement);
+        executePlanned(statement);
       }
     }
     table = route == Route.SWAP ? Replacement.staging(target) : target;
@@ -201,6 +206,22 @@ public final class TableLoad implements AutoCloseable {
       session.execute(statement);
     }
     return conversion;
+  }
+
+  private void executePlanned(String statement) throws SQLException {
+    try {
+      session.execute(statement);
+    } catch (SQLException e) {
+      session.checkCancelled();
+      if (!statement.startsWith("alter table ")) {
+        throw e;
+      }
+      throw CopyErrors.failed(
+          "the rows need \"%s\", which failed: %s. Change the table, or drop it"
+              .formatted(
+                  statement.replace(" using null", ""),
+                  session.database().failure(e, "").withState()));
+    }
   }
 
   private void requireNames() {
@@ -281,8 +302,13 @@ public final class TableLoad implements AutoCloseable {
     if (route == Route.REFILL) {
       session.execute("truncate " + session.quote(target));
     }
-    if (!destination.equals(table)) {
-      insertStaged(route == Route.MERGE ? merge() : "");
+    if (route == Route.MERGE) {
+      Optional<String> others = merge();
+      if (others.isPresent()) {
+        insertStaged(others.get());
+      }
+    } else if (!destination.equals(table)) {
+      insertStaged("");
     }
     if (existed) {
       notes.addAll(new Sequences(session, table).advance(columns));
@@ -304,17 +330,14 @@ public final class TableLoad implements AutoCloseable {
     return outputs;
   }
 
-  private String merge() throws SQLException, IOException {
-    List<String> names = TargetColumn.names(columns);
-    List<String> timestamps =
-        IntStream.range(0, names.size())
-            .filter(
-                i ->
-                    SqlTypes.family(sources.get(i).type().id()) == TypeId.TIMESTAMP
-                        || columns.get(i).type().id() == TypeId.TIMESTAMP)
-            .mapToObj(names::get)
-            .toList();
-    return new Merge(session, target, destination, names, spec).update(timestamps);
+  private Optional<String> merge() throws SQLException, IOException {
+    Map<String, List<TypeId>> types = new LinkedHashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      types.put(
+          columns.get(i).name(),
+          List.of(SqlTypes.family(sources.get(i).type().id()), columns.get(i).type().id()));
+    }
+    return new Merge(session, target, destination, types, spec).update();
   }
 
   private void insertStaged(String clauses) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.signalbox.copy.task;
 
+import dev.signalbox.copy.db.Catalog;
 import dev.signalbox.copy.db.CopyErrors;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
@@ -18,6 +19,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.FileKind;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.Frame.Column;
@@ -274,8 +276,16 @@ public final class CopyTask implements Copy {
               + " does not exist. Add it to \"assets\", or to the \"artifacts\" of a task in \"needs\"");
     }
     FileKind kind = FileKind.of(spec.load()).orElseThrow();
+    FileFormat format = context.order().format();
+    if (kind == FileKind.JSON_LINES
+        && spec.artifact().isEmpty()
+        && target().product() != Product.OTHER) {
+      format =
+          format.withNames(
+              new Catalog(target()).columns(TargetName.resolve(target(), spec.table())));
+    }
     if (kind != FileKind.PARQUET) {
-      return new FileRows(file, kind, context.order().format(), context.cancellation());
+      return new FileRows(file, kind, format, context.cancellation());
     }
     try (Database memory = context.databases().open(context.memory())) {
       Session duckDb = session(memory);

@@ -2,6 +2,7 @@ package dev.signalbox.copy.task;
 
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.table.PostgresPipe;
 import dev.signalbox.copy.table.RowSource;
 import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.copy.type.SourceColumn;
@@ -77,7 +78,10 @@ final class QueryRows implements RowSource {
 
   @Override
   public List<SourceColumn> columns(Product product, boolean grows) {
-    return stored.columns(product, grows);
+    List<SourceColumn> columns = stored.columns(product, grows);
+    return (product == Product.POSTGRES && source.product() == product)
+        ? columns.stream().map(PostgresPipe::withOwnType).toList()
+        : columns;
   }
 
   @Override

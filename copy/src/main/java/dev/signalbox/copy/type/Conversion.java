@@ -137,12 +137,12 @@ public final class Conversion {
       return Optional.of(
           "as an instant. Values without an offset are read in the target's time zone, "
               + to.zone
-              + ".");
+              + "."
+              + (to.repeated == null
+                  ? ""
+                  : " " + to.repeated + " occurs twice there, and is read as the later time."));
     }
-    // A file's text reaches a text column unchanged.
-    return Optional.of("as text.")
-        .filter(_ -> source.evidence() == SourceColumn.Evidence.DECLARED)
-        .filter(_ -> becomesText(source.type(), to.type));
+    return Optional.of("as text.").filter(_ -> becomesText(source.type(), to.type));
   }
 
   private static boolean becomesText(ColumnType from, ColumnType to) {

@@ -8,12 +8,14 @@ import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.SQLException;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** What a column, or a part of a nested column, can store without a change. */
 final class TargetType {
@@ -47,6 +49,9 @@ final class TargetType {
 
   /** The decimal separator that PostgreSQL expects in money; empty for other types. */
   final String moneyPoint;
+
+  /** A local time that was stored although it occurs twice in that zone. */
+  @Nullable LocalDateTime repeated;
 
   TargetType(Session session, TargetColumn column) throws SQLException {
     product = session.product();

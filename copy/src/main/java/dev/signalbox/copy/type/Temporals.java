@@ -147,9 +147,9 @@ final class Temporals {
       return time; // The offsets in PostgreSQL's other names have the opposite sign.
     }
     ZoneId zone = ZoneId.of(to.zone, ZoneId.SHORT_IDS);
-    Unfit.unless(
-        !zone.getRules().getValidOffsets(time).isEmpty(),
-        "does not exist in the time zone " + to.zone);
+    int readings = zone.getRules().getValidOffsets(time).size();
+    Unfit.unless(readings > 0, "does not exist in the time zone " + to.zone);
+    to.repeated = readings > 1 ? time : to.repeated;
     // A repeated hour is read as standard time, as both databases do.
     return to.product == Product.POSTGRES
         ? time

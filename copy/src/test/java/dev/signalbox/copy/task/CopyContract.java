@@ -106,11 +106,20 @@ abstract class CopyContract {
     copy("from (values ('A', 1, 3), ('b', 1, 4)) v(k, j, n)", Mode.MERGE, "k", "j");
     copy("select 'a' k, 1 j", Mode.MERGE, "k", "j");
     assertThatThrownBy(() -> copy("select 'a' k, 9 n from range(2)", Mode.MERGE, "k"))
-        .hasMessageContaining("[\"a\"] has a NULL, or occurs twice");
+        .hasMessageContaining("[\"a\"] occurs twice");
     assertThatThrownBy(() -> copy("select 9 n", Mode.MERGE, "k"))
         .hasMessageContaining("not a column of the result");
     assertThat(sql("select k, n from t order by n"))
         .containsExactly("[\"a\",1]", "[\"A\",3]", "[\"b\",4]");
+  }
+
+  @Test
+  void mergeOfSomeColumnsKeepsTheOthers() throws Exception {
+    sql(
+        "create table t (id int primary key, name varchar(9) not null, n int); insert into t values (1, 'a', 1)");
+    copy("select 1 id, 9 n", Mode.MERGE, "id");
+
+    assertThat(sql("select * from t")).containsExactly("[1,\"a\",9]");
   }
 
   @Test

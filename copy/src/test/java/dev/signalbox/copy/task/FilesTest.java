@@ -44,6 +44,8 @@ class FilesTest {
 
   @TempDir Path dir;
   private Copies copies;
+  private String afterRows = "";
+  private String afterSheets = "";
 
   @BeforeEach
   void open() {
@@ -109,6 +111,7 @@ class FilesTest {
           a.csv => k,n/'a,1 => line 2: a quote is not closed
           a.jsonl => {'a':1}/[1] => line 2 is not a JSON object
           a.jsonl => {'a':1,'a':2} => line 1 is not one JSON object
+          a.jsonl => {'a':1,'A':2} => the keys "a" and "A" differ only in case
           a.xlsx => k,n => is not an .xlsx workbook
           """)
   void unclearFileIsRefusedWithItsRemedy(String file, String text, String message) {
@@ -180,19 +183,72 @@ class FilesTest {
         .hasMessageContaining("line 2, column \"n\": the cell has no value");
   }
 
+  @Test
+  void workbookOfAProgramIsReadAsASpreadsheetWouldShowIt() throws Exception {
+    copies.format = FileFormat.NONE.withSheet("Data");
+    afterRows = "<mergeCells><mergeCell ref='A2:A3'/></mergeCells>";
+    workbook(
+        text("A1", "region") + text("B1", "note"),
+        text("A2", "north") + text("B2", "a_x0009_b"),
+        text("B3", "c_x005F_x0020_d"));
+
+    assertThat(load("a.xlsx")).endsWith("['north','a\\tb'] ['north','c_x0020_d']");
+    assertThat(copies.log()).contains("merged");
+
+    afterSheets = "<calcPr fullCalcOnLoad='1'/>";
+    workbook(text("A1", "n"), "<c r='A2'><f>1+1</f><v>0</v></c>");
+    assertThatThrownBy(() -> load("a.xlsx")).hasMessageContaining("the cell has no value");
+    workbook(text("A1", "n"), "<c r='A2' t='d'><v>2026-01-31</v></c>");
+    assertThatThrownBy(() -> load("a.xlsx")).hasMessageContainingAll("SB-COPY-400", "ISO 8601");
+  }
+
+  private void reload(String file, String text, Mode mode) throws Exception {
+    Files.writeString(dir.resolve(file), text.replace('/', '\n'));
+    copies.load(file, URL, "t", mode);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Exported,today/name,city/b,y", "b,y/c,z"})
+  void headerWithNoneOfTheTablesNamesIsRefused(String second) throws Exception {
+    load("a.csv", "name,city/a,x");
+
+    assertThatThrownBy(() -> reload("a.csv", second, Mode.REPLACE))
+        .hasMessageContainingAll("none of the table's columns", "\"skip\"");
+    assertThat(copies.sql(URL, "select name from t")).containsExactly("[\"a\"]");
+  }
+
+  @Test
+  void emptyColumnGetsItsTypeFromALaterFile() throws Exception {
+    load("a.csv", "zip,n/01067,");
+    reload("a.csv", "zip,n/10115,9.50", Mode.REPLACE);
+
+    assertThat(copies.log()).contains("\"zip\" (BIGINT) is stored as text");
+    assertThat(copies.sql(URL, "from t")).containsExactly("[\"10115\",9.50]");
+  }
+
+  @Test
+  void emptyJsonLinesHaveTheColumnsOfTheTable() throws Exception {
+    load("a.jsonl", "{'n':1}");
+    reload("a.jsonl", "", Mode.APPEND);
+    assertThat(copies.sql(URL, "select n from t")).containsExactly("[1]");
+
+    reload("a.jsonl", "/", Mode.REPLACE);
+    assertThat(copies.sql(URL, "select n from t")).isEmpty();
+  }
+
   private static String text(String cell, String text) {
     return "<c r='" + cell + "' t='inlineStr'><is><t>" + text + "</t></is></c>";
   }
 
   private void workbook(String... rows) throws IOException {
-    String sheet = "<worksheet " + MAIN + "><sheetData>%s</sheetData></worksheet>";
+    String sheet = "<worksheet " + MAIN + "><sheetData>%s</sheetData>" + afterRows + "</worksheet>";
     Map<String, String> parts =
         Map.of(
             "[Content_Types].xml",
             "<Types xmlns='http://schemas.openxmlformats.org/package/2006/content-types'><Override PartName='/xl/workbook.xml' ContentType='application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml'/><Override PartName='/xl/styles.xml' ContentType='application/vnd.openxmlformats-officedocument.spreadsheetml.styles+xml'/></Types>",
             "xl/workbook.xml",
-            "<workbook %s xmlns:r='%s'><sheets><sheet name='Data' sheetId='1' r:id='a'/><sheet name='Notes' sheetId='2' r:id='b'/></sheets></workbook>"
-                .formatted(MAIN, LINKS),
+            "<workbook %s xmlns:r='%s'><sheets><sheet name='Data' sheetId='1' r:id='a'/><sheet name='Notes' sheetId='2' r:id='b'/></sheets>%s</workbook>"
+                .formatted(MAIN, LINKS, afterSheets),
             "xl/_rels/workbook.xml.rels",
             "<Relationships xmlns='http://schemas.openxmlformats.org/package/2006/relationships'><Relationship Id='a' Target='a.xml'/><Relationship Id='b' Target='b.xml'/></Relationships>",
             "xl/styles.xml",

@@ -46,6 +46,36 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
+  void ownTypesStayIfTheRowsAreDecoded() throws Exception {
+    sql(
+        "create table s as select '{}'::jsonb j, '::1'::inet i, int4range(1, 3) r, 1.50::numeric n, '{{1},{2}}'::int[] a");
+    copies.copy(url, "select * from s", into(url, "piped", Mode.APPEND));
+    copies.copy(url, "begin; select * from s", into(url, "t", Mode.APPEND));
+
+    String all =
+        "select concat_ws(' ', pg_typeof(j), pg_typeof(i), pg_typeof(r), pg_typeof(a), x) from %s x";
+    assertThat(sql(all.formatted("t"))).isEqualTo(sql(all.formatted("piped")));
+  }
+
+  @Test
+  void repeatedHourIsLogged() throws Exception {
+    sql(
+        "create table t (at timestamptz); do $$ begin execute format('alter database %I set timezone = %L', current_database(), 'America/New_York'); end $$");
+    copy("select timestamp '2026-11-01 01:30:00' \"at\"", Mode.APPEND);
+
+    assertThat(copies.log()).contains("2026-11-01T01:30 occurs twice");
+  }
+
+  @Test
+  void failedWideningNamesTheColumn() throws Exception {
+    copy("select 1 n", Mode.REPLACE);
+    sql("create view v as select n from t");
+
+    assertThatThrownBy(() -> copy("select 1.5 n", Mode.REPLACE))
+        .hasMessageContainingAll("alter \"n\" type DECIMAL", "used by a view", "Change the table");
+  }
+
+  @Test
   void narrowerColumnsAreChecked() throws Exception {
     sql(
         "create domain cents as numeric(9,2); create table t (d numeric(9,2), c cents, s timestamp(0), v varchar(2), f real, a numeric(9,1)[])");

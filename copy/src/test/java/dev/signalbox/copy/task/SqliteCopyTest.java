@@ -4,11 +4,18 @@ import static dev.signalbox.copy.task.Copies.into;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("exhaustive")
 class SqliteCopyTest extends CopyContract {
@@ -46,6 +53,24 @@ class SqliteCopyTest extends CopyContract {
             "[\"2026-01-31 14:30:00.000000 3\"]",
             "[\"2026-01-31 14:30:00 3\"]",
             "[\"2026-01-31 14:30:00 3\"]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "timestamptz, 2026-01-01T10:00:00.50Z, 2026-01-01 06:00:00.5-04:00, 2026-01-01T10:00:00Z",
+    "uuid, 0e984725-c51c-4bf4-9960-e1c80e27aba0, 0E984725C51C4BF49960E1C80E27ABA0, 0e984725-c51c-4bf4-9960-e1c80e27aba1"
+  })
+  void mergeFindsAKeyOfAFileInAnySpelling(String type, String first, String same, String other)
+      throws Exception {
+    sql("create table t (k text, n int)");
+    copies.format = new FileFormat("", "", "", List.of(), 0, List.of(), Map.of("k", type), "");
+    CopySpec spec = new CopySpec("a.csv", url, "t", Mode.MERGE, List.of("k"), "", true);
+    for (String row : List.of(first + ",1", same + ",2", other + ",3")) {
+      Files.writeString(dir.resolve("a.csv"), "k,n\n" + row);
+      copies.copy(Copies.MEMORY, "", spec);
+    }
+
+    assertThat(sql("select n from t order by n")).containsExactly("[2]", "[3]");
   }
 
   @Test

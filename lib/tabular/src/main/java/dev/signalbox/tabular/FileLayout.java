@@ -2,12 +2,15 @@ package dev.signalbox.tabular;
 
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.FileKind;
+import dev.signalbox.core.text.Quoting;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,12 +20,14 @@ import java.util.Optional;
  * @param delimiter 0 if the format has none
  * @param keys the column names, if they are not in a header
  * @param undecodable the error for bytes after the sample that are not text
+ * @param notes what a user should know about how the records are read
  */
 public record FileLayout(
     Lines.Opener lines,
     char delimiter,
     Optional<List<String>> keys,
-    TableFileException undecodable) {
+    TableFileException undecodable,
+    List<String> notes) {
 
   /** Decides the encoding and the delimiter. JSON lines are read to their end, for all keys. */
   public static FileLayout ofText(FileKind kind, TextFile.Bytes bytes, FileFormat format)
@@ -32,7 +37,11 @@ public record FileLayout(
     if (kind.isDelimited()) {
       Delimiter delimiter = Delimiter.find(text, format, kind == FileKind.TSV ? '\t' : ',');
       return new FileLayout(
-          () -> delimiter.open(text.open()), delimiter.character(), Optional.empty(), undecodable);
+          () -> delimiter.open(text.open()),
+          delimiter.character(),
+          Optional.empty(),
+          undecodable,
+          List.of());
     }
     Map<String, Integer> keys = new LinkedHashMap<>();
     try (Lines all = new JsonLines(text.open(), keys)) {
@@ -48,13 +57,14 @@ public record FileLayout(
         () -> new JsonLines(text.open(), keys),
         '\0',
         Optional.of(List.copyOf(keys.keySet())),
-        undecodable);
+        undecodable,
+        List.of());
   }
 
   /** Each row of a sheet is one record. */
-  public static FileLayout ofSheet(Lines.Opener rows) {
+  public static FileLayout ofSheet(Lines.Opener rows, List<String> notes) {
     return new FileLayout(
-        rows, '\0', Optional.empty(), new TableFileException("the sheet is not valid XML"));
+        rows, '\0', Optional.empty(), new TableFileException("the sheet is not valid XML"), notes);
   }
 
   boolean isSpreadsheet() {
@@ -82,9 +92,23 @@ public record FileLayout(
   }
 
   Header header(List<Line> sample, FileFormat format) {
-    if (keys.isPresent() && keys.get().isEmpty()) {
+    if (keys.isEmpty()) {
+      return Header.find(sample, format, isSpreadsheet());
+    }
+    // A file without lines can have the columns of its table.
+    List<String> names = sample.isEmpty() ? format.names() : keys.get();
+    if (names.isEmpty()) {
       throw new TableFileException("the file has no object with a key, so its columns are unknown");
     }
-    return Header.find(sample, keys.map(format::withNames).orElse(format), isSpreadsheet());
+    Map<String, String> seen = new HashMap<>();
+    for (String name : names) {
+      String other = seen.put(name.toLowerCase(Locale.ROOT), name);
+      if (other != null) {
+        throw new TableFileException(
+            "the keys %s and %s differ only in case"
+                .formatted(Quoting.quote(other), Quoting.quote(name)));
+      }
+    }
+    return Header.find(sample, format.withNames(names), false);
   }
 }

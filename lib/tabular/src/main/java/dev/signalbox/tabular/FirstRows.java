@@ -151,7 +151,7 @@ public final class FirstRows {
       if (lines.isEmpty() || layout.keys().isPresent()) {
         throw e;
       }
-      return new Header(List.of(lines.getFirst().texts()), lines.getFirst().number(), 0, 0);
+      return new Header(List.of(lines.getFirst().texts()), lines.getFirst().number(), 0, 0, true);
     }
   }
 

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * @param line the number of the header's line; the rows come after it
  * @param first the position of the first column, which is 0 except in a spreadsheet
  * @param titles the number of lines with text before the header
+ * @param guessed whether nothing shows that these are names, and not a title or a row
  */
-record Header(List<String> names, long line, int first, int titles) {
+record Header(List<String> names, long line, int first, int titles, boolean guessed) {
   private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
 
   /** What a field looks like, as far as that tells a header from a row. */
@@ -34,7 +35,7 @@ record Header(List<String> names, long line, int first, int titles) {
     List<Line> lines = sample.stream().filter(line -> line.width() > 0).toList();
     int first = spreadsheet ? firstColumn(lines) : 0;
     if (!format.names().isEmpty()) {
-      return checked(format.names(), 0, first, 0);
+      return new Header(checked(format.names(), 0), 0, first, 0, false);
     }
     if (lines.isEmpty()) {
       throw new TableFileException("the file is empty, but needs a line with the column names");
@@ -54,13 +55,21 @@ record Header(List<String> names, long line, int first, int titles) {
       throw new TableFileException(
           "line %d has one field, and line %d has several"
               .formatted(lines.getFirst().number(), header.number()),
-          "Set \"skip: %d\" in \"load\" if the column names are on line %d, or set \"delimiter\""
-              .formatted(header.number() - 1, header.number()),
+          "Set \"skip: %d\" in \"load\" if the column names are on line %d%s"
+              .formatted(
+                  header.number() - 1,
+                  header.number(),
+                  spreadsheet ? "" : ", or set \"delimiter\""),
           format.withSkip((int) lines.getFirst().number() - 1));
     }
     List<String> names =
         Stream.of(header.texts()).limit(header.width()).skip(first).map(String::strip).toList();
-    return checked(names, header.number(), first, titles);
+    return new Header(
+        checked(names, header.number()),
+        header.number(),
+        first,
+        titles,
+        !given && !isConfirmed(header, rows));
   }
 
   private static int firstColumn(List<Line> lines) {
@@ -84,7 +93,7 @@ record Header(List<String> names, long line, int first, int titles) {
     return count == lines.size() ? 0 : count;
   }
 
-  private static Header checked(List<String> names, long line, int first, int titles) {
+  private static List<String> checked(List<String> names, long line) {
     if (names.contains("")) {
       throw new TableFileException(
           "line " + line + " must have a name for each column; with pandas, pass index=False",
@@ -100,7 +109,7 @@ record Header(List<String> names, long line, int first, int titles) {
             null);
       }
     }
-    return new Header(names, line, first, titles);
+    return names;
   }
 
   /** A name above a column of numbers or dates shows that this line is the header. */

@@ -52,7 +52,10 @@ final class JsonLines implements Lines {
       return fields;
     } catch (JsonProcessingException e) {
       throw new TableFileException(
-          "line " + line.number() + " is not one JSON object: " + e.getOriginalMessage());
+          "line "
+              + line.number()
+              + " is not one JSON object: "
+              + e.getOriginalMessage().replaceFirst("(?s): enable `.*", ""));
     }
   }
 

@@ -141,8 +141,10 @@ public final class TableFile {
       throw new TableFileException(
           "line %d: expected %d fields, but found %d"
               .formatted(row.number(), header.names().size(), row.size()),
-          "If the header is not on line %d, set \"skip\" in \"load\". If the delimiter is wrong, set \"delimiter\""
-              .formatted(Math.max(1, header.line())),
+          "If the header is not on line %d, set \"skip\" in \"load\"%s"
+              .formatted(
+                  Math.max(1, header.line()),
+                  layout.isSpreadsheet() ? "" : ". If the delimiter is wrong, set \"delimiter\""),
           null);
     }
     String[] texts = new String[header.names().size()];
@@ -159,6 +161,11 @@ public final class TableFile {
     return columns;
   }
 
+  /** Whether the column names could be a title or a row of data. */
+  public boolean hasGuessedHeader() {
+    return header.guessed();
+  }
+
   /** The line of the row that was read last. */
   public long line() {
     return line;
@@ -171,7 +178,7 @@ public final class TableFile {
 
   /** What a user should know about how the file was read. */
   public List<String> notes() {
-    List<String> notes = new ArrayList<>();
+    List<String> notes = new ArrayList<>(layout.notes());
     if (header.titles() > 0) {
       notes.add("The header is on line " + header.line() + ". The lines before it are skipped.");
     }
