@@ -14,6 +14,7 @@
     <module>lib/arrow</module>
     <module>lib/files</module>
     <module>lib/tabular</module>
+    <module>lib/python</module>
     <module>lib/wire</module>
     <module>lib/jobfile</module>
     <module>sql</module>
@@ -156,6 +157,7 @@
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-copy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-python</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><version>${project.version}</version></dependency>

@@ -10,6 +10,7 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-python</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-wire</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId></dependency>
     <dependency>
@@ -36,6 +37,11 @@
         <directory>../examples/project</directory>
         <targetPath>project</targetPath>
         <excludes><exclude>.env</exclude><exclude>.venv/</exclude><exclude>*.duckdb</exclude><exclude>dbt/target/</exclude></excludes>
+      </resource>
+      <resource>
+        <directory>../examples/python-project</directory>
+        <targetPath>python-project</targetPath>
+        <excludes><exclude>.env</exclude><exclude>.venv/</exclude><exclude>.signalbox/</exclude></excludes>
       </resource>
     </resources>
     <plugins>

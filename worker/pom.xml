@@ -8,6 +8,7 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-python</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- What Docker daemons say. -->
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

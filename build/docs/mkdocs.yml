@@ -41,6 +41,7 @@ nav:
       - Tutorials:
           - A first pipeline: guides/first-pipeline.md
           - A project from git: guides/project.md
+          - guides/python-project.md
           - Moving from Airflow: guides/from-airflow.md
   - Guides:
       - Write jobs:
@@ -73,6 +74,7 @@ nav:
           - guides/alerts.md
           - guides/lineage.md
       - Python and projects:
+          - guides/python-jobs.md
           - guides/python-tasks.md
           - guides/dbt.md
           - guides/git.md

@@ -10,12 +10,19 @@ import { html } from '../core/html.js';
 import { useQuery } from '../core/query.js';
 import { setParams, useLocation } from '../core/router.js';
 import { useStore } from '../core/store.js';
+import { lineFilter } from './levels.js';
 import { copyLines, drawLine } from './lines.js';
 import { useScrolling } from './scrolling.js';
 import { LogWindow, parseLines } from './window.js';
 
 const TAIL_LINES = 12;
 const STREAMS = [['', 'Both streams'], 'stdout', 'stderr'];
+const LEVELS = [
+  ['', 'All levels'],
+  ['info', 'Info and above'],
+  ['warning', 'Warnings and errors'],
+  ['error', 'Errors'],
+];
 
 /** @typedef {{ run: string, task: string, attempt: number }} Source */
 
@@ -111,9 +118,9 @@ export function LogViewer(source) {
   const { query } = useLocation();
   const [jumps, setJumps] = useState(0);
   const [maximized, setMaximized] = useState(false);
-  const [search, stream, position] = ['q', 'stream', 'line'].map((name) => query.get(name) ?? '');
+  const [search, stream, position, level] = ['q', 'stream', 'line', 'level'].map((name) => query.get(name) ?? '');
   const regex = query.has('regex');
-  const filter = { search, regex: !!search && regex, ignoreCase: !!search, stream: stream.toUpperCase() };
+  const filter = { ...lineFilter(search, regex, level), stream: stream.toUpperCase() };
   /** @type {(name: string) => (value: string | boolean) => void} */
   const setter = (name) => (value) => setParams({ view: 'log', line: null, [name]: value }, true);
   /** @param {boolean} times */
@@ -135,6 +142,7 @@ export function LogViewer(source) {
       <${Checkbox} checked=${regex} onValue=${setter('regex')}>Regex<//>
       <${Checkbox} checked=${query.has('times')} onValue=${showTimes}>Times<//>
       <div class="actions">
+        <${Select} label="Level" value=${level} options=${LEVELS} onValue=${setter('level')} />
         <${Select} label="Stream" value=${stream} options=${STREAMS} onValue=${setter('stream')} />
         <a class="button" download="${run}-${task}-${attempt}.log"
           href=${downloadUrl(run, 'logs', { task, attempt, stream })}><${Icon} name="download" />Download</a>

@@ -1,13 +1,21 @@
-"""The Python client of Signalbox. `Client` and `AsyncClient` are the entry points."""
+"""Signalbox for Python: the decorators `job` and `task`, and the clients `Client` and `AsyncClient`.
+
+The package that a worker supplies has only the decorators and `signalbox.task`.
+"""
+
+from __future__ import annotations
 
 import importlib
-from typing import TYPE_CHECKING, Any
 
-# Names are imported on first use, so that `import signalbox.task` does not load gRPC.
+# Names are imported on first use, so that a task loads neither gRPC nor `typing`.
+TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from typing import Any
+
     from signalbox import errors, events, models
     from signalbox._async_client import AsyncClient, AsyncExecution, AsyncRun
     from signalbox._client import Client, Execution, Run
+    from signalbox._flow import JobError, job, task
     from signalbox._results import Result
     from signalbox._steps import AsyncStream, Stream
     from signalbox.errors import SignalboxError
@@ -22,6 +30,7 @@ __all__ = [
     "Changes",
     "Client",
     "Execution",
+    "JobError",
     "Result",
     "Run",
     "RunInfo",
@@ -30,12 +39,15 @@ __all__ = [
     "Stream",
     "errors",
     "events",
+    "job",
     "models",
+    "task",
 ]
 
 _MODULES = {
     "_async_client": ("AsyncClient", "AsyncExecution", "AsyncRun"),
     "_client": ("Client", "Execution", "Run"),
+    "_flow": ("JobError", "job", "task"),
     "_results": ("Result",),
     "_steps": ("AsyncStream", "Stream"),
     "errors": ("SignalboxError",),

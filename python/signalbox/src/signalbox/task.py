@@ -9,11 +9,13 @@ import enum
 import json
 import os
 import re
+import sys
 import uuid
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from pathlib import Path
+from types import ModuleType
 from typing import Any, TypeVar, overload
 
 __all__ = [
@@ -338,3 +340,22 @@ def _from_numpy(value: Any) -> object:
 
 def _unsupported(kind: str) -> TypeError:
     return TypeError(f"the type {kind} is not supported; convert it to text, a number or a list")
+
+
+class _Decorator(ModuleType):
+    """Once this module is imported, it is what `from signalbox import task` gives."""
+
+    def __call__(self, *args: Any, **keys: Any) -> Any:
+        return self.__getattr__("__call__")(*args, **keys)
+
+    def __getattr__(self, name: str) -> Any:
+        import importlib
+
+        decorator = importlib.import_module("signalbox._flow").task
+        if name not in vars(type(decorator)) or name == "__getattr__":
+            raise AttributeError(f"module {self.__name__!r} has no attribute {name!r}")
+        return getattr(decorator, name)
+
+
+if __name__ == "signalbox.task":
+    sys.modules[__name__].__class__ = _Decorator

@@ -13,9 +13,9 @@ final class CommandGroups {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Common commands", "run list status logs retry job sql ui"),
-          new Group("Write jobs", "init validate test graph import"),
+          new Group("Write jobs", "init sdk validate test graph import"),
           new Group("Schedule and trigger", "next backfill event dataset lineage"),
-          new Group("Inspect runs", "why results artifacts diff"),
+          new Group("Inspect runs", "why results artifacts diff debug"),
           new Group("Control runs", "submit fetch cancel approve reject mark skip note"),
           new Group(
               "Configure a namespace",

@@ -33,11 +33,13 @@ import dev.signalbox.cli.command.job.JobCommand;
 import dev.signalbox.cli.command.job.NewProjectCommand;
 import dev.signalbox.cli.command.job.NextCommand;
 import dev.signalbox.cli.command.job.ReleaseCommand;
+import dev.signalbox.cli.command.job.SdkCommand;
 import dev.signalbox.cli.command.job.StateCommand;
 import dev.signalbox.cli.command.job.ValidateCommand;
 import dev.signalbox.cli.command.run.AnswerCommand;
 import dev.signalbox.cli.command.run.ArtifactsCommand;
 import dev.signalbox.cli.command.run.CancelCommand;
+import dev.signalbox.cli.command.run.DebugCommand;
 import dev.signalbox.cli.command.run.DiffCommand;
 import dev.signalbox.cli.command.run.FetchCommand;
 import dev.signalbox.cli.command.run.GraphCommand;
@@ -105,6 +107,7 @@ final class CommandTree {
     commands.put("logs", LogsCommand::new);
     commands.put("results", ResultsCommand::new);
     commands.put("artifacts", ArtifactsCommand::new);
+    commands.put("debug", DebugCommand::new);
     commands.put("retry", RetryCommand::new);
     commands.put("cancel", CancelCommand::new);
     commands.put("suspend", SuspendCommand::new);
@@ -121,6 +124,7 @@ final class CommandTree {
         "job",
         context ->
             new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)));
+    commands.put("sdk", SdkCommand::new);
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);
     commands.put("event", EventCommand::new);

@@ -18,10 +18,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ public final class InputFile {
       ". Programs of up to 256 MiB can be run from a file: signalbox run FILE.sql";
 
   private static final List<String> ENDINGS = List.of(".sql", ".yaml", ".yml", ".json");
+  private static final Pattern PYTHON = Pattern.compile("(.+\\.py)(?::([^:/]+))?");
   private static final int FILES_COMPARED_MAX = 10_000;
   private static final int BEGINNING_BYTES = 4_096;
 
@@ -51,6 +55,13 @@ public final class InputFile {
   private final byte[] bytes;
   private Optional<String> largeSqlFile = Optional.empty();
   private int linesBefore;
+
+  /** For a job that was compiled: the line of the Python file for each line of its text. */
+  private List<Integer> pythonLines = List.of();
+
+  /** The jobs of a Python file that has several. */
+  private List<InputFile> compiled = List.of();
+
   private SourceTree tree = SourceTree.ANYWHERE;
 
   private InputFile(String shownName, String name, String directory, Kind kind, byte[] bytes) {
@@ -81,6 +92,7 @@ public final class InputFile {
     Path path = path(context, file);
     if (path.toFile().length() <= Bounds.PROGRAM_BYTES_MAX
         || file.equals("-")
+        || file.endsWith(".py")
         || kind(file) != Kind.SQL) {
       return read(context, file);
     }
@@ -106,6 +118,10 @@ public final class InputFile {
       return new InputFile(
           "<stdin>", "stdin", context.directory().toString(), job ? Kind.JOB : Kind.SQL, bytes);
     }
+    Matcher python = PYTHON.matcher(given);
+    if (python.matches()) {
+      return ofPython(context, python.group(1), Objects.requireNonNullElse(python.group(2), ""));
+    }
     Path path = path(context, given);
     refuseMissing(path, given);
     Kind kind = kind(given);
@@ -117,6 +133,74 @@ public final class InputFile {
         (parent == null ? context.directory() : parent).toString(),
         kind,
         bytes);
+  }
+
+  /** The jobs of a Python file. A module that only has tasks or helpers has none. */
+  static List<InputFile> compile(ProcessContext context, String file) {
+    Path path = path(context, file);
+    refuseMissing(path, file);
+    List<InputFile> jobs = new ArrayList<>();
+    for (PythonJobs.Job job : PythonJobs.compile(context, path, file)) {
+      byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
+      jobs.add(new InputFile(file, job.name(), String.valueOf(path.getParent()), Kind.JOB, text));
+      jobs.getLast().pythonLines = job.lines();
+    }
+    return jobs;
+  }
+
+  /** One input for each job of a file that a search has found. */
+  public static List<InputFile> found(ProcessContext context, String file) {
+    return file.endsWith(".py") ? compile(context, file) : read(context, file).documents();
+  }
+
+  /**
+   * @param job the only job to take; empty for all
+   */
+  private static InputFile ofPython(ProcessContext context, String file, String job) {
+    List<InputFile> all = compile(context, file);
+    List<InputFile> jobs =
+        all.stream().filter(each -> job.isEmpty() || each.name.equals(job)).toList();
+    if (jobs.isEmpty()) {
+      throw CliException.usage(
+          ErrorCode.JOB_PYTHON,
+          all.isEmpty()
+              ? file
+                  + " has no function with @job. To run a script, use: signalbox run -- python3 "
+                  + file
+              : file + " has no job " + job + ", but " + names(all));
+    }
+    if (jobs.size() == 1) {
+      return jobs.getFirst();
+    }
+    InputFile several = new InputFile(file, "", jobs.getFirst().directory, Kind.JOB, new byte[0]);
+    several.compiled = jobs;
+    return several;
+  }
+
+  private static String names(List<InputFile> jobs) {
+    return JobDirectory.abbreviate(jobs.stream().map(InputFile::name).toList());
+  }
+
+  private void requireOneJob() {
+    if (!compiled.isEmpty()) {
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE,
+          "%s has the jobs %s; choose one, as in %1$s:%3$s"
+              .formatted(shownName, names(compiled), compiled.getFirst().name));
+    }
+  }
+
+  /** Where a text first occurs in the file that the user wrote. */
+  Problem.Place placeOf(String text) {
+    String all = exactText();
+    long line = all.substring(0, Math.max(0, all.indexOf(text)) + 1).lines().count();
+    return inSource(new Problem.Place((int) line, 1));
+  }
+
+  private Problem.Place inSource(Problem.Place place) {
+    return pythonLines.isEmpty()
+        ? new Problem.Place(place.line() + linesBefore, place.column())
+        : new Problem.Place(pythonLines.get(Math.min(place.line(), pythonLines.size()) - 1), 1);
   }
 
   /** A job file begins with a key, or is JSON; no statement of SQL does so. */
@@ -144,6 +228,9 @@ public final class InputFile {
 
   /** One input for each YAML document. If there are several, each job must state its name. */
   public List<InputFile> documents() {
+    if (!compiled.isEmpty()) {
+      return compiled;
+    }
     List<YamlDocument> documents =
         isUtf8() && bytes.length <= JobFile.BYTES_MAX ? YamlDocument.split(exactText()) : List.of();
     return documents.size() < 2 ? List.of(this) : documents.stream().map(this::document).toList();
@@ -191,9 +278,12 @@ public final class InputFile {
 
   /** Reads the job. Problems have the line numbers of the whole file. */
   public JobFile.Result parse(JobFile.Defaults defaults) {
-    JobFile.Result result = JobFile.parse(bytes, defaults);
+    JobFile.Result result = JobFile.parse(bytes(), defaults);
     return result instanceof JobFile.Result.Bad bad
-        ? new JobFile.Result.Bad(bad.problems().stream().map(p -> p.below(linesBefore)).toList())
+        ? new JobFile.Result.Bad(
+            bad.problems().stream()
+                .map(p -> new Problem(inSource(p.place()), p.code(), p.message()))
+                .toList())
         : result;
   }
 
@@ -217,6 +307,7 @@ public final class InputFile {
   }
 
   public byte[] bytes() {
+    requireOneJob();
     return bytes.clone();
   }
 
@@ -251,6 +342,7 @@ public final class InputFile {
 
   /** The bytes as text, a byte order mark included; places in it are places in the file. */
   public String exactText() {
+    requireOneJob();
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
@@ -329,7 +421,7 @@ public final class InputFile {
     }
     throw CliException.usage(
         ErrorCode.CLI_FILE_TYPE,
-        "cannot determine the type of %s; use the extension .sql or .yaml, or put -- before a command"
+        "cannot determine the type of %s; use the extension .sql, .yaml or .py, or put -- before a command"
             .formatted(given));
   }
 

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The YAML files below a directory, apart from tests and the data of jobs.
+ * The YAML files and Python jobs below a directory, apart from tests and the data of jobs.
  *
  * @param jobs the job files, including invalid ones
  * @param skipped the other files
@@ -35,7 +36,7 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
     try {
       Path root = directory.toRealPath();
       GitIgnore rules = tree.ignoreRules(root, root, List.of());
-      List<Path> files = yamlFiles(root, tree);
+      List<Path> files = files(root, tree, name -> mayBeJob(name.replaceFirst("^\\.github/", "")));
       Set<Path> assets = AssetFiles.dataOf(files, tree);
       for (Path file : files) {
         String name = root.relativize(file).toString();
@@ -47,6 +48,12 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
           (isJob ? jobs : skipped).add(prefix + name);
         } else if (kind == YamlKind.JOB) {
           skipped.add(prefix + name + " (an asset)");
+        }
+      }
+      for (Path file : files(root, tree, JobDirectory::mayBePythonJob)) {
+        String name = root.relativize(file).toString();
+        if (!rules.ignores(name) && PythonJobs.definesJobs(file)) {
+          jobs.add(prefix + name);
         }
       }
     } catch (IOException | UncheckedIOException e) {
@@ -71,13 +78,17 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
-  private static List<Path> yamlFiles(Path root, SourceTree tree) throws IOException {
+  private static boolean mayBePythonJob(String path) {
+    return path.endsWith(".py") && !("/" + path).matches("(?s).*/(\\.|site-packages/).*");
+  }
+
+  /** Workflows are the only hidden files that the notice names. */
+  private static List<Path> files(Path root, SourceTree tree, Predicate<String> wanted)
+      throws IOException {
     try (Stream<Path> all = Files.walk(root)) {
-      // Workflows are the only hidden files that the notice names.
       List<Path> files =
-          all.filter(
-                  file ->
-                      mayBeJob(root.relativize(file).toString().replaceFirst("^\\.github/", "")))
+          all.filter(file -> wanted.test(root.relativize(file).toString()))
+              .filter(file -> !file.toString().endsWith(".py") || !Files.isSymbolicLink(file))
               .sorted()
               .toList();
       for (Path file : files) {

@@ -45,7 +45,8 @@ public final class JobFiles {
   @Parameters(
       arity = "1..*",
       paramLabel = "PATH",
-      description = "Job files, or directories to search recursively for .yaml and .yml files.")
+      description =
+          "Job files, or directories to search recursively for .yaml and .yml files and Python jobs.")
   private List<String> paths = new ArrayList<>();
 
   @Option(
@@ -98,6 +99,12 @@ public final class JobFiles {
                     namespace + "/" + name(file),
                     "",
                     assets.computeIfAbsent(file, InputFile::assets)));
+    if (problems.isEmpty()) {
+      for (InputFile file : files.stream().filter(ImportCheck::isOn).toList()) {
+        ImportCheck.problems(context, file)
+            .forEach(each -> problems.add(each.show(file.shownName())));
+      }
+    }
     if (!problems.isEmpty()) {
       throw CliException.usage(told(problems));
     }
@@ -179,7 +186,7 @@ public final class JobFiles {
   /** What the job is called that has no name of its own; empty if no job can be called so. */
   private static String name(InputFile file) {
     String last = file.shownName().substring(file.shownName().lastIndexOf('/') + 1);
-    return last.startsWith(file.name() + ".") ? file.name() : "";
+    return (last.startsWith(file.name() + ".") || last.endsWith(".py")) ? file.name() : "";
   }
 
   private List<String> problems(ProcessContext context, List<InputFile> files) {
@@ -244,14 +251,17 @@ public final class JobFiles {
       ProcessContext context, List<String> paths, SourceTree tree, Consumer<String> notices) {
     List<InputFile> files = new ArrayList<>();
     for (String file : search(context, paths, tree, notices)) {
-      InputFile input = InputFile.read(context, file);
-      if (input.kind() != InputFile.Kind.JOB) {
-        throw CliException.usage(
-            ErrorCode.CLI_FILE_TYPE,
-            file + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
+      boolean named = paths.contains(file);
+      for (InputFile input :
+          named ? InputFile.read(context, file).documents() : InputFile.found(context, file)) {
+        if (input.kind() != InputFile.Kind.JOB) {
+          throw CliException.usage(
+              ErrorCode.CLI_FILE_TYPE,
+              file + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
+        }
+        input.confineTo(tree);
+        files.add(input);
       }
-      input.confineTo(tree);
-      files.addAll(input.documents());
     }
     if (files.isEmpty()) {
       throw CliException.usage(

@@ -14,7 +14,7 @@ public final class JobOptions {
       arity = "0..1",
       paramLabel = "FILE",
       description =
-          "A SQL program (.sql), a job file (.yaml, .yml), or - for standard input. If no"
+          "A SQL program (.sql), a job file (.yaml, .yml, .py, or FILE.py:JOB), or - for standard input. If no"
               + " such file exists, the name of a registered job. To run a command instead, put"
               + " it after --.")
   @Nullable String file;

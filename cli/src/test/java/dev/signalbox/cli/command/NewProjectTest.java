@@ -19,14 +19,14 @@ class NewProjectTest {
     assertThat(cli.run("init").out()).contains("created .gitignore");
     try (Stream<Path> files = Files.walk(directory)) {
       assertThat(files.filter(Files::isRegularFile))
-          .hasSize(12)
+          .hasSize(13)
           .allSatisfy(
               file ->
                   assertThat(file)
                       .hasSameBinaryContentAs(
                           Path.of("../examples/project").resolve(directory.relativize(file))));
     }
-    assertThat(cli.run("validate", "jobs").err()).isEmpty();
+    assertThat(cli.run("validate", "--no-check-imports", "jobs").err()).isEmpty();
     assertThat(cli.run("test", "jobs").out()).contains("2 passed");
   }
 

@@ -176,6 +176,7 @@ public enum ErrorCode {
   JOB_INVALID_REFERENCE("SB-JOB-411", Status.CONFLICT, Retry.NO, "`after` names an unregistered job, a job without a schedule, or forms a cycle; or a task's `job` is unregistered, runs the calling job, or does not accept the given `params`", "apply both jobs together, or correct `after`, `job` or `params` as the message says"),
   JOB_TOO_LARGE("SB-JOB-413", Status.INVALID, Retry.NO, "a job file, or something in it, is too large; aliases, defaults and `for-each` items count once for each use", "make it smaller, or move shared values to an asset"),
   JOB_APPLY_TOO_LARGE("SB-JOB-414", Status.TOO_LARGE, Retry.NO, "the changes of one apply exceed the size limit of a log entry", "apply the files in several batches, without `--prune`"),
+  JOB_PYTHON("SB-JOB-415", Status.INVALID, Retry.NO, "a Python file does not compile to a job, or a task's function cannot be imported or called with its arguments", "correct the line that the message names"),
   TOO_MANY_JOBS("SB-JOB-429", Status.EXHAUSTED, Retry.NO, "the cluster has reached its limit on the number or total size of registered jobs", "delete some jobs"),
   LIVE_RUN_LIMIT("SB-LIMIT-429", Status.EXHAUSTED, Retry.YES, "the server has reached its limit on the number or memory of live runs", "wait for some runs to end"),
   LOG_IN_USE("SB-LOG-423", Status.NONE, Retry.NO, "another process is using the log directory", "stop it, or choose another data directory"),

@@ -136,6 +136,10 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<FileFormat> FILE_FORMAT =
       of(30, Feature.FILE_FORMATS, FileFormat.NONE, FileFormat::read, FileFormat::write);
 
+  /** Of a command or a script: the file with its Python dependencies; empty for none. */
+  public static final TaskOption<String> REQUIREMENTS =
+      of(31, Feature.REQUIREMENTS, "", ByteReader::string, (file, out) -> out.string(file));
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

@@ -102,7 +102,8 @@ public enum Feature {
   READINESS(FeatureLevel.L5, "releasing waits, and backfills that wait for their inputs"),
   CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
   TASK_EVENTS(FeatureLevel.L5, "events that tasks send"),
-  FILE_FORMATS(FeatureLevel.L5, "the keys of load");
+  FILE_FORMATS(FeatureLevel.L5, "the keys of load"),
+  REQUIREMENTS(FeatureLevel.L5, "requirements of commands and scripts");
 
   private final FeatureLevel since;
   private final String description;

@@ -6,10 +6,12 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.ResultFiles;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +25,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Decides which tasks of a run receive whose files. */
 public final class Artifacts {
@@ -42,7 +45,9 @@ public final class Artifacts {
   /** All that can reach a task, whichever sources it names, shallowest first. */
   public static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
-    if (run.spec().tasks().hasArtifacts() || walk.readsNameOfFile(run.taskSpec(task))) {
+    if (run.spec().tasks().hasArtifacts()
+        || walk.readsNameOfFile(run.taskSpec(task))
+        || walk.readsResultFile(task)) {
       walk.visitUpstream(List.of(task), false);
     }
     return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
@@ -59,7 +64,7 @@ public final class Artifacts {
   public static List<Artifact> wantedBy(Run run, TaskSpec task, List<Artifact> upstream) {
     List<String> sources = task.files().sources();
     if (sources == null || upstream.isEmpty()) {
-      return upstream;
+      return withoutUnreadResults(run, task, upstream);
     }
     List<String> names = sources.stream().map(source -> task.sibling(source)).toList();
     TaskGroups groups = new TaskGroups(run.spec());
@@ -73,6 +78,56 @@ public final class Artifacts {
                   : groups.isPartOf(run.taskSpec(producer), names);
             })
         .toList();
+  }
+
+  /**
+   * Each task of a long pipeline would otherwise download all tables before it. Beside other
+   * artifacts, the archive of a result may also have changes to those, so none is left out.
+   */
+  private static List<Artifact> withoutUnreadResults(Run run, TaskSpec reader, List<Artifact> all) {
+    if (all.isEmpty() || !all.stream().allMatch(each -> hasOnlyResults(run, each))) {
+      return all;
+    }
+    Set<String> paths = new TreeSet<>(resultsReadBy(run, run.spec().indexOf(reader.name())));
+    List<String> sources =
+        outputsReadBy(reader).stream()
+            .map(each -> reader.sibling(ValueNames.taskOf(each)) + ".")
+            .toList();
+    return all.stream()
+        .filter(
+            each -> {
+              List<String> own = resultsOf(run, run.spec().indexOf(each.task()));
+              return own.isEmpty()
+                  || own.stream().anyMatch(paths::contains)
+                  || sources.stream().anyMatch((each.task() + ".")::startsWith);
+            })
+        .toList();
+  }
+
+  private static boolean hasOnlyResults(Run run, Artifact artifact) {
+    int producer = run.spec().indexOf(artifact.task());
+    if (producer < 0) {
+      return false;
+    }
+    List<String> declared = run.taskSpec(producer).files().artifacts();
+    return declared.isEmpty()
+        ? !resultsOf(run, producer).isEmpty()
+        : declared.stream().allMatch(path -> path.startsWith(ResultFiles.DIRECTORY));
+  }
+
+  private static List<String> resultsOf(Run run, int task) {
+    return paths(run.values(task).texts().values().stream());
+  }
+
+  private static List<String> resultsReadBy(Run run, int task) {
+    return paths(
+        Stream.concat(
+            run.resolver(task).values().texts().values().stream(),
+            Stream.of(run.taskSpec(task).env().getOrDefault(FanOut.VARIABLE, ""))));
+  }
+
+  private static List<String> paths(Stream<String> texts) {
+    return texts.flatMap(text -> ResultFiles.in(text).stream()).toList();
   }
 
   /** Without recursion: a chain may be 10,000 tasks long. */
@@ -123,6 +178,14 @@ public final class Artifacts {
         && outputsReadBy(reader).stream()
             .map(reference -> run.spec().indexOf(reader.sibling(ValueNames.taskOf(reference))))
             .anyMatch(task -> task >= 0 && run.artifacts(task).isPresent());
+  }
+
+  private boolean readsResultFile(int task) {
+    TaskSpec reader = run.taskSpec(task);
+    // The item of a loop, and a parameter of a nested job, can be such a path too.
+    boolean isPart = !reader.parent().isEmpty() || reader.env().containsKey(FanOut.VARIABLE);
+    return (isPart || (!reader.needs().isEmpty() && !outputsReadBy(reader).isEmpty()))
+        && !resultsReadBy(run, task).isEmpty();
   }
 
   /** The names of a task's outputs that a later task could use as a file name. */

@@ -19,6 +19,9 @@ public final class Items {
   }
 
   public static List<String> of(String value, ValueType type) throws InvalidListException {
+    if (ResultFiles.isPath(value)) {
+      throw new InvalidListException("is a table, or a list that is too long for an output");
+    }
     if (type.isText() && type != ValueType.PARAMETER_TEXT) {
       return value.isEmpty() ? List.of() : List.of(value);
     }

@@ -50,7 +50,7 @@ class PythonJobsTest {
       textBlock =
           """
     python: etl.orders                   | a function such as
-    {script: x, requirements: r.txt}     | requires "python" or "dbt"
+    {sql: x, requirements: r.txt}        | "python" or "dbt"
     dbt: {select: a, selector: b}        | cannot be used with "selector"
     dbt: {command: debug}                | snapshot
     """)

@@ -56,10 +56,28 @@ final class PythonTasks {
               "<= 50 ms more",
               python[0] <= python[1] + 50),
           new Figure(
-              "dbt_task", dbt[0], "ms", dbt[1], "dbt build", "<= 1.1", dbt[0] <= 1.1 * dbt[1]));
+              "dbt_task", dbt[0], "ms", dbt[1], "dbt build", "<= 1.1", dbt[0] <= 1.1 * dbt[1]),
+          frame(server));
     } finally {
       BenchServer.delete(project);
     }
+  }
+
+  private static Figure frame(BenchServer server) throws Exception {
+    Path environment =
+        DataFrames.environment("python/testing/make-environment", "testing/e2e/target/pytest");
+    String output =
+        Models.execute(
+            "env",
+            "VIRTUAL_ENV=" + environment,
+            BenchServer.root() + "/bin/signalbox",
+            "run",
+            "--server=" + server.address(),
+            BenchServer.root() + "/testing/bench/frames.py");
+    String[] words = output.substring(output.indexOf("figure ")).split("\\s", -1);
+    double ours = Double.parseDouble(words[1]);
+    double peer = Double.parseDouble(words[2]);
+    return new Figure("python_frame", ours, "ms", peer, "pyarrow", "<= 1.5", ours <= 1.5 * peer);
   }
 
   /** The medians of alternating runs, in milliseconds. A task counts from submission to result. */

@@ -59,9 +59,11 @@ final class ArchitectureTest {
           Map.entry("ml", List.of("core", "rows", "sql", "tabular", "copy")),
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
-          Map.entry("worker", List.of("core", "rows", "files")),
+          Map.entry("python", List.of("core")),
+          Map.entry("worker", List.of("core", "rows", "files", "python")),
           Map.entry(
-              "cli", List.of("core", "rows", "api", "arrow", "files", "jobfile", "sql", "wire")),
+              "cli",
+              List.of("core", "rows", "api", "arrow", "files", "jobfile", "python", "sql", "wire")),
           Map.entry(
               "server",
               List.of(
@@ -75,6 +77,7 @@ final class ArchitectureTest {
                   "sql.split",
                   "sql.extended",
                   "sql.lineage",
+                  "python",
                   "tabular",
                   "wire",
                   "worker")));

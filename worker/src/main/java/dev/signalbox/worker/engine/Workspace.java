@@ -7,6 +7,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.value.ResultFiles;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.Changes;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The files of one attempt on its worker: assets and artifacts before it starts, its own artifacts
@@ -341,7 +343,7 @@ public final class Workspace {
   }
 
   private List<String> namedFiles(Map<String, String> outputs) {
-    return namedPaths(outputs).stream().filter(this::isSmallFile).toList();
+    return namedPaths(outputs).stream().filter(this::isPassedOn).toList();
   }
 
   private Path namedFile(String name) {
@@ -349,18 +351,24 @@ public final class Workspace {
   }
 
   private List<String> namedPaths(Map<String, String> outputs) {
-    return transfer.plan().outputNames().stream()
-        .map(name -> outputs.getOrDefault(name, ""))
+    // A container hands out only what it declares.
+    Stream<String> results =
+        isInContainer()
+            ? Stream.empty()
+            : outputs.values().stream().flatMap(value -> ResultFiles.in(value).stream());
+    return Stream.concat(
+            transfer.plan().outputNames().stream().map(name -> outputs.getOrDefault(name, "")),
+            results)
         .filter(PathPattern::isValid)
         .map(value -> PathPattern.of(value).toString())
         .toList();
   }
 
-  private boolean isSmallFile(String name) {
+  private boolean isPassedOn(String name) {
     try {
       Path file = namedFile(name);
       return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-          && file.toFile().length() <= NAMED_FILE_BYTES_MAX;
+          && (file.toFile().length() <= NAMED_FILE_BYTES_MAX || !ResultFiles.in(name).isEmpty());
     } catch (InvalidPathException e) {
       return false;
     }

@@ -10,77 +10,75 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.value.ResultFiles;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Collection;
+import dev.signalbox.python.RunnerCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.regex.Matcher;
-import java.util.stream.Collectors;
 
-/** The script that runs a Python or dbt task: the runner's modules, and the task as literals. */
+/** Turns Python and dbt tasks, and programs with requirements, into a script of the runner. */
 public final class RunnerScript {
-  private static final String PACKAGE = "signalbox_runner";
-  private static final List<String> MODULES =
-      List.of("__init__", "call", "environment", "install", "dbt_nodes", "dbt_profile", "dbt_task");
-
-  /**
-   * A command for the shell, and for Python the start of a docstring. The first interpreter only
-   * finds the environment, so it skips the machine's site packages, whose hooks can take longer
-   * than the task.
-   */
-  private static final String SHELL_START = "#!/bin/sh\n\"\"\"exec\" python3 -S \"$0\"\n";
-
-  /** Read when the first Python task starts. */
-  private static final class Head {
-    static final String TEXT =
-        SHELL_START
-            + source("bootstrap").substring(3)
-            + "\nstart("
-            + dictionary(
-                MODULES,
-                module -> (PACKAGE + "." + module).replace(".__init__", ""),
-                module -> JsonArray.quoted(source(module)));
-  }
+  /** The option that says why results cannot be passed on as files. */
+  public static final String NO_RESULTS = "no-results";
 
   private RunnerScript() {}
 
   /** Returns any other kind of task as it is. Its references must be resolved. */
   public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index)
       throws ExpressionException {
-    if (!(resolved.action() instanceof Action.PythonProgram task)) {
+    if (!(resolved.action() instanceof Action.PythonProgram)
+        && resolved.get(TaskOption.REQUIREMENTS).isEmpty()) {
       return resolved;
     }
-    Map<String, String> json = new TreeMap<>();
-    TaskSpec spec = run.taskSpec(index);
-    for (var written : ((Action.PythonProgram) spec.action()).params().entrySet()) {
-      json.put(written.getKey(), json(written.getValue(), resolver, spec));
+    return call(resolved, resolver, run.taskSpec(index), ChildTasks.done(run, index))
+        .map(call -> resolved.withAction(new Action.Script(call.script())))
+        .orElse(resolved);
+  }
+
+  /**
+   * Empty for a task that runs no program.
+   *
+   * @param done the fingerprints of the child tasks that need not run again
+   */
+  public static Optional<RunnerCall> call(
+      TaskSpec resolved, Resolver resolver, TaskSpec written, List<String> done)
+      throws ExpressionException {
+    String requirements = resolved.get(TaskOption.REQUIREMENTS);
+    Map<String, String> own =
+        Map.of("requirements", requirements.isEmpty() ? "none" : requirements);
+    if (resolved.action() instanceof Action.Command command) {
+      return Optional.of(new RunnerCall(RunnerCall.Kind.COMMAND, own, Map.of(), command.argv()));
     }
-    // JSON's strings, and its arrays and objects of them, are valid Python.
-    String arguments =
-        String.join(
-            ",",
-            JsonArray.quoted(task.kind()),
-            dictionary(
-                task.options().entrySet(),
-                Map.Entry::getKey,
-                option -> JsonArray.quoted(option.getValue())),
-            dictionary(
-                task.params().entrySet(),
-                Map.Entry::getKey,
-                param ->
-                    JsonArray.of(
-                        List.of(param.getValue().text(), json.getOrDefault(param.getKey(), "")))),
-            JsonArray.of(ChildTasks.done(run, index)));
-    return resolved.withAction(new Action.Script(Head.TEXT + ",[" + arguments + "])\n"));
+    if (resolved.action() instanceof Action.Script script) {
+      return Optional.of(
+          new RunnerCall(RunnerCall.Kind.SCRIPT, own, Map.of(), List.of(script.text())));
+    }
+    if (!(resolved.action() instanceof Action.PythonProgram task)) {
+      return Optional.empty();
+    }
+    Map<String, List<String>> params = new TreeMap<>();
+    for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
+      String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
+      params.put(each.getKey(), List.of(text, json(each.getValue(), resolver, written)));
+    }
+    Map<String, String> options = new TreeMap<>(task.options());
+    if (!resolved.container().isNone()
+        && resolved.files().artifacts().stream()
+            .noneMatch(path -> path.startsWith(ResultFiles.DIRECTORY))) {
+      options.put(
+          NO_RESULTS,
+          "a container passes on a table or a large result only if the task has \"artifacts: "
+              + ResultFiles.DIRECTORY
+              + "\"");
+    }
+    RunnerCall.Kind kind =
+        task instanceof Action.Dbt ? RunnerCall.Kind.DBT : RunnerCall.Kind.PYTHON;
+    return Optional.of(new RunnerCall(kind, options, params, done));
   }
 
   /** An argument that is one reference has the type of that value. */
@@ -102,21 +100,5 @@ public final class RunnerScript {
     return value.type() == ValueType.UNKNOWN || value.type().isText()
         ? JsonArray.quoted(text)
         : value.exactJson();
-  }
-
-  private static <T> String dictionary(
-      Collection<T> entries, Function<T, String> key, Function<T, String> literal) {
-    return entries.stream()
-        .map(entry -> JsonArray.quoted(key.apply(entry)) + ":" + literal.apply(entry))
-        .collect(Collectors.joining(",", "{", "}"));
-  }
-
-  private static String source(String module) {
-    try (InputStream in =
-        RunnerScript.class.getResourceAsStream("/" + PACKAGE + "/" + module + ".py")) {
-      return new String(Objects.requireNonNull(in, module).readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

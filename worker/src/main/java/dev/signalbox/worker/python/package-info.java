@@ -1,6 +1,6 @@
 /**
- * Turns Python and dbt tasks into scripts, which any engine can run. The Python code is in the
- * resources, in {@code signalbox_runner}.
+ * Turns Python and dbt tasks into scripts, which any engine can run. The Python code is in {@code
+ * lib/python}.
  */
 @NullMarked
 package dev.signalbox.worker.python;

@@ -16,45 +16,60 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox init}: writes the project of {@code examples/project}. */
+/** {@code signalbox init}: writes {@code examples/project} or {@code examples/python-project}. */
 @Command(
     name = "init",
     description = {
       "Create a project with a job, its tests and a CI step.",
       "",
-      "The job has Python, dbt and SQL tasks. An existing README.md or .gitignore is kept.",
-      "If another file of the project exists, nothing is written.",
+      "The job has Python, dbt and SQL tasks. An existing README.md, .gitignore or",
+      "pyproject.toml is kept. If another file of the project exists, nothing is written.",
       ""
     },
-    footer = {"", "Examples:", "  signalbox init weather"})
+    footer = {"", "Examples:", "  signalbox init weather", "  signalbox init --python weather"})
 public final class NewProjectCommand implements Callable<Integer> {
-  private static final List<String> FILES =
-      List.of(
-          "jobs/daily.yaml",
-          "jobs/daily.test.yaml",
-          "etl/weather.py",
-          "dbt/dbt_project.yml",
-          "dbt/models/daily_weather.sql",
-          "dbt/models/monthly_weather.sql",
-          "dbt/models/schema.yml",
-          "data/weather.csv",
-          "requirements.txt",
-          ".github/workflows/jobs.yml");
+  private static final Template YAML =
+      new Template(
+          "project",
+          List.of(
+              "jobs/daily.yaml",
+              "jobs/daily.test.yaml",
+              "etl/weather.py",
+              "dbt/dbt_project.yml",
+              "dbt/models/daily_weather.sql",
+              "dbt/models/monthly_weather.sql",
+              "dbt/models/schema.yml",
+              "data/weather.csv",
+              "requirements.txt",
+              ".github/workflows/jobs.yml"),
+          "*.duckdb\n*.duckdb.wal\ndbt/dbt_packages/\ndbt/logs/\ndbt/target/\n",
+          """
+            signalbox test jobs
+            signalbox datasource set warehouse "duckdb:$PWD/dev.duckdb" --namespace dev
+            signalbox run jobs/daily.yaml --namespace dev
+          """);
+  private static final Template PYTHON =
+      new Template(
+          "python-project",
+          List.of(
+              "jobs/weather.py",
+              "tests/test_weather.py",
+              "data/weather.csv",
+              ".github/workflows/jobs.yml"),
+          "",
+          """
+            signalbox run jobs/weather.py
+            uv run --with pytest pytest
+          """);
 
-  /** Not a resource, because Maven leaves files of this name out of jars. */
-  private static final String GITIGNORE =
-"""
-.env
-.venv/
-__pycache__/
-*.duckdb
-*.duckdb.wal
-dbt/dbt_packages/
-dbt/logs/
-dbt/target/
-""";
+  /**
+   * @param ignored lines of .gitignore, which Maven would leave out of the resources
+   * @param commands what to try first
+   */
+  private record Template(String name, List<String> files, String ignored, String commands) {}
 
   private final ProcessContext context;
 
@@ -66,13 +81,17 @@ dbt/target/
       description = "The project's directory. Default: the current one.")
   private String directory = ".";
 
+  @Option(names = "--python", description = "Write the job and its tests in Python, without dbt.")
+  private boolean python;
+
   public NewProjectCommand(ProcessContext context) {
     this.context = context;
   }
 
   @Override
   public Integer call() {
-    List<String> existing = FILES.stream().filter(this::exists).toList();
+    Template template = python ? PYTHON : YAML;
+    List<String> existing = template.files.stream().filter(this::exists).toList();
     if (!existing.isEmpty()) {
       throw CliException.usage(
           ErrorCode.CLI_USAGE,
@@ -81,24 +100,22 @@ dbt/target/
               + "; nothing was written. Name a new directory");
     }
     try {
-      for (String name : FILES) {
-        write(name, resource(name));
+      for (String name : template.files) {
+        write(name, resource(template, name));
       }
-      write("README.md", resource("README.md"));
-      write(".gitignore", GITIGNORE.getBytes(StandardCharsets.UTF_8));
+      for (String name : List.of("pyproject.toml", "README.md")) {
+        write(name, resource(template, name));
+      }
+      write(
+          ".gitignore",
+          (".env\n.venv/\n__pycache__/\n" + template.ignored).getBytes(StandardCharsets.UTF_8));
+      if (python) {
+        SdkCommand.write(path(SdkCommand.DIRECTORY));
+      }
     } catch (IOException e) {
       throw CliException.cannotWrite(directory, e);
     }
-    context
-        .terminal()
-        .printOut(
-"""
-
-In the project's directory, try:
-  signalbox test jobs
-  signalbox datasource set warehouse "duckdb:$PWD/dev.duckdb" --namespace dev
-  signalbox run jobs/daily.yaml --namespace dev
-""");
+    context.terminal().printOut("\nIn the project's directory, try:\n" + template.commands);
     return ExitCode.SUCCEEDED;
   }
 
@@ -119,8 +136,9 @@ In the project's directory, try:
     context.terminal().printOut((kept ? "kept    " : "created ") + name + "\n");
   }
 
-  private static byte[] resource(String name) throws IOException {
-    try (InputStream in = NewProjectCommand.class.getResourceAsStream("/project/" + name)) {
+  private static byte[] resource(Template template, String name) throws IOException {
+    try (InputStream in =
+        NewProjectCommand.class.getResourceAsStream("/" + template.name + "/" + name)) {
       return Objects.requireNonNull(in, name).readAllBytes();
     }
   }

@@ -11,6 +11,7 @@ import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.source.Deprecations;
+import dev.signalbox.cli.source.ImportCheck;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.source.JobDirectory;
 import dev.signalbox.cli.terminal.CliException;
@@ -21,6 +22,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.text.Nearest;
+import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.JobWriter;
@@ -33,6 +35,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +78,7 @@ public final class ValidateCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A job file (.yaml, .yml), a SQL program (.sql), a directory, or - for standard input.")
+          "A job file (.yaml, .yml, .py), a SQL program (.sql), a directory, or - for standard input.")
   private String file = "";
 
   @Option(names = "--json", description = "Print JSON.")
@@ -89,6 +92,13 @@ public final class ValidateCommand implements Callable<Integer> {
               + " mariadb, sqlite, hive, spark, trino, clickhouse, snowflake, bigquery, oracle, sqlserver"
               + " or generic.")
   private @Nullable String dialect;
+
+  @Option(
+      names = "--check-imports",
+      negatable = true,
+      description =
+          "Build the environment of each Python task, import its function and check its arguments. Default: as check-imports in pyproject.toml.")
+  private @Nullable Boolean checkImports;
 
   @Option(names = "--graph", description = "Show the dependencies between statements.")
   private boolean graph;
@@ -106,7 +116,7 @@ public final class ValidateCommand implements Callable<Integer> {
   public Integer call() {
     Path directory = context.directory().resolve(file);
     if (!Files.isDirectory(directory)) {
-      return check(file);
+      return check(read(file));
     }
     JobDirectory found = JobDirectory.search(directory, file);
     found.notice().ifPresent(text -> Session.say(context, text));
@@ -115,14 +125,26 @@ public final class ValidateCommand implements Callable<Integer> {
       throw CliException.usage(
           ErrorCode.CLI_FILE_NOT_FOUND, "no job files (.yaml or .yml) were found in " + file);
     }
-    int code = files.stream().mapToInt(this::check).max().orElse(ExitCode.SUCCEEDED);
+    int code =
+        files.stream()
+            .flatMap(
+                path ->
+                    path.endsWith(".py")
+                        ? InputFile.found(context, path).stream()
+                        : Stream.of(read(path)))
+            .mapToInt(this::check)
+            .max()
+            .orElse(ExitCode.SUCCEEDED);
     context.terminal().flush();
     after.hints().forEach(hint -> context.terminal().printErr(hint + "\n"));
     return code;
   }
 
-  private int check(String path) {
-    InputFile input = InputFile.read(context, path, SQL_BYTES_MAX);
+  private InputFile read(String path) {
+    return InputFile.read(context, path, SQL_BYTES_MAX);
+  }
+
+  private int check(InputFile input) {
     if (input.kind() == InputFile.Kind.SQL) {
       if (assumeTables) {
         Deprecations.assumeTables(text -> Session.say(context, text));
@@ -157,7 +179,12 @@ public final class ValidateCommand implements Callable<Integer> {
   }
 
   private int job(InputFile input) {
-    return switch (ExtendedProblems.check(input.parse())) {
+    JobFile.Result result = ExtendedProblems.check(input.parse());
+    List<Problem> broken =
+        (result instanceof Good && (checkImports == null ? ImportCheck.isOn(input) : checkImports))
+            ? ImportCheck.problems(context, input)
+            : List.of();
+    return switch (broken.isEmpty() ? result : new Bad(broken)) {
       case Good good -> {
         after.add(good);
         Deprecations.check(text -> Session.say(context, text), input.shownName(), good);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
@@ -96,7 +97,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   private List<JobDocument> documents(Path checkout, String commit) {
     var inCheckout =
         new ProcessContext(
-            Map.of(),
+            forRepositoryCode(),
             checkout,
             context.input(),
             context.terminal(),
@@ -122,6 +123,15 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       context.terminal().printErr(String.join("\n", problems) + "\n");
       throw invalid("commit %.12s was not applied: %s".formatted(commit, problems.getFirst()));
     }
+  }
+
+  /** Python jobs are compiled by running them, and must not see the repository's credentials. */
+  private Map<String, String> forRepositoryCode() {
+    Map<String, String> variables = new TreeMap<>(context.environment());
+    variables
+        .keySet()
+        .removeAll(List.of(GitRemote.TOKEN, GitRemote.KEY_FILE, "SIGNALBOX_VALUES", "VIRTUAL_ENV"));
+    return variables;
   }
 
   private static void rejectPointer(String asset, ByteString content) {

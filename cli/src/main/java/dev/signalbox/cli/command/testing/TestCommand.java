@@ -196,7 +196,7 @@ public final class TestCommand implements Callable<Integer> {
     int slash = path.lastIndexOf('/') + 1;
     List<String> files =
         named.isEmpty()
-            ? List.of(path.replace(ENDING, ".yaml"))
+            ? List.of(beside(path))
             : named.stream()
                 .map(name -> name.startsWith("/") ? name : path.substring(0, slash) + name)
                 .toList();
@@ -204,6 +204,15 @@ public final class TestCommand implements Callable<Integer> {
         .flatMap(file -> InputFile.read(context, file).documents().stream())
         .map(TestCommand::job)
         .toList();
+  }
+
+  private String beside(String test) {
+    String yaml = test.replace(ENDING, ".yaml");
+    String python = test.replace(ENDING, ".py");
+    Path directory = context.directory();
+    return (Files.notExists(directory.resolve(yaml)) && Files.exists(directory.resolve(python)))
+        ? python
+        : yaml;
   }
 
   private static JobDefinition job(InputFile file) {

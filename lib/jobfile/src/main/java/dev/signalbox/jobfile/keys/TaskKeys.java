@@ -158,8 +158,12 @@ public final class TaskKeys {
           .key(
               "requirements",
               Type.PATH,
-              "The [dependencies](../guides/python-tasks.md#dependencies) for `python` or `dbt`: a requirements file, a `pyproject.toml`, or `none`.")
-          .from(action(Action.PythonProgram.class, python -> python.options().get("requirements")));
+              "The [dependencies](../guides/python-tasks.md#dependencies): a requirements file, a `pyproject.toml`, or `none`. A `command` or `script` does not get it from `defaults`.")
+          .from(
+              task ->
+                  task.action() instanceof Action.PythonProgram python
+                      ? python.options().get("requirements")
+                      : task.get(TaskOption.REQUIREMENTS));
   public static final Key<TaskSpec, Object> SQL =
       TABLE
           .key(

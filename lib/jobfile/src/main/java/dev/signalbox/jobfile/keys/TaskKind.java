@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * reference page all follow this table.
  */
 public enum TaskKind {
-  COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "", "datasource"),
-  SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "", "datasource"),
+  COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "requirements", "datasource requirements"),
+  SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements", "datasource requirements"),
   DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "", ""),
   NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "repeat on-timeout", ""),
   PYTHON(TaskKeys.PYTHON, "", Group.PROGRAM, "requirements params", ""),

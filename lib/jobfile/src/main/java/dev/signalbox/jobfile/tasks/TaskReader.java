@@ -127,6 +127,9 @@ final class TaskReader {
     if (read.action().equals(WAIT_FOR.name())) {
       task = WaitForKeys.readInto(task, fields, directory);
     }
+    if (read == TaskKind.COMMAND || read == TaskKind.SCRIPT) {
+      task = task.with(TaskOption.REQUIREMENTS, TaskKeys.REQUIREMENTS.get(fields));
+    }
     task = read.accepts(TaskKeys.INTO) ? CopyKeys.readInto(task, fields) : task;
     Engines.problem(task)
         .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));

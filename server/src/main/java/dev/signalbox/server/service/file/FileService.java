@@ -84,6 +84,7 @@ public record FileService(
     table.blocking(FileServiceGrpc.getWriteBlobMethod(), this::write);
     table.blocking(FileServiceGrpc.getReadBlobMethod(), this::read);
     new TablePreviews(this).register(table);
+    new TaskInputsService(this).register(table);
   }
 
   public interface Call<T> {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of the tutorial against three servers that share no disk. */
+/** Runs the commands of the tutorials against three servers that share no disk. */
 @Tag("slow")
 @Tag("dbt")
 @Timeout(1200)
@@ -30,27 +30,16 @@ class ProjectTutorialTest {
 
   @Test
   void aBrokenModelIsFixedWithoutRepeatingTheExtract() throws Exception {
-    Path laptop = temp.resolve("laptop");
-    try (Machines machines = Machines.create(temp, laptop)) {
-      // This directory stands in for the git host and the package index.
+    try (Machines machines = Machines.create(temp, temp.resolve("laptop"))) {
       Path remote = machines.witness();
       Shell.run(
-              "cd \"$1\" && cp -R \"$0\"/wheels \"$0\"/bin/uv . && git init --bare weather.git",
+              "cp -R \"$0\"/wheels \"$0\"/bin/uv \"$1\"",
               Project.dbtEnvironment().toString(),
               remote.toString())
           .orThrow();
-      for (String name : List.of("m1", "m2", "m3")) {
-        machines
-            .add(name)
-            .env("PATH", remote + ":/usr/bin:/bin")
-            .env("HOME", "/disk")
-            .succeeds(
-                "mkdir -p /disk/.config/uv; echo \"$0\" >/disk/.config/uv/uv.toml",
-                "no-index = true\nfind-links = ['" + remote + "/wheels']");
-      }
-      Machine server = machines.startCluster(machines.all()).getLast();
+      Machine server = startCluster(machines);
 
-      assertThat(followTutorial(laptop, remote, machines.cli().addresses()))
+      assertThat(follow("project.md", machines))
           .contains("[monthly_weather] :: FAILED")
           .endsWith("In 365 days, the wettest month had 284.5 mm of rain.\n");
 
@@ -75,10 +64,55 @@ class ProjectTutorialTest {
     }
   }
 
-  private String followTutorial(Path laptop, Path remote, String servers) throws Exception {
+  @Test
+  void aPythonJobIsDebuggedTestedAndDeployed() throws Exception {
+    try (Machines machines = Machines.create(temp, temp.resolve("laptop"))) {
+      Shell.run(
+              "cp \"$0\"/bin/uv \"$1\" && \"$0\"/bin/pip download -qd \"$1\"/wheels pandas pyarrow pytest",
+              Project.dbtEnvironment().toString(),
+              machines.witness().toString())
+          .orThrow();
+      Machine server = startCluster(machines);
+
+      assertThat(follow("python-project.md", machines))
+          .containsSubsequence(
+              "144 days of rain",
+              "IndexError",
+              "(Pdb)",
+              "result:=162",
+              "3 passed",
+              "52 days of fog",
+              "jobs/weather.py:4:1",
+              "No module named 'panda'")
+          .endsWith("failed\n");
+      assertThat(
+              server.api().get(GetRequest.newBuilder().setRun("prod/weather").build()).getCommit())
+          .isNotEmpty();
+    }
+  }
+
+  /** The directory that all machines see stands in for the git host and the package index. */
+  private Machine startCluster(Machines machines) throws Exception {
+    Path remote = machines.witness();
+    Shell.run("git init --bare \"$0\"/weather.git", remote.toString()).orThrow();
+    Files.writeString(
+        remote.resolve("uv.toml"), "no-index = true\nfind-links = ['" + remote + "/wheels']");
+    for (String name : List.of("m1", "m2", "m3")) {
+      machines
+          .add(name)
+          .env("PATH", remote + ":/usr/bin:/bin")
+          .env("HOME", "/disk")
+          .succeeds(
+              "mkdir -p /disk/.config/uv; cp \"$0\"/uv.toml /disk/.config/uv", remote.toString());
+    }
+    return machines.startCluster(machines.all()).getLast();
+  }
+
+  private String follow(String tutorial, Machines machines) throws Exception {
+    Path remote = machines.witness();
     String commands =
         Pattern.compile("(?s)```sh\n(.*?)```")
-            .matcher(Files.readString(Launcher.root().resolve("docs/guides/project.md")))
+            .matcher(Files.readString(Launcher.root().resolve("docs/guides/" + tutorial)))
             .results()
             .map(block -> block.group(1))
             .collect(Collectors.joining());
@@ -88,7 +122,8 @@ class ProjectTutorialTest {
     Path output = temp.resolve("tutorial.out");
     ProcessBuilder shell =
         new ProcessBuilder("bash", "-exc", commands)
-            .directory(laptop.toFile())
+            .directory(temp.resolve("laptop").toFile())
+            .redirectInput(Path.of("/dev/null").toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     shell
@@ -96,11 +131,15 @@ class ProjectTutorialTest {
         .putAll(
             Map.of(
                 "PATH",
-                Launcher.root().resolve("bin") + ":" + System.getenv("PATH"),
+                Launcher.root().resolve("bin") + ":" + remote + ":" + System.getenv("PATH"),
                 "GIT_CONFIG_GLOBAL",
                 config.toString(),
                 "SIGNALBOX_SERVER",
-                servers,
+                machines.cli().addresses(),
+                "UV_CONFIG_FILE",
+                remote + "/uv.toml",
+                "UV_CACHE_DIR",
+                temp + "/uv-cache",
                 "REPOSITORY",
                 "file://" + remote.resolve("weather.git"),
                 "DATA",

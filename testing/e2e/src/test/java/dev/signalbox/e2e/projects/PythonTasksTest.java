@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Python tasks with a real Python, pip and uv. Packages come from a directory. */
@@ -140,8 +141,7 @@ class PythonTasksTest {
         "bad.py",
         """
     def raises(): raise ValueError("no rows\\n  in orders")
-    def count(n: int): return [n]
-    def nan(): return {"mean": float("nan")}
+    def count(n: int): return object()
     """);
     project.write("absent.txt", "tiny==9");
     Run run =
@@ -153,8 +153,7 @@ class PythonTasksTest {
       raises: {python: "bad:raises"}
       value: {python: "bad:count", params: {n: 1.5}}
       missing: {python: "bad:count"}
-      list: {python: "bad:count", params: {n: 1}}
-      nan: {python: "bad:nan"}
+      object: {python: "bad:count", params: {n: 1}}
       module: {python: "worse:count"}
       install: {python: "version:get", requirements: absent.txt}
     """);
@@ -165,10 +164,8 @@ class PythonTasksTest {
             "invalid value '1.5'",
             "missing",
             "required positional argument: 'n'",
-            "list",
-            "returned list",
-            "nan",
-            "output \"mean\"",
+            "object",
+            "the type object is not supported",
             "module",
             "no module worse")
         .forEach(
@@ -207,6 +204,58 @@ class PythonTasksTest {
     assertThat(project.cli().succeeds("logs", "sources"))
         .containsOnlyOnce("Installing requirements.txt")
         .doesNotContain("Installing inline", "Installing locked");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "uv, pyproject.toml",
+    "uv, requirements.txt",
+    "pip, pyproject.toml",
+    "pip, requirements.txt"
+  })
+  void theProjectIsInstalledAndEachRunHasItsOwnCode(String installer, String requirements)
+      throws Exception {
+    project.write("requirements.txt", "-e .");
+    project.write(
+        "pyproject.toml",
+        "[project]\nname = 'app'\nversion = '7'\n[build-system]\nrequires = []\nbuild-backend = 'backend'\nbackend-path = ['.']\n");
+    project.write(
+        "backend.py",
+        """
+    import os, zipfile
+    def build_editable(wheel_directory, config_settings=None, metadata_directory=None):
+        with zipfile.ZipFile(wheel_directory + "/app-7-py3-none-any.whl", "w") as wheel:
+            wheel.writestr("app.pth", os.path.abspath("python"))
+            for name, text in {
+                "METADATA": "Metadata-Version: 2.1|Name: app|Version: 7|", "RECORD": "",
+                "WHEEL": "Wheel-Version: 1.0|Root-Is-Purelib: true|Tag: py3-none-any|",
+                "entry_points.txt": "[console_scripts]|app = app:main|",
+            }.items():
+                wheel.writestr("app-7.dist-info/" + name, text.replace("|", chr(10)))
+        return "app-7-py3-none-any.whl"
+    """);
+    String job =
+        defaults(installer)
+            + """
+    tasks:
+      function: {python: "app:get", requirements: %s}
+      command: {command: [app], requirements: %<s}
+      script: {script: app, requirements: %<s}
+    """
+                .formatted(requirements);
+
+    for (String commit : List.of("a", "b")) {
+      project.write(
+          "python/app.py",
+          """
+      import importlib.metadata, os
+      def get(): return {"version": importlib.metadata.version("app") + "%s"}
+      def main(): print("version=" + get()["version"], file=open(os.environ["SIGNALBOX_VALUES"], "a"))
+      """
+              .formatted(commit));
+      assertThat(versions(project.run("own", job))).hasSize(3).containsOnly("7" + commit);
+    }
+    assertThat(project.cli().succeeds("logs", "own")).doesNotContain("Installing");
   }
 
   private static List<String> versions(Run run) {

@@ -46,7 +46,7 @@ class SourceImporter:
     def find_spec(self, name: str, path: object, target: object = None) -> ModuleSpec | None:
         if name not in self.sources:
             return None
-        return ModuleSpec(name, self, is_package="." not in name)  # type: ignore[arg-type]
+        return ModuleSpec(name, self, is_package=name == "signalbox_runner")  # type: ignore[arg-type]
 
     def create_module(self, spec: ModuleSpec) -> None:
         return None

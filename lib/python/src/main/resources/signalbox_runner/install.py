@@ -12,11 +12,12 @@ import time
 from pathlib import Path
 from typing import Any
 
-from . import environment
+from . import environment, indexes, one_line, project
 
 ENVIRONMENTS_MAX = 20
 # Longer than a month, so that monthly jobs keep theirs.
 UNUSED_SECONDS_MAX = 45 * 24 * 3600
+RETRY_SECONDS = 3600
 
 
 def build_once(home: str, source: str) -> None:
@@ -35,6 +36,14 @@ def build_once(home: str, source: str) -> None:
             _remove(Path(home))
             raise
         Path(home, "ready").touch()
+    failure = Path(home, "no-project")
+    if failure.exists() and time.time() - failure.stat().st_mtime > RETRY_SECONDS:
+        _Installer(home, building).install_project(source)
+    if failure.exists():
+        print(
+            f"Warning: the project itself is not installed: {failure.read_text('utf-8')}",
+            flush=True,
+        )
     fcntl.flock(building, fcntl.LOCK_UN)
 
 
@@ -50,12 +59,15 @@ class _Installer:
             options = ("--locked", "--no-dev", "--no-install-project", "--no-editable")
             self._run(self.uv, "sync", *options, "--project", os.path.dirname(source) or ".")
         elif source.endswith((".py", ".toml")):
-            project = _project(source)
-            self._create(project.get("requires-python"))
-            self._add(project.get("dependencies", []), _pins(locked) if locked else [])
+            table = _project(source)
+            self._create(table.get("requires-python"))
+            self._add(table.get("dependencies", []), _pins(locked) if locked else [])
         else:
             self._create(None)
-            self._add(environment.requirement_lines(source, []), [])
+            with project.portable(self.home):
+                self._add(environment.requirement_lines(source, []), [])
+        if environment.is_package(source):
+            self.install_project(source)
         # After a power failure, the marker must not exist without the files.
         with contextlib.suppress(OSError):
             subprocess.run(["sync", "-f", self.home], check=False, capture_output=True)
@@ -67,25 +79,42 @@ class _Installer:
         else:
             self._run(sys.executable, "-I", "-m", "venv", self.home)
 
-    def _add(self, requirements: list[str], constraints: list[str]) -> None:
+    def install_project(self, source: str) -> None:
+        """A failure is a warning, because most tasks only import the project's modules."""
+        failure = Path(self.home, "no-project")
+        try:
+            with project.portable(self.home):
+                self._install("--no-deps", "--editable", "./" + os.path.dirname(source))
+            failure.unlink(missing_ok=True)
+        except ValueError as error:
+            failure.write_text(one_line(error), "utf-8")
+
+    def _install(self, *arguments: str) -> None:
         python = self.home + "/bin/python"
-        command = [python, "-I", "-m", "pip", "--disable-pip-version-check", "install"]
         if self.uv:
-            command = [self.uv, "pip", "install", "--python", python]
+            self._run(self.uv, "pip", "install", "--python", python, *arguments, **indexes.for_uv())
+        else:
+            # Without PEP 517, an editable package would keep its metadata in the working directory.
+            variables = {"PIP_USE_PEP517": "1"} if os.path.isfile("setup.py") else {}
+            pip = (python, "-I", "-m", "pip", "--disable-pip-version-check", "install")
+            self._run(*pip, *arguments, **indexes.for_pip(), **variables)
+
+    def _add(self, requirements: list[str], constraints: list[str]) -> None:
+        command = []
         for option, lines in (("requirement", requirements), ("constraint", constraints)):
             if lines:
                 file = Path(self.home, option + "s.txt")
                 file.write_text("\n".join(lines), "utf-8")
                 command += ["--" + option, str(file)]
         if requirements:
-            self._run(*command)
+            self._install(*command)
 
-    def _run(self, *command: str) -> None:
+    def _run(self, *command: str, **variables: str) -> None:
         lines = []
         # The installer inherits the lock, so that no second build starts while an orphan writes.
         with subprocess.Popen(
             command,
-            env={**os.environ, "UV_PROJECT_ENVIRONMENT": self.home},
+            env={**os.environ, **variables, "UV_PROJECT_ENVIRONMENT": self.home},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -111,11 +140,11 @@ def _toml(text: str) -> dict[str, Any]:
 
 def _project(source: str) -> dict[str, Any]:
     if source.endswith(".py"):
-        project = document = _toml(environment.inline_metadata(source))
+        table = document = _toml(environment.inline_metadata(source))
     else:
         document = _toml(environment.read(source))
-        project = document.get("project", {})
-        if not project or "dependencies" in project.get("dynamic", []):
+        table = document.get("project", {})
+        if not table or "dependencies" in table.get("dynamic", []):
             raise ValueError(f"{source} has no project.dependencies; export a requirements.txt")
     # Ignoring these would install another package of the same name from the default index.
     for tool in ("uv", "poetry", "pdm"):
@@ -123,7 +152,7 @@ def _project(source: str) -> dict[str, Any]:
             raise ValueError(
                 f"{source} names package sources; use uv with uv.lock, or a requirements.txt"
             )
-    return project
+    return table
 
 
 def _pins(path: str) -> list[str]:

@@ -20,20 +20,34 @@ def one_line(text: object) -> str:
     return " ".join(str(text).split())
 
 
-def main(kind: str, options: Options, params: Params, done: list[str]) -> None:
-    """`done` has the fingerprints of the child tasks that need not run again."""
+def main(
+    sdk: dict[str, str], kind: str, options: Options, params: Params, items: list[str]
+) -> None:
+    """`sdk` has the files of the package `signalbox`.
+
+    `items` are a command's arguments, or the fingerprints of the dbt nodes that need not run again.
+    """
     if sys.argv[1:] != [_INSIDE]:
         from . import environment
 
         python = environment.activate(options) or sys.executable
-        os.execv(python, [python, sys.argv[0], _INSIDE])
+        os.execvp(python, [python, sys.argv[0], _INSIDE])
     del sys.argv[1:]
     sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
+    from . import process
+
+    process.supply(sdk)
     if kind == "dbt":
         from . import dbt_task
 
-        dbt_task.run(options, params, set(done))
-    else:
+        dbt_task.run(options, params, set(items))
+    elif kind == "python":
         from . import call
 
-        call.run(options["target"], params)
+        call.run(options, params)
+    elif kind in ("command", "script"):
+        process.replace(items, kind == "script")
+    else:
+        from . import tools
+
+        tools.run(kind, options, items)

@@ -24,13 +24,15 @@ LOCK_FILES = ("uv.lock", "pylock.toml", "poetry.lock", "pdm.lock")
 
 def activate(options: Options) -> str | None:
     """Returns the interpreter of the task's environment, or None if it has no dependencies."""
+    if os.environ.get("SIGNALBOX_INTERPRETER"):
+        return os.environ["SIGNALBOX_INTERPRETER"]
     try:
         source = _source(options)
         if not source:
             return None
-        home = os.path.join(_cache(), _key(source))
+        home = os.path.join(cache(), _key(source))
         os.set_inheritable(lock(home + ".use", fcntl.LOCK_SH), True)
-        if not is_ready(home):
+        if not is_ready(home) or os.path.exists(home + "/no-project"):
             from . import install
 
             install.build_once(home, source)
@@ -38,6 +40,7 @@ def activate(options: Options) -> str | None:
     except (OSError, ValueError) as error:
         sys.exit(f"SB-EXEC-040: cannot install the dependencies: {one_line(error)}")
     os.environ["VIRTUAL_ENV"] = home
+    os.environ["SIGNALBOX_PROJECT"] = os.getcwd()
     os.environ["PATH"] = f"{home}/bin:{os.environ.get('PATH', os.defpath)}"
     return home + "/bin/python"
 
@@ -95,7 +98,13 @@ def lock_file(pyproject: str) -> str | None:
     return next(filter(os.path.isfile, paths), None)
 
 
-def _cache() -> str:
+def is_package(source: str) -> bool:
+    """Whether `uv run` would install the project of this file."""
+    text = read(source).replace(" ", "") if source.endswith(".toml") else ""
+    return ("[build-system]" in text and "\npackage=false" not in text) or "\npackage=true" in text
+
+
+def cache() -> str:
     directory = os.environ.get("SIGNALBOX_PYTHON_CACHE")
     if not directory:
         try:
@@ -113,6 +122,10 @@ def _cache() -> str:
     return os.path.abspath(directory)
 
 
+def fingerprint(value: object) -> str:
+    return blake2b(ascii(value).encode()).hexdigest()[:16]
+
+
 def _key(source: str) -> str:
     """A hash of all that decides what is installed. The working directory's path is no part."""
     local: list[str] = []
@@ -122,6 +135,8 @@ def _key(source: str) -> str:
         listed = "".join(read(path) for path in (source, lock_file(source)) if path)
     else:
         listed = "\n".join(requirement_lines(source, local)).replace(os.getcwd() + "/", "")
+    if is_package(source):
+        local.append(os.path.dirname(source) or ".")
     for marker in ('path = "', 'directory = "', 'editable = "'):
         names = (rest.partition('"')[0] for rest in listed.split(marker)[1:])
         local.extend(os.path.join(os.path.dirname(source), name) for name in names)
@@ -143,7 +158,9 @@ def _files(path: str) -> list[str]:
     """The source files of a local package."""
     if os.path.abspath(path) == os.getcwd():
         # The project's own code is imported from the working directory.
-        return list(filter(os.path.isfile, ("pyproject.toml", "setup.py", "setup.cfg")))
+        files = list(filter(os.path.isfile, ("pyproject.toml", "setup.py", "setup.cfg")))
+        static = files == ["pyproject.toml"] and "\ndynamic" not in read(files[0])
+        return files if static else files + _metadata_sources()
     if not os.path.isdir(path):
         return [path] if os.path.isfile(path) else []
     return [
@@ -152,6 +169,15 @@ def _files(path: str) -> list[str]:
         if name[0] != "." and name not in ("build", "__pycache__") and ".egg-info" not in name
         for file in _files(os.path.join(path, name))
     ]
+
+
+def _metadata_sources() -> list[str]:
+    """The files that a computed version or list of dependencies is usually read from."""
+    import glob
+
+    names = ("__init__.py", "__about__.py", "*version*", "VERSION*", "requirements*")
+    patterns = ("*/" * depth + name for depth in range(3) for name in names)
+    return [path for each in patterns for path in glob.glob(each) if os.path.isfile(path)]
 
 
 def requirement_lines(path: str, local: list[str], depth: int = 0) -> list[str]:
@@ -169,9 +195,14 @@ def requirement_lines(path: str, local: list[str], depth: int = 0) -> list[str]:
             local += [beside] if option == "-c" or not os.path.isabs(beside) else []
             lines.append(f"{option} {os.path.join(os.getcwd(), beside)}")
         elif line:
-            # An editable installation would point into a deleted working directory.
-            lines.append(value if option == "-e" else line)
-            target = lines[-1].partition(";")[0].rpartition("@")[2].partition("[")[0].strip()
+            wanted = value if option == "-e" else line
+            target = wanted.partition(";")[0].rpartition("@")[2].partition("[")[0].strip()
+            # Each attempt has its own copy of the project. Other local packages are in the key.
+            own = bool(target) and os.path.abspath(target.removeprefix("file:")) == os.getcwd()
+            extras = (
+                wanted[wanted.index("[") : wanted.index("]") + 1] if own and "]" in wanted else ""
+            )
+            lines.append(f"-e .{extras}" if own else wanted)
             if "/" in target or target.endswith((".", ".whl", ".tar.gz", ".zip")):
                 local.append(target.removeprefix("file:"))
     return lines

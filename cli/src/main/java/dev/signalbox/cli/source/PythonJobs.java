@@ -1,0 +1,101 @@
+package dev.signalbox.cli.source;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.python.RunnerCall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Compiles a Python file to job files, by running it. */
+final class PythonJobs {
+  private static final int SOURCE_BYTES_MAX = 1 << 20;
+  private static final List<String> PROJECT_FILES = List.of("pyproject.toml", "requirements.txt");
+  private static final Pattern DEFINES_JOBS =
+      Pattern.compile(
+          "(?m)^(from signalbox import (\\([^)]*|.*)\\bjob\\b|\\s*@signalbox\\.job\\b|# signalbox: jobs)");
+
+  /**
+   * One job of a Python file.
+   *
+   * @param lines for each line of the text, the line of the Python file that it comes from
+   */
+  record Job(String name, String text, List<Integer> lines) {}
+
+  private PythonJobs() {}
+
+  /** Whether a file that a search has found is to be run. Tests and other programs are not. */
+  static boolean definesJobs(Path file) throws IOException {
+    if (String.valueOf(file.getFileName()).matches("test_.*|.*_test\\.py|conftest\\.py")) {
+      return false;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = new String(in.readNBytes(SOURCE_BYTES_MAX), StandardCharsets.UTF_8);
+      return DEFINES_JOBS.matcher(text.replace("\ufeff", "")).find();
+    }
+  }
+
+  /**
+   * The nearest directory with a project's dependencies. It is inside the file's repository, or
+   * without one at most one directory above the file.
+   */
+  static Optional<Path> projectOf(Path directory) {
+    List<Path> above = new ArrayList<>();
+    for (Path each = directory; each != null; each = each.getParent()) {
+      above.add(each);
+    }
+    int top =
+        IntStream.range(0, above.size())
+            .filter(at -> Files.exists(above.get(at).resolve(GitIgnore.GIT)))
+            .findFirst()
+            .orElse(1);
+    return above.stream()
+        .limit(top + 1L)
+        .filter(each -> PROJECT_FILES.stream().map(each::resolve).anyMatch(Files::isRegularFile))
+        .findFirst();
+  }
+
+  static List<Job> compile(ProcessContext context, Path file, String shownName) {
+    Path directory = Objects.requireNonNull(file.getParent());
+    Optional<Path> project = projectOf(directory);
+    Path root = project.orElse(directory);
+    String target = root.relativize(file).toString();
+    JsonNode answer =
+        new PythonTool(context, root)
+            .ask(
+                RunnerCall.Kind.COMPILE,
+                Map.of("target", target, "is-project", Boolean.toString(project.isPresent())),
+                List.of());
+    if (answer.has("error")) {
+      String other = answer.path("file").asText();
+      throw CliException.usage(
+          "%s:%d:1: %s"
+              .formatted(
+                  (other.isEmpty() || other.equals(target))
+                      ? shownName
+                      : context.directory().relativize(root.resolve(other)),
+                  answer.path("line").asInt(),
+                  ErrorCode.JOB_PYTHON.message(answer.path("error").asText())));
+    }
+    List<Job> jobs = new ArrayList<>();
+    for (JsonNode job : answer.path("jobs")) {
+      jobs.add(
+          new Job(
+              job.path("name").asText(),
+              job.path("text").asText(),
+              job.path("lines").valueStream().map(JsonNode::asInt).toList()));
+    }
+    return jobs;
+  }
+}

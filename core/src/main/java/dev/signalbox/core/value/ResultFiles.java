@@ -1,0 +1,28 @@
+package dev.signalbox.core.value;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The results of Python tasks that are files: tables, bytes, and values too large for an output. An
+ * output has the path of each.
+ */
+public final class ResultFiles {
+  public static final String DIRECTORY = "signalbox-results";
+
+  private static final Pattern PATH =
+      Pattern.compile(DIRECTORY + "/\\w+-[0-9a-f]{8}\\.(json|bin|\\w+\\.parquet)");
+
+  private ResultFiles() {}
+
+  /** The paths in the text of an output. */
+  public static List<String> in(String text) {
+    return text.contains(DIRECTORY)
+        ? PATH.matcher(text).results().map(path -> path.group()).toList()
+        : List.of();
+  }
+
+  static boolean isPath(String text) {
+    return text.startsWith(DIRECTORY) && PATH.matcher(text).matches();
+  }
+}

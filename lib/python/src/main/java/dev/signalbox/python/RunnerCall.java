@@ -1,0 +1,136 @@
+package dev.signalbox.python;
+
+import dev.signalbox.core.text.JsonArray;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the runner is to do.
+ *
+ * @param params by name, the text of each argument and its JSON
+ * @param items a command's arguments, a script, or what the kind needs besides
+ */
+public record RunnerCall(
+    Kind kind, Map<String, String> options, Map<String, List<String>> params, List<String> items) {
+  private static final String PACKAGE = "signalbox_runner";
+  private static final List<String> COMMON =
+      List.of("__init__", "environment", "install", "indexes", "project", "process");
+
+  /** The files of the package {@code signalbox} that a task needs. */
+  private static final List<String> SDK_OF_TASKS = List.of("__init__.py", "_flow.py", "task.py");
+
+  /** All of its files that need only the standard library. */
+  public static final List<String> SDK =
+      List.of(
+          "__init__.py",
+          "_compile.py",
+          "_exchange.py",
+          "_flow.py",
+          "_flow.pyi",
+          "_graph.py",
+          "_keys.py",
+          "_local.py",
+          "_references.py",
+          "py.typed",
+          "task.py");
+
+  /**
+   * A command for the shell, and for Python the start of a docstring. The first interpreter only
+   * finds the environment, so it skips the machine's site packages, whose hooks can take longer
+   * than the task.
+   */
+  private static final String SHELL_START = "#!/bin/sh\n\"\"\"exec\" python3 -S \"$0\"\n";
+
+  /** Read when the first task of a kind starts. */
+  private static final Map<Kind, String> HEADS = new ConcurrentHashMap<>();
+
+  /** Each gets only the modules that it uses, because every attempt has a copy of them. */
+  public enum Kind {
+    PYTHON("call"),
+    DBT("call dbt_nodes dbt_profile dbt_task"),
+    COMMAND(""),
+    SCRIPT(""),
+    COMPILE("call tools"),
+    CHECK("call tools");
+
+    private final String modules;
+
+    Kind(String modules) {
+      this.modules = modules;
+    }
+  }
+
+  public RunnerCall {
+    options = Collections.unmodifiableMap(new TreeMap<>(options));
+    params = Collections.unmodifiableMap(new TreeMap<>(params));
+    items = List.copyOf(items);
+  }
+
+  /** A script for {@code /bin/sh}, which is also one for Python. */
+  public String script() {
+    // JSON's strings, and its arrays and objects of them, are valid Python.
+    return HEADS.computeIfAbsent(kind, RunnerCall::head)
+        + String.join(
+            ",",
+            JsonArray.quoted(kind.name().toLowerCase(Locale.ROOT)),
+            dictionary(options, JsonArray::quoted),
+            dictionary(params, JsonArray::of),
+            JsonArray.of(items))
+        + "])\n";
+  }
+
+  private static String head(Kind kind) {
+    Map<String, String> modules = new TreeMap<>();
+    Stream.concat(COMMON.stream(), Pattern.compile(" ").splitAsStream(kind.modules))
+        .filter(name -> !name.isEmpty())
+        .forEach(
+            name ->
+                modules.put(
+                    (PACKAGE + "." + name).replace(".__init__", ""),
+                    resource(PACKAGE + "/" + name + ".py")));
+    if (!kind.modules.isEmpty()) {
+      modules.put("signalbox_exchange", sdkFile("_exchange.py"));
+    }
+    Map<String, String> sdk = new TreeMap<>();
+    (kind == Kind.COMPILE ? SDK : kind == Kind.DBT ? List.<String>of() : SDK_OF_TASKS)
+        .forEach(name -> sdk.put(name, sdkFile(name)));
+    return SHELL_START
+        + resource(PACKAGE + "/bootstrap.py").substring(3)
+        + "\nstart("
+        + dictionary(modules, JsonArray::quoted)
+        + ",["
+        + dictionary(sdk, JsonArray::quoted)
+        + ",";
+  }
+
+  private static <T> String dictionary(Map<String, T> entries, Function<T, String> literal) {
+    return entries.entrySet().stream()
+        .map(entry -> JsonArray.quoted(entry.getKey()) + ":" + literal.apply(entry.getValue()))
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  public static String sdkFile(String name) {
+    return resource("signalbox/" + name);
+  }
+
+  private static String resource(String path) {
+    try (InputStream in = RunnerCall.class.getResourceAsStream("/python/" + path)) {
+      return new String(Objects.requireNonNull(in, path).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,120 @@
+"""Calls a task's function, and writes what it returns as outputs."""
+
+from __future__ import annotations
+
+import importlib
+import os
+import sys
+import types
+from collections.abc import Callable
+
+import signalbox_exchange as exchange
+
+from . import Options, Params, one_line, process
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, NoReturn
+
+# In a directory that runs share. A retry gets its files again from the cluster.
+_RESULT_SECONDS_MAX = 7 * 24 * 3600
+
+
+def run(options: Options, params: Params) -> None:
+    module, _, name = options["target"].partition(":")
+    prepare_path(module)
+    # Before the task can change its directory.
+    home = os.getcwd()
+
+    def call() -> None:
+        function = find(module, name)
+        decorated = hasattr(function, "is_signalbox_task")
+        try:
+            result = _call(function, exchange.arguments(function, params, home))
+            annotations = getattr(exchange.undecorated(function), "__annotations__", {})
+            if result is not None or (
+                decorated and annotations.get("return", "") not in (None, "None")
+            ):
+                write_outputs(result, decorated, home, options.get("no-results", ""))
+        except exchange.ExchangeError as error:
+            _fail(str(error))
+
+    def script() -> None:
+        import runpy
+
+        os.environ.update({"SIGNALBOX_PARAM_" + key: each[0] for key, each in params.items()})
+        runpy.run_path(os.path.abspath(module), run_name="__main__")
+
+    process.guarded(call if name else script)
+
+
+def prepare_path(module: str) -> None:
+    sys.path[:0] = [os.path.abspath(path) for path in (".", "src") if os.path.isdir(path)]
+    if module.endswith(".py"):
+        if not os.path.isfile(module):
+            _fail(f'{module} is not in the working directory; add it to "assets"')
+        sys.path.insert(0, os.path.dirname(os.path.abspath(module)))
+    else:
+        sys.argv[0] = module
+
+
+def _fail(message: str) -> NoReturn:
+    sys.exit("SB-EXEC-041: " + one_line(message)[:600])
+
+
+def find(source: str, name: str) -> Any:
+    module = os.path.basename(source)[:-3] if source.endswith(".py") else source
+    try:
+        found: Any = importlib.import_module(module)
+    except ModuleNotFoundError as error:
+        if f"{module}.".startswith(f"{error.name}."):
+            _fail(
+                f'there is no module {module}; add it to "assets" or to the requirements. Outside'
+                " the working directory and src/, it needs a pyproject.toml with a build system"
+            )
+        raise
+    for part in name.split("."):
+        found = getattr(found, part, None)
+    if not callable(found):
+        _fail(f"{source} has no function {name}")
+    return found
+
+
+def _call(function: Callable[..., Any], arguments: dict[str, Any]) -> object:
+    if hasattr(function, "is_signalbox_task"):
+        function = function.function  # type: ignore[attr-defined]
+    try:
+        result = function(**arguments)
+    except TypeError as error:
+        if error.__traceback__ and not error.__traceback__.tb_next:
+            _fail(f'{error}; "params" has {", ".join(arguments) or "nothing"}')
+        raise
+    if isinstance(result, types.CoroutineType):
+        import asyncio
+
+        return asyncio.run(result)
+    return list(result) if isinstance(result, types.GeneratorType) else result
+
+
+def write_outputs(result: object, whole: bool = False, home: str = "", refusal: str = "") -> None:
+    name = "-".join(os.environ.get("SIGNALBOX_" + each, "") for each in ("RUN", "TASK"))
+    outputs = exchange.Writer(home, name, refusal).outputs(result, whole)
+    try:
+        lines = [f"{name}:={text}\n".encode() for name, text in outputs.items()]
+    except ValueError as error:
+        _fail(f"cannot pass on the result: {error}")
+    with open(os.environ["SIGNALBOX_VALUES"], "ab") as file:
+        file.writelines(lines)
+    if any(exchange.RESULTS in text for text in outputs.values()):
+        _remove_old_results(os.path.join(home, exchange.RESULTS), "".join(outputs.values()))
+
+
+def _remove_old_results(directory: str, in_use: str) -> None:
+    import contextlib
+    import time
+
+    with contextlib.suppress(OSError):
+        for each in os.scandir(directory):
+            age = time.time() - each.stat().st_ctime
+            if age > _RESULT_SECONDS_MAX and each.name[0] != "." and each.name not in in_use:
+                os.remove(each.path)

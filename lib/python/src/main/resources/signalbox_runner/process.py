@@ -1,0 +1,209 @@
+"""Prepares a task's process: the package `signalbox`, logging, signals and the last error."""
+
+from __future__ import annotations
+
+import _signal  # type: ignore[import-not-found,unused-ignore]
+import atexit
+import faulthandler
+import os
+import sys
+from collections.abc import Callable
+
+from . import one_line
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, NoReturn
+
+
+class Terminated(BaseException):
+    """The task has timed out or was cancelled. `except Exception` does not catch it."""
+
+
+class _Finder:
+    """An import hook for one module."""
+
+    def __init__(self, name: str, find: Callable[[], Any]) -> None:
+        self.name = name
+        self.find = find
+
+    def find_spec(self, name: str, path: object, target: object = None) -> Any:
+        return self.find() if name == self.name else None
+
+
+def _on_path(name: str) -> Any:
+    from importlib.machinery import PathFinder
+
+    return PathFinder.find_spec(name)
+
+
+def supply(sdk: dict[str, str]) -> None:
+    """Provides the package `signalbox` if it is imported, and is not installed."""
+
+    def find() -> Any:
+        directory = _unpacked(sdk)
+        sys.path.append(directory)
+        paths = filter(None, (os.environ.get("PYTHONPATH"), directory))
+        os.environ["PYTHONPATH"] = os.pathsep.join(paths)
+        return _on_path("signalbox")
+
+    if sdk:
+        sys.meta_path.append(_Finder("signalbox", find))
+
+
+def _unpacked(sdk: dict[str, str]) -> str:
+    """As files, so that the task's child processes can import it too."""
+    from . import environment
+
+    version = environment.fingerprint(sorted(sdk.items()))
+    try:
+        parent = environment.cache()
+    except (OSError, ValueError):
+        import tempfile
+
+        parent = tempfile.mkdtemp()
+    directory = f"{parent}/.sdk-{version}"
+    if not os.path.isdir(directory):
+        import shutil
+
+        partial = f"{directory}.{os.urandom(8).hex()}"
+        os.makedirs(partial + "/signalbox")
+        for name, source in sdk.items():
+            with open(f"{partial}/signalbox/{name}", "w", encoding="utf-8") as file:
+                file.write(source)
+                file.flush()
+                os.fsync(file.fileno())
+        try:
+            os.rename(partial, directory)
+        except OSError:  # Another task was faster.
+            shutil.rmtree(partial)
+    return directory
+
+
+def replace(argv: list[str], is_script: bool) -> NoReturn:
+    """Runs a command or a script in this process, which has the task's environment."""
+    import importlib.util
+
+    importlib.util.find_spec("signalbox")
+    if is_script:
+        lines = argv[0].splitlines() or [""]
+        shebang = lines[0][2:].strip().split(None, 1) if lines[0].startswith("#!") else ["/bin/sh"]
+        import tempfile
+
+        # The descriptor stays open for the interpreter, and leaves no file behind.
+        file = tempfile.TemporaryFile()  # noqa: SIM115
+        file.write(argv[0].encode())
+        file.seek(0)
+        os.set_inheritable(file.fileno(), True)
+        argv = [*shebang, f"/dev/fd/{file.fileno()}"]
+    # Python ignores these, and a program would inherit that.
+    for number in (_signal.SIGPIPE, _signal.SIGXFSZ):
+        _signal.signal(number, _signal.SIG_DFL)
+    try:
+        os.execvp(argv[0], argv)
+    except OSError as error:
+        print(f"cannot run {argv[0]}: {error.strerror}", file=sys.stderr)
+        sys.exit(127 if isinstance(error, FileNotFoundError) else 126)
+
+
+def _show_logs(logging: Any) -> None:
+    """Only until the task configures logging, which this leaves free to do."""
+    logging.root.setLevel(logging.INFO)
+    logging.lastResort.setLevel(logging.NOTSET)
+    logging.lastResort.setFormatter(logging.Formatter("%(levelname)s %(name)s: %(message)s"))
+
+
+def _show_logs_on_import() -> None:
+    """Importing the module would delay the tasks that do not log."""
+
+    def find() -> Any:
+        spec = _on_path("logging")
+        execute = spec.loader.exec_module
+
+        def execute_and_configure(module: Any) -> None:
+            execute(module)
+            if hasattr(module, "lastResort"):
+                _show_logs(module)
+
+        spec.loader.exec_module = execute_and_configure
+        return spec
+
+    if "logging" in sys.modules:
+        _show_logs(sys.modules["logging"])
+    else:
+        sys.meta_path.insert(0, _Finder("logging", find))
+
+
+def _terminate(*_: object) -> NoReturn:
+    # A second signal must not interrupt the task's cleanup.
+    _signal.signal(_signal.SIGTERM, _signal.SIG_IGN)
+    raise Terminated("the task has timed out or was cancelled")
+
+
+def _restore_in_child() -> None:
+    """A pool ends its processes with the same signal."""
+    if _signal.getsignal(_signal.SIGTERM) is _terminate:
+        faulthandler.unregister(_signal.SIGTERM)
+        _signal.signal(_signal.SIGTERM, _signal.SIG_DFL)
+
+
+def _skip_breakpoint(*_: object, **__: object) -> None:
+    run, task = (os.environ.get("SIGNALBOX_" + name, name) for name in ("RUN", "TASK"))
+    print(f"breakpoint() is skipped; to stop here, run: signalbox debug {run} {task}", flush=True)
+
+
+def guarded(work: Callable[[], None]) -> None:
+    """Runs the task's own code. The last line of standard error becomes the task's message."""
+    last_words: list[str] = []
+    owner = os.getpid()
+
+    def say_last_words() -> None:
+        if last_words and os.getpid() == owner:
+            sys.stderr.write(last_words[0])
+            sys.stderr.flush()
+            os.dup2(1, 2)
+
+    # The first function that is registered runs last.
+    atexit.register(say_last_words)
+    debugging = "SIGNALBOX_DEBUGGING" in os.environ
+    _show_logs_on_import()
+    faulthandler.enable()
+    if not debugging:
+        sys.breakpointhook = _skip_breakpoint
+        _signal.signal(_signal.SIGTERM, _terminate)
+        # This also shows where a thread is that never returns to Python.
+        faulthandler.register(_signal.SIGTERM, chain=True)
+        os.register_at_fork(after_in_child=_restore_in_child)
+    try:
+        work()
+    except Terminated:
+        sys.stdout.flush()
+        _signal.signal(_signal.SIGTERM, _signal.SIG_DFL)
+        os.kill(os.getpid(), _signal.SIGTERM)
+    except Exception as error:
+        if debugging and os.environ["SIGNALBOX_DEBUGGING"] != "pdb":
+            raise
+        trace, message = _describe(error)
+        sys.stderr.write(trace + message if debugging else trace)
+        if debugging:
+            import pdb  # noqa: T100
+
+            pdb.post_mortem(error.__traceback__)
+        elif "threading" in sys.modules and sys.modules["threading"].active_count() > 1:
+            sys.stderr.write(message)  # Another thread may keep the process from ending.
+        last_words += [] if debugging else [message]
+        sys.exit(1)
+
+
+def _describe(error: Exception) -> tuple[str, str]:
+    """The traceback, and one last line that names the exception."""
+    import traceback
+
+    frames = error.__traceback__
+    while frames and frames.tb_frame.f_code.co_filename.startswith("<"):
+        frames = frames.tb_next
+    text = "".join(traceback.format_exception(type(error), error, frames))
+    before, _, last = text.rstrip("\n").rpartition("\n")
+    if type(error).__name__ not in last or len(last) > 300:
+        return text, f"{type(error).__name__}: {one_line(error)[:300]}\n"
+    return before + "\n" * bool(before), last + "\n"

@@ -1,0 +1,191 @@
+"""The decorators `task` and `job`. `_flow.pyi` has their types.
+
+Each attempt of a task imports this module, so it imports nothing slow. What a call means is up to
+the active builder: `_graph` compiles it, and `_local` runs it.
+"""
+
+from __future__ import annotations
+
+import functools
+import importlib
+import sys
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from typing import Any
+
+builders: list[Any] = []
+"""The last one is active. None stands for a function that is being run."""
+
+defined: list[Job] | None = None
+"""The jobs of the file that is being compiled."""
+
+
+_definitions: dict[object, int] = {}
+"""By code object, the number of jobs that have it."""
+
+
+class JobError(Exception):
+    """A job cannot be expressed as a job file."""
+
+
+def _active() -> Any:
+    return builders[-1] if builders else None
+
+
+def _builder(what: str) -> Any:
+    if _active() is None:
+        raise JobError(f"{what} can be used only inside a function with @job")
+    return _active()
+
+
+class Task:
+    """A function that can be a task of a job. Outside a job, it is simply called."""
+
+    is_signalbox_task = True
+
+    def __init__(self, function: Callable[..., Any], keys: Mapping[str, object]) -> None:
+        functools.update_wrapper(self, function)
+        self.function = function
+        self.keys = keys
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        if _active() is None:
+            return self.function(*args, **kwargs)
+        return _active().call(self, args, kwargs, False)
+
+    def map(self, *args: Any, **kwargs: Any) -> Any:
+        builder = _active() or importlib.import_module("signalbox._local").Direct()
+        return builder.call(self, args, kwargs, True)
+
+    def with_options(self, **keys: object) -> Task:
+        return Task(self.function, {**self.keys, **keys})
+
+
+class Job:
+    """A function whose calls of tasks describe a job."""
+
+    def __init__(self, function: Callable[..., Any], keys: Mapping[str, object]) -> None:
+        functools.update_wrapper(self, function)
+        self.function = function
+        self.keys = keys
+        self.name = str(keys.get("name", function.__name__))
+        self._code = getattr(function, "__code__", None)
+        _definitions[self._code] = _definitions.get(self._code, 0) + 1
+        self._variables = _variables(function)
+
+    def describe(self, **params: object) -> Any:
+        """Calls the function. In a loop of jobs, it sees the variables of its own iteration."""
+        if _definitions[self._code] == 1:
+            return self.function(**params)
+        now = _variables(self.function)
+        _assign(self.function, self._variables)
+        try:
+            return self.function(**params)
+        finally:
+            _assign(self.function, now)
+
+    def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        if _active() is None:
+            return importlib.import_module("signalbox._local").call(self, args, kwargs)
+        return _active().nest(self, args, kwargs)
+
+    def test(self, params: Any = None, *, stubs: Any = None) -> Any:
+        return importlib.import_module("signalbox._local").test(self, params or {}, stubs or {})
+
+
+def _variables(function: Any) -> tuple[dict[str, object], dict[int, object]]:
+    """The values of its globals, and those of its closure by position."""
+    cells = {}
+    for at, cell in enumerate(getattr(function, "__closure__", None) or ()):
+        try:
+            cells[at] = cell.cell_contents
+        except ValueError:  # It is assigned later.
+            continue
+    return dict(getattr(function, "__globals__", {})), cells
+
+
+def _assign(function: Any, variables: tuple[dict[str, object], dict[int, object]]) -> None:
+    getattr(function, "__globals__", {}).update(variables[0])
+    for at, value in variables[1].items():
+        function.__closure__[at].cell_contents = value
+
+
+class TaskDecorator:
+    """`@task`, the other kinds of tasks, and the functions of the module `signalbox.task`."""
+
+    def __call__(self, function: Any = None, /, **keys: object) -> Any:
+        if function is not None and not callable(function):
+            raise JobError("give the keys of @task by name, as in @task(name=...)")
+        return (lambda each: Task(each, keys)) if function is None else Task(function, keys)
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return getattr(importlib.import_module("signalbox.task"), name)
+
+    def define(self, name: str, /, **keys: object) -> Any:
+        return _builder("task.define").define(name, {"name": name, **keys})
+
+    def sql(self, sql: object, /, **keys: object) -> Any:
+        return _builder("task.sql").define("sql", {"sql": sql, **keys})
+
+    def load(self, file: object, /, **keys: object) -> Any:
+        return _builder("task.load").define("load", {"load": file, **keys})
+
+    def dbt(self, dbt: object = None, /, **keys: object) -> Any:
+        return _builder("task.dbt").define("dbt", {"dbt": dbt or {}, **keys})
+
+    def command(self, command: object, /, **keys: object) -> Any:
+        return _builder("task.command").define("command", {"command": command, **keys})
+
+    def script(self, script: object, /, **keys: object) -> Any:
+        return _builder("task.script").define("script", {"script": script, **keys})
+
+    def wait_for(self, wait_for: object, /, **keys: object) -> Any:
+        return _builder("task.wait_for").define("wait", {"wait_for": wait_for, **keys})
+
+    def approval(self, question: object, /, **keys: object) -> Any:
+        form: dict[str, object] = {name: keys.pop(name) for name in ("by", "inputs") if name in keys}
+        wait: dict[str, object] = {"wait_for": {"approval": question, **form}}
+        return _builder("task.approval").define("approval", {**wait, **keys})
+
+    def job(self, job: object, /, **keys: object) -> Any:
+        name = job.name if isinstance(job, Job) else str(job)
+        return _builder("task.job").define(name.rpartition("/")[2], {"job": name, **keys})
+
+
+class JobDecorator:
+    """`@job`, and what a job's function uses besides tasks."""
+
+    def __call__(self, function: Any = None, /, **keys: object) -> Any:
+        if function is None:
+            return lambda each: self(each, **keys)
+        if not callable(function):
+            raise JobError("give the keys of @job by name, as in @job(schedule=...)")
+        made = Job(function, keys)
+        if defined is not None and _importing() == "__signalbox_file__":
+            defined.append(made)
+        return made
+
+    def when(self, condition: object) -> Any:
+        return _builder("job.when").when(condition, True)
+
+    def unless(self, condition: object) -> Any:
+        return _builder("job.unless").when(condition, False)
+
+    def ref(self, path: str) -> Any:
+        return _builder("job.ref").ref(path)
+
+
+def _importing() -> str:
+    """Tells the jobs of the compiled file from those of the modules that it imports."""
+    frame = sys._getframe(1)
+    while frame.f_code.co_name != "<module>" and frame.f_back:
+        frame = frame.f_back
+    return "__signalbox_file__" if "__signalbox_file__" in frame.f_globals else ""
+
+
+task = TaskDecorator()
+job = JobDecorator()

@@ -1,0 +1,115 @@
+"""Inside a job, a task's result is a placeholder. It has the result's type for type checkers."""
+
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import AbstractContextManager
+from typing import Any, Generic, TypeVar, overload
+
+from typing_extensions import ParamSpec, Unpack
+
+import signalbox.task as _module
+from signalbox import _keys
+from signalbox._local import Outcome
+
+_P = ParamSpec("_P")
+_R = TypeVar("_R")
+_R_co = TypeVar("_R_co", covariant=True)
+
+builders: list[Any]
+defined: list[Job[..., Any]] | None
+
+class JobError(Exception): ...
+
+class Task(Generic[_P, _R]):
+    function: Callable[_P, _R]
+    keys: Mapping[str, Any]
+    def __call__(self, *args: _P.args, **kwargs: _P.kwargs) -> _R: ...
+    def map(self, *args: object, **kwargs: object) -> list[_R]:
+        """Calls the function for each item of the one argument that is a list."""
+
+    def with_options(self, **keys: Unpack[_keys.FunctionKeys]) -> Task[_P, _R]:
+        """The same function with more keys, such as `name`, `needs` or `if_`."""
+
+class Job(Generic[_P, _R_co]):
+    function: Callable[_P, _R_co]
+    keys: Mapping[str, Any]
+    name: str
+    def describe(self, **params: object) -> _R_co: ...
+    def __call__(self, *args: _P.args, **kwargs: _P.kwargs) -> _R_co: ...
+    def test(
+        self,
+        params: Mapping[str, object] | None = None,
+        *,
+        stubs: Mapping[str, object] | None = None,
+    ) -> Outcome:
+        """Runs the job in this process. `stubs` has results, or functions, by task name."""
+
+class TaskDecorator:
+    TaskError = _module.TaskError
+    TaskInfo = _module.TaskInfo
+    Window = _module.Window
+    announce = staticmethod(_module.announce)
+    assets_dir = staticmethod(_module.assets_dir)
+    in_task = staticmethod(_module.in_task)
+    info = staticmethod(_module.info)
+    param = staticmethod(_module.param)
+    params = staticmethod(_module.params)
+    send = staticmethod(_module.send)
+    set_output = staticmethod(_module.set_output)
+    set_outputs = staticmethod(_module.set_outputs)
+    tick = staticmethod(_module.tick)
+    window = staticmethod(_module.window)
+    @overload
+    def __call__(self, function: Callable[_P, _R], /) -> Task[_P, _R]: ...
+    @overload
+    def __call__(
+        self, **keys: Unpack[_keys.FunctionKeys]
+    ) -> Callable[[Callable[_P, _R]], Task[_P, _R]]: ...
+    def define(self, name: str, /, **keys: Unpack[_keys.Task]) -> Any:
+        """A task of any kind, with the keys of the job file."""
+
+    def sql(
+        self,
+        sql: str | _keys.SqlFile,
+        /,
+        *,
+        tables: Mapping[str, object] = ...,
+        **keys: Unpack[_keys.Options],
+    ) -> Any:
+        """Its result is a data frame, and its attributes are its outputs.
+
+        In DuckDB, each frame in `tables` is a view of that name.
+        """
+
+    def load(self, file: object, /, **keys: Unpack[_keys.Options]) -> Any:
+        """Writes a data frame, or a file, to the table in `into`."""
+
+    def dbt(self, dbt: _keys.Dbt = ..., /, **keys: Unpack[_keys.Options]) -> Any: ...
+    def command(self, command: Sequence[object], /, **keys: Unpack[_keys.Options]) -> Any: ...
+    def script(self, script: str, /, **keys: Unpack[_keys.Options]) -> Any: ...
+    def wait_for(self, wait_for: _keys.WaitFor, /, **keys: Unpack[_keys.Options]) -> Any: ...
+    def approval(
+        self,
+        question: str,
+        /,
+        *,
+        by: str | Sequence[str] = ...,
+        inputs: Mapping[str, str | float | bool | _keys.Parameter] = ...,
+        **keys: Unpack[_keys.Options],
+    ) -> Any: ...
+    def job(self, job: str | Job[..., Any], /, **keys: Unpack[_keys.Options]) -> Any:
+        """Runs a registered job."""
+
+class JobDecorator:
+    @overload
+    def __call__(self, function: Callable[_P, _R], /) -> Job[_P, _R]: ...
+    @overload
+    def __call__(self, **keys: Unpack[_keys.Job]) -> Callable[[Callable[_P, _R]], Job[_P, _R]]: ...
+    def when(self, condition: object) -> AbstractContextManager[None]:
+        """The tasks in its block run only if the condition holds."""
+
+    def unless(self, condition: object) -> AbstractContextManager[None]: ...
+    def ref(self, path: str) -> Any:
+        """Any other value that a job file can refer to, such as `vars.bucket` or `run.id`."""
+
+task: TaskDecorator
+job: JobDecorator

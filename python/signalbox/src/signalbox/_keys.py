@@ -1,0 +1,583 @@
+"""The keys of a job file. generate_keys.py writes this file from the job file's schema."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import timedelta
+from typing import Literal, TypedDict
+
+
+class Job(TypedDict, total=False):
+    namespace: str | float
+    name: str | float
+    description: str
+    owner: str
+    tags: str | Sequence[str]
+    params: Mapping[str, object | Parameter]
+    queue: str | float
+    concurrency: int | str | Concurrency
+    at_most: int
+    priority: int
+    expected: str | timedelta
+    deadline: str | timedelta
+    timeout: str | timedelta
+    schedule: str | Schedule
+    paused: bool
+    renamed_from: str | float
+    window: str | Window
+    after: str | Sequence[str] | After
+    on: str | On
+    freshness: Mapping[str, str | timedelta]
+    alerts: str | Sequence[str] | Alerts
+    retention: Retention
+    assets: str | Sequence[str] | ProjectAssets | Mapping[str, str | BinaryAsset]
+    defaults: Defaults
+    tasks: Mapping[str, Task]
+    hooks: Hooks
+    optional: bool
+    if_: object
+    command: Sequence[object]
+    script: str
+    python: str
+    dbt: Dbt
+    requirements: str
+    sql: str | SqlFile
+    load: str | Load
+    into: Into
+    datasource: str
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    fake: str
+    wait: bool
+    wait_for: WaitFor
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts: str | Sequence[str]
+    artifacts_from: object
+    retries: int | Retries
+    on_timeout: Literal["fail", "skip", "succeed"]
+    exit_codes: ExitCodes
+    repeat: Repeat
+    state: Mapping[str, object]
+    state_key: str
+    produces: str | Sequence[str]
+    reads: str | Sequence[str]
+    checks: Mapping[str, Sequence[Check]]
+    descriptions: Mapping[str, str]
+    sends: str | Sequence[str]
+    pool: str | float | Pool
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+
+
+class After(TypedDict, total=False):
+    jobs: str | Sequence[str]
+    datasets: str | Sequence[str]
+    timeout: str | timedelta
+
+
+class Alerts(TypedDict, total=False):
+    on: Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check"] | Sequence[Literal["failure", "recovery", "success", "late", "approval", "stale", "blocked", "check"]]
+    to: str | Sequence[str]
+
+
+class BinaryAsset(TypedDict, total=False):
+    base64: str
+
+
+class Calendar(TypedDict, total=False):
+    holidays: str | Sequence[str]
+    weekend: str | Sequence[str]
+    observances: Literal["holidays", "business-days"]
+
+
+class Check(TypedDict, total=False):
+    not_null: str | Sequence[str]
+    unique: str | Sequence[str]
+    rows: RowRange
+    sql: str
+    where: str
+    severity: Literal["error", "warning"]
+    name: str
+    dataset: str | float
+
+
+class Concurrency(TypedDict, total=False):
+    key: str
+    at_most: int
+    when_full: Literal["wait", "replace", "refuse"]
+
+
+class Container(TypedDict, total=False):
+    image: str
+    pull: Literal["missing", "always", "never"]
+    credentials: str
+    entrypoint: Sequence[str]
+    user: str | int
+    network: str
+    mounts: Sequence[str]
+    memory: str | int
+    cpus: float
+
+
+class Dbt(TypedDict, total=False):
+    project: str
+    command: Literal["build", "run", "test", "seed", "snapshot"]
+    select: str | Sequence[str]
+    exclude: str | Sequence[str]
+    selector: object
+    target: object
+    schema: object
+    threads: object
+    full_refresh: object
+
+
+class Defaults(TypedDict, total=False):
+    requirements: str
+    datasource: str
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts_from: object
+    retries: int | Retries
+    timeout: str | timedelta
+    exit_codes: ExitCodes
+    pool: str | float | Pool
+    priority: int
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+
+
+class ExitCodes(TypedDict, total=False):
+    skip: int | Sequence[int]
+    no_retry: int | Sequence[int]
+    retry_after: Mapping[str, str | timedelta]
+
+
+class Hook(TypedDict, total=False):
+    optional: bool
+    if_: object
+    command: Sequence[object]
+    script: str
+    python: str
+    dbt: Dbt
+    requirements: str
+    sql: str | SqlFile
+    load: str | Load
+    into: Into
+    datasource: str
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    fake: str
+    job: str | float
+    params: Mapping[str, object]
+    wait: bool
+    wait_for: WaitFor
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts: str | Sequence[str]
+    artifacts_from: object
+    retries: int | Retries
+    timeout: str | timedelta
+    on_timeout: Literal["fail", "skip", "succeed"]
+    exit_codes: ExitCodes
+    repeat: Repeat
+    state: Mapping[str, object]
+    state_key: str
+    produces: str | Sequence[str]
+    reads: str | Sequence[str]
+    checks: Mapping[str, Sequence[Check]]
+    descriptions: Mapping[str, str]
+    sends: str | Sequence[str]
+    pool: str | float | Pool
+    priority: int
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+
+
+class Hooks(TypedDict, total=False):
+    before: Hook | object
+    after: Hook | object
+    on_failure: Hook | object
+    always: Hook | object
+
+
+class Into(TypedDict, total=False):
+    datasource: str
+    table: str
+    mode: Literal["replace", "append", "merge"]
+    keys: str | Sequence[str]
+    atomic: bool
+    artifact: str
+
+
+class Limits(TypedDict, total=False):
+    memory: str | int
+    cpu: str | timedelta
+    open_files: int
+    file_size: str | int
+    umask: str | int
+
+
+class Load(TypedDict, total=False):
+    file: str
+    delimiter: str
+    encoding: str
+    decimal: str
+    date_format: str | Sequence[str]
+    skip: int
+    names: Sequence[object]
+    types: Mapping[str, str]
+    sheet: str
+
+
+class On(TypedDict, total=False):
+    event: str
+    webhook: Webhook
+    if_: object
+    all: str | Sequence[str | Mapping[str, object]]
+    any: str | Sequence[str | Mapping[str, object]]
+    windows: bool
+
+
+class Parameter(TypedDict, total=False):
+    type: Literal["text", "integer", "number", "boolean", "date", "list", "object", "time", "datetime", "duration"]
+    required: bool
+    default: object
+    choices: Sequence[object]
+    min: object
+    max: object
+    pattern: str
+    items: Literal["text", "integer", "number", "boolean", "date", "list", "object", "time", "datetime", "duration"]
+    nullable: bool
+    help: str
+
+
+class Pool(TypedDict, total=False):
+    name: str | float
+    weight: int
+
+
+class ProjectAssets(TypedDict, total=False):
+    root: str
+    paths: Sequence[str]
+    exclude: str | Sequence[str]
+    archive: bool
+
+
+class Range(TypedDict, total=False):
+    from_: int
+    to: int
+
+
+class Repeat(TypedDict, total=False):
+    until: str
+    every: str | timedelta
+    at_most: int
+    timeout: str | timedelta
+
+
+class Retention(TypedDict, total=False):
+    runs: int
+    age: str | timedelta
+
+
+class Retries(TypedDict, total=False):
+    count: int
+    delay: str | timedelta
+    multiplier: float
+    backoff: float
+    delay_max: str | timedelta
+    jitter: float
+
+
+class RowRange(TypedDict, total=False):
+    min: int
+    max: int
+
+
+class Schedule(TypedDict, total=False):
+    cron: str | Sequence[str]
+    every: str | timedelta
+    timezone: str
+    start: str
+    end: str
+    catchup: str
+    overlap: Literal["queue", "skip", "cancel", "allow"]
+    except_: Sequence[str]
+    calendar: str | Sequence[str] | Calendar
+    business_day: object | Sequence[object]
+    days_after: int
+    jitter: str | timedelta
+    dst: Literal["once", "exact"]
+
+
+class SqlFile(TypedDict, total=False):
+    file: str
+
+
+class Task(TypedDict, total=False):
+    needs: object
+    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
+    tears_down: object
+    optional: bool
+    if_: object
+    for_each: object
+    at_most: int
+    item_of: str | float
+    command: Sequence[object]
+    script: str
+    python: str
+    dbt: Dbt
+    requirements: str
+    sql: str | SqlFile
+    load: str | Load
+    into: Into
+    datasource: str
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    fake: str
+    job: str | float
+    params: Mapping[str, object]
+    wait: bool
+    wait_for: WaitFor
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts: str | Sequence[str]
+    artifacts_from: object
+    retries: int | Retries
+    timeout: str | timedelta
+    on_timeout: Literal["fail", "skip", "succeed"]
+    exit_codes: ExitCodes
+    repeat: Repeat
+    state: Mapping[str, object]
+    state_key: str
+    renamed_from: str | float
+    produces: str | Sequence[str]
+    reads: str | Sequence[str]
+    checks: Mapping[str, Sequence[Check]]
+    descriptions: Mapping[str, str]
+    sends: str | Sequence[str]
+    pool: str | float | Pool
+    priority: int
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+
+
+class WaitFor(TypedDict, total=False):
+    file: str
+    url: str
+    contains: str
+    sql: str
+    every: str | timedelta
+    time: str
+    delay: str | timedelta
+    dataset: str | float
+    approval: str
+    by: str | Sequence[str]
+    inputs: Mapping[str, object | Parameter]
+
+
+class Webhook(TypedDict, total=False):
+    secret: str | float
+    header: str
+    format: Literal["json", "s3"]
+    params: Mapping[str, object]
+    id: str
+    rate: str
+
+
+class Window(TypedDict, total=False):
+    size: str
+    shift: str
+    truncate: Literal["none", "hour", "day", "week", "month", "year"]
+    model: Literal["calendar", "optimus-1", "optimus-2"]
+
+
+class Options(TypedDict, total=False):
+    needs: object
+    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
+    tears_down: object
+    optional: bool
+    if_: object
+    for_each: object
+    at_most: int
+    item_of: str | float
+    requirements: str
+    into: Into
+    datasource: str
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    params: Mapping[str, object]
+    wait: bool
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts: str | Sequence[str]
+    artifacts_from: object
+    retries: int | Retries
+    timeout: str | timedelta
+    on_timeout: Literal["fail", "skip", "succeed"]
+    exit_codes: ExitCodes
+    repeat: Repeat
+    state: Mapping[str, object]
+    state_key: str
+    renamed_from: str | float
+    produces: str | Sequence[str]
+    reads: str | Sequence[str]
+    checks: Mapping[str, Sequence[Check]]
+    descriptions: Mapping[str, str]
+    sends: str | Sequence[str]
+    pool: str | float | Pool
+    priority: int
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+    name: str
+
+
+class FunctionKeys(TypedDict, total=False):
+    needs: object
+    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
+    tears_down: object
+    optional: bool
+    if_: object
+    at_most: int
+    item_of: str | float
+    requirements: str
+    datasource: str
+    env: Mapping[str, object]
+    secrets: Sequence[str] | Mapping[str, str]
+    secret_files: Sequence[str] | Mapping[str, str]
+    workdir: str
+    artifacts: str | Sequence[str]
+    artifacts_from: object
+    retries: int | Retries
+    timeout: str | timedelta
+    on_timeout: Literal["fail", "skip", "succeed"]
+    exit_codes: ExitCodes
+    repeat: Repeat
+    state: Mapping[str, object]
+    state_key: str
+    renamed_from: str | float
+    produces: str | Sequence[str]
+    reads: str | Sequence[str]
+    checks: Mapping[str, Sequence[Check]]
+    descriptions: Mapping[str, str]
+    sends: str | Sequence[str]
+    pool: str | float | Pool
+    priority: int
+    grace: str | timedelta
+    limits: Limits
+    runs_on: str | Sequence[str]
+    container: str | Container
+    name: str
+
+
+NESTED: dict[str, dict[str, str]] = {
+    "job": {
+        "params": "*parameter",
+        "concurrency": "concurrency",
+        "schedule": "schedule",
+        "window": "window",
+        "after": "after",
+        "on": "on",
+        "alerts": "alerts",
+        "retention": "retention",
+        "assets": "projectAssets",
+        "defaults": "defaults",
+        "tasks": "*task",
+        "hooks": "hooks",
+        "dbt": "dbt",
+        "sql": "sqlFile",
+        "load": "load",
+        "into": "into",
+        "wait-for": "waitFor",
+        "retries": "retries",
+        "exit-codes": "exitCodes",
+        "repeat": "repeat",
+        "checks": "*check",
+        "pool": "pool",
+        "limits": "limits",
+        "container": "container",
+    },
+    "check": {
+        "rows": "rowRange",
+    },
+    "defaults": {
+        "retries": "retries",
+        "exit-codes": "exitCodes",
+        "pool": "pool",
+        "limits": "limits",
+        "container": "container",
+    },
+    "hook": {
+        "dbt": "dbt",
+        "sql": "sqlFile",
+        "load": "load",
+        "into": "into",
+        "wait-for": "waitFor",
+        "retries": "retries",
+        "exit-codes": "exitCodes",
+        "repeat": "repeat",
+        "checks": "*check",
+        "pool": "pool",
+        "limits": "limits",
+        "container": "container",
+    },
+    "hooks": {
+        "before": "hook",
+        "after": "hook",
+        "on-failure": "hook",
+        "always": "hook",
+    },
+    "on": {
+        "webhook": "webhook",
+    },
+    "schedule": {
+        "calendar": "calendar",
+    },
+    "task": {
+        "for-each": "range",
+        "dbt": "dbt",
+        "sql": "sqlFile",
+        "load": "load",
+        "into": "into",
+        "wait-for": "waitFor",
+        "retries": "retries",
+        "exit-codes": "exitCodes",
+        "repeat": "repeat",
+        "checks": "*check",
+        "pool": "pool",
+        "limits": "limits",
+        "container": "container",
+    },
+    "waitFor": {
+        "inputs": "*parameter",
+    },
+}
+"""By table and key: the table of the key's maps. `*T` is a map of names to T."""

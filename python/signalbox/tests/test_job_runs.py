@@ -1,0 +1,270 @@
+"""Python tasks on a server: results, logs, errors and `signalbox debug`."""
+
+import json
+import os
+import subprocess
+import textwrap
+
+import pytest
+
+from signalbox_testing import LAUNCHER
+
+
+class Project:
+    def __init__(self, directory, server):
+        self.directory = directory
+        self.env = {**os.environ, "SIGNALBOX_SERVER": server.address}
+
+    def write(self, name, text):
+        (self.directory / name).write_text(textwrap.dedent(text))
+
+    def cli(self, *arguments, stdin="", **env):
+        return subprocess.run(
+            [LAUNCHER, *arguments],
+            cwd=self.directory,
+            env={**self.env, **env},
+            input=stdin,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+
+    def run(self, file, name):
+        """Returns the run's tasks by name, and keeps its log."""
+        result = self.cli("run", file)
+        self.log = result.stdout + result.stderr
+        status = self.cli("status", name, "--json")
+        assert status.stdout, self.log
+        return {each["name"]: each for each in json.loads(status.stdout)["tasks"]}
+
+
+@pytest.fixture
+def project(tmp_path, server):
+    return Project(tmp_path, server)
+
+
+def assert_succeeded(tasks, project):
+    assert {each["state"] for each in tasks.values()} == {"SUCCEEDED"}, project.log
+
+
+def test_tables_pass_between_libraries_and_sql(project):
+    project.write(
+        "frames.py",
+        """
+        import os
+        from datetime import date
+        from decimal import Decimal
+        import pandas as pd, polars as pl, pyarrow as pa
+        from signalbox import job, task
+
+        def original(shop):
+            return pd.DataFrame({
+                "shop": pd.Categorical([shop]), "n": pd.array([2**60 + 1], "Int64"),
+                "at": pd.to_datetime(["2026-01-31 10:00"]).tz_localize("Asia/Kolkata"),
+                "day": [date(2026, 1, 31)], "price": [Decimal("0.10")]})
+        @task
+        def extract(shop: str) -> pd.DataFrame:
+            return original(shop)
+        @task
+        def join(frames: list[pd.DataFrame], again: list[pa.Table]) -> pl.DataFrame:
+            for shop, each in zip(["north", "south"], frames, strict=True):
+                pd.testing.assert_frame_equal(each, original(shop))
+            return pl.from_arrow(pa.concat_tables(again))
+        @task
+        def check(totals: pd.DataFrame, loaded: int):
+            assert not [name for name in os.listdir("signalbox-results") if "extract" in name]
+            assert (totals.total[0], loaded) == (Decimal("0.20"), 2)
+        @job
+        def frames(shops: list[str] = ["north", "south"]):
+            each = extract.map(shops)
+            both = join(each, each)
+            totals = task.sql("select sum(price) total from t", tables={"t": both})
+            check(totals, task.load(both, into={"table": "frames", "mode": "replace"}).rows)
+        """,
+    )
+
+    assert_succeeded(project.run("frames.py", "frames"), project)
+
+
+def test_a_value_arrives_as_it_was_returned(project):
+    project.write(
+        "values.py",
+        """
+        import dataclasses, datetime as dt, decimal, math, random, uuid
+        from signalbox import job, task
+
+        @dataclasses.dataclass
+        class Everything:
+            text: str
+            at: dt.datetime
+            took: dt.timedelta
+            money: decimal.Decimal
+            id: uuid.UUID
+            blob: bytes
+            by_day: dict[dt.date, list[float]]
+            pair: tuple[int, str | None]
+
+        def sample(seed):
+            r = random.Random(seed)
+            return Everything(
+                r.choice(["", "7", "null", "a\\n${b}", "é😀" * 9000]),
+                dt.datetime.fromtimestamp(r.random() * 2e9, dt.timezone.utc),
+                dt.timedelta(microseconds=r.randint(-10**12, 10**12)),
+                decimal.Decimal(r.randint(0, 10**30)).scaleb(-r.randint(0, 9)),
+                uuid.UUID(int=r.getrandbits(128)), r.randbytes(r.randint(0, 9)),
+                {dt.date(2026, 1, 1): [r.choice([r.random(), math.inf]) for _ in range(r.choice([0, 3, 2000]))]},
+                (r.getrandbits(80), r.choice([None, "", "x"])))
+        @task
+        def make(seed: int) -> Everything:
+            return sample(seed)
+        @task
+        def nothing() -> int | None:
+            return None
+        @task
+        def pair() -> tuple[float, list[int]]:
+            return math.nan, list(range(9000))
+        @task
+        def check(made: list[Everything], nested: dict[str, list[int | None]], x: float, many: list[int]):
+            assert made == [sample(seed) for seed in range(12)]
+            assert (nested, math.isnan(x), many) == ({"a": [1, None]}, True, list(range(9000)))
+        @job
+        def values():
+            check(make.map(range(12)), {"a": [1, nothing()]}, *pair())
+        """,
+    )
+
+    assert_succeeded(project.run("values.py", "values"), project)
+
+
+def test_yaml_tasks_pass_tables_too(project):
+    project.write(
+        "steps.py",
+        """
+        import pyarrow as pa
+        def make(): return {"table": pa.table({"n": [1, 2]}), "name": "x"}
+        def use(table): return table.num_rows
+        """,
+    )
+    project.write(
+        "tables.yaml",
+        """
+        assets: [steps.py]
+        tasks:
+          make: {python: "steps:make"}
+          use: {needs: make, python: "steps:use", params: {table: "${tasks.make.table}"}}
+          sum:
+            needs: make
+            sql: SELECT sum(n) AS "values.n" FROM read_parquet(getvariable('tasks.make.table'))
+        """,
+    )
+
+    tasks = project.run("tables.yaml", "tables")
+    assert_succeeded(tasks, project)
+    assert (tasks["use"]["values"], tasks["sum"]["values"]) == ({"result": "2"}, {"n": "3"})
+
+
+def test_logs_and_failures_show_their_cause(project):
+    project.write(
+        "trouble.py",
+        """
+        import atexit, ctypes, logging, sys, time
+        from signalbox import job, task
+
+        @task
+        def logs():
+            logging.getLogger("etl").info("read %d rows", 3)
+            logging.getLogger("etl").debug("hidden")
+            breakpoint()
+        @task
+        def raises():
+            atexit.register(print, "closing", file=sys.stderr)
+            raise KeyError("shop")
+        @task(timeout="5s")
+        def sleeps():
+            try:
+                time.sleep(600)
+            finally:
+                print("cleaned up")
+        @task
+        def crashes():
+            ctypes.string_at(0)
+        @job
+        def trouble():
+            logs(), raises(), sleeps(), crashes()
+        """,
+    )
+
+    tasks = project.run("trouble.py", "trouble")
+    assert tasks["logs"]["state"] == "SUCCEEDED"
+    assert tasks["raises"]["message"].endswith("KeyError: 'shop'")
+    for text in (
+        "INFO etl: read 3 rows",
+        "signalbox debug",
+        "in sleeps",
+        "cleaned up",
+        "in crashes",
+    ):
+        assert text in project.log
+    assert "hidden" not in project.log
+
+
+def test_debug_runs_the_local_code_with_the_inputs_of_the_run(project):
+    source = """
+        import os
+        import pyarrow as pa
+        from signalbox import job, task
+
+        @task
+        def make() -> pa.Table:
+            return pa.table({"n": [4, 5]})
+        @task(secrets={"TOKEN": "debug-token"})
+        def use(table: pa.Table, factor: int) -> int:
+            raise ValueError("broken")
+        @job
+        def debugged(factor: int = 2):
+            use(make(), factor)
+        """
+    project.write("debugged.py", source)
+    project.cli("secret", "set", "debug-token", stdin="hunter2")
+    before = project.run("debugged.py", "debugged")
+
+    stopped = project.cli("debug", "debugged", "use", "--pdb", stdin="p table.num_rows, factor\n")
+    assert (stopped.returncode, "(2, 2)" in stopped.stdout) == (1, True), stopped.stderr
+
+    fix = 'print(os.environ); breakpoint(); return table["n"][0].as_py() * factor'
+    project.write("debugged.py", source.replace('raise ValueError("broken")', fix))
+    fixed = project.cli("debug", "debugged", "use", stdin="continue\n")
+    assert "(Pdb)" in fixed.stdout
+    assert "output result:=8" in fixed.stderr
+    assert "TOKEN is secret" in fixed.stderr
+    assert "hunter2" not in fixed.stdout + fixed.stderr
+
+    project.cli("debug", "debugged", "use", "--script", "ide.py")
+    ide = subprocess.check_output(["python", "ide.py"], cwd=project.directory, input=b"continue\n")
+    assert b"result:=8" in ide
+    after = json.loads(project.cli("status", "debugged", "--json").stdout)["tasks"]
+    assert after == list(before.values())
+
+
+def test_a_worker_supplies_the_decorators(project, tmp_path_factory):
+    bare = tmp_path_factory.mktemp("bare")
+    subprocess.run(["python", "-m", "venv", "--without-pip", bare], check=True)
+    project.write(
+        "supplied.py",
+        f"""
+        import signalbox, subprocess, sys
+        from signalbox import job, task
+
+        @task(env={{"PATH": "{bare}/bin:/bin", "PYTHONPATH": ""}})
+        def where() -> str:
+            subprocess.run([sys.executable, "-c", "from signalbox import task; task.info()"], check=True)
+            return signalbox.__file__
+        @job
+        def supplied():
+            where()
+        """,
+    )
+
+    tasks = project.run("supplied.py", "supplied")
+    assert_succeeded(tasks, project)
+    assert "/.sdk-" in tasks["where"]["values"]["result"]

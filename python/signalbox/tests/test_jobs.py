@@ -1,0 +1,266 @@
+"""Jobs written in Python: what they compile to, and how pytest runs them. No server is needed."""
+
+import json
+import keyword
+import os
+import re
+import runpy
+import shutil
+import subprocess
+import sys
+import textwrap
+from datetime import date
+from pathlib import Path
+
+import pandas as pd
+import pytest
+import yaml
+
+from signalbox import JobError, job, task
+from signalbox_testing import LAUNCHER, ROOT, cli
+
+HEAD = "from datetime import date\nfrom signalbox import job, task\n"
+
+
+def signalbox(directory, *arguments):
+    command = [LAUNCHER, *arguments]
+    return subprocess.run(command, cwd=directory, capture_output=True, text=True, check=False)
+
+
+def validated(directory, path):
+    result = signalbox(directory, "validate", "--json", "--no-check-imports", path)
+    assert result.returncode == 0, result.stdout + result.stderr
+    decoder, text, jobs = json.JSONDecoder(), result.stdout.strip(), []
+    while text:
+        each, end = decoder.raw_decode(text)
+        jobs.append(each)
+        text = text[end:].lstrip()
+    return jobs
+
+
+def without_file(jobs):
+    return sorted(({**each, "file": ""} for each in jobs), key=json.dumps)
+
+
+class Yaml12(yaml.SafeLoader):
+    """As in a job file, `on` and dates are text."""
+
+
+Yaml12.yaml_implicit_resolvers = {
+    first: [
+        (tag, re.compile("^(true|false)$") if tag.endswith("bool") else pattern)
+        for tag, pattern in resolvers
+        if not tag.endswith("timestamp")
+    ]
+    for first, resolvers in yaml.SafeLoader.yaml_implicit_resolvers.items()
+}
+
+
+def arguments(keys):
+    names = (key.replace("-", "_") + "_" * keyword.iskeyword(key) for key in keys)
+    return ", ".join(f"{name}={value!r}" for name, value in zip(names, keys.values()))
+
+
+def python_form(document, name):
+    tasks = document.pop("tasks", {})
+    lines = [HEAD, f"@job({arguments({'name': name, **document})})", "def main():", "    made = {}"]
+    for own, keys in tasks.items():
+        kinds = ("sql", "script", "command", "dbt", "load", "job", "wait-for")
+        kind = next((each for each in kinds if each in keys), None)
+        start = f"define({own!r}"
+        if kind:
+            start = f"{kind.replace('-', '_')}({keys.pop(kind)!r}, name={own!r}"
+        lines.append(f"    made[{own!r}] = task.{start}, {arguments(keys)})")
+    return "\n".join(lines) + "\n"
+
+
+def test_each_example_has_a_python_form(tmp_path):
+    examples = shutil.copytree(ROOT / "examples", tmp_path / "examples")
+    shutil.rmtree(examples / "python-project")
+    expected = validated(examples, ".")
+    for file in [examples / each["file"] for each in expected]:
+        document = yaml.load(file.read_text(), Yaml12)
+        file.with_suffix(".py").write_text(python_form(document, file.stem))
+        file.unlink()
+
+    assert len(expected) > 35
+    assert without_file(validated(examples, ".")) == without_file(expected)
+
+
+def test_calls_compile_to_needs_references_and_conditions(tmp_path):
+    (tmp_path / "steps.py").write_text(
+        HEAD
+        + textwrap.dedent("""
+        @task(retries=3)
+        def shops(day: date) -> list[str]: ...
+        @task
+        def count(shop: str, day: date) -> dict[str, int]: ...
+        @task
+        def report(counts: list[int]) -> int: ...
+        @job(schedule="0 3 * * *")
+        def nightly(window_date: date, limit: int = 5):
+            total = report(count.map(shops(window_date), day=window_date)["rows"])
+            with job.when(total > limit):
+                task.command(["echo", f"{total} rows"], name="say")
+        """)
+    )
+    (tmp_path / "nightly.yaml").write_text(
+        textwrap.dedent("""
+        schedule: "0 3 * * *"
+        params: {limit: {type: integer, default: 5}}
+        assets: {root: ., paths: [steps.py]}
+        tasks:
+          shops: {python: "steps:shops", retries: 3, params: {day: "${params.window_date}"}}
+          count:
+            needs: shops
+            for-each: ${tasks.shops.result}
+            python: steps:count
+            params: {shop: "${each}", day: "${params.window_date}"}
+          report: {needs: count, python: "steps:report", params: {counts: "${tasks.count.rows}"}}
+          say:
+            needs: report
+            if: tasks.report.result > params.limit
+            command: [echo, "${tasks.report.result} rows"]
+        """)
+    )
+
+    python, written = without_file(validated(tmp_path, "."))
+    assert python == written
+
+
+@pytest.mark.parametrize(
+    ("body", "message"),
+    [
+        ("if one(): pass", "with job.when"),
+        ("for each in one(): pass", "TASK.map"),
+        ("one() + 1", "pass it to a task"),
+        ("one(5)", "too many positional arguments"),
+        ("one.with_options(timout=2)()", 'mean "timeout"'),
+        ("task.sql(f'select {one()}')", "not inserted"),
+        ("task(lambda: 1)()", "top level"),
+        ("missing()", "NameError"),
+    ],
+)
+def test_an_error_names_its_python_line(tmp_path, body, message):
+    source = f"{HEAD}@task\ndef one() -> int: ...\n@job\ndef bad():\n    one()\n    {body}\n"
+    (tmp_path / "bad.py").write_text(source)
+
+    result = signalbox(tmp_path, "validate", "bad.py")
+    assert result.returncode != 0
+    assert re.search(f"bad.py:8:1: .*{message}", result.stdout + result.stderr)
+
+
+def test_a_loop_defines_jobs_and_tests_can_simulate_them(tmp_path):
+    (tmp_path / "shops.py").write_text(
+        HEAD
+        + textwrap.dedent("""
+        @task
+        def load(shop: str): ...
+        for shop in ("north", "south"):
+            @job(name=f"load-{shop}")
+            def each():
+                load.with_options(name=shop)(shop)
+        """)
+    )
+    (tmp_path / "shops.test.yaml").write_text(
+        "tests: {north: {run: load-north, given: {north: fail}, expect: {state: failed}}}"
+    )
+
+    assert "1 passed" in signalbox(tmp_path, "test", ".").stdout
+    assert "shops.py:load-north" in signalbox(tmp_path, "run", "shops.py").stderr
+
+
+def test_broken_code_fails_the_import_check(tmp_path):
+    (tmp_path / "pyproject.toml").write_text("[tool.signalbox]\ncheck-imports = true\n")
+    (tmp_path / "good.py").write_text("def f(n: int): ...\n")
+    (tmp_path / "bad.py").write_text("\nimport absent\n")
+    (tmp_path / "job.yaml").write_text(
+        textwrap.dedent("""\
+        assets: {root: ., paths: [good.py, bad.py]}
+        tasks:
+          typo: {python: "good:g"}
+          module: {python: "bad:f"}
+          name: {python: "good:f", params: {m: 1}}
+          type: {python: "good:f", params: {n: x}}
+        """)
+    )
+
+    result = signalbox(tmp_path, "validate", "job.yaml")
+    assert result.returncode != 0
+    for text in ("job.yaml:3:", "no function g", "absent' (bad.py:2)", "argument: 'n'", "'x'"):
+        assert text in result.stdout + result.stderr
+    assert signalbox(tmp_path, "validate", "--no-check-imports", "job.yaml").returncode == 0
+
+
+def test_the_types_of_the_keys_match_the_schema():
+    generator = runpy.run_path(str(ROOT / "python/signalbox/generate_keys.py"))
+
+    assert generator["TARGET"].read_text() == generator["source"](json.loads(cli("job", "schema")))
+
+
+@pytest.mark.parametrize("checker", ["mypy", "pyright"])
+def test_type_checkers_reject_a_wrong_argument(tmp_path, checker, monkeypatch):
+    monkeypatch.setenv("PYRIGHT_PYTHON_IGNORE_WARNINGS", "1")  # It would look for updates.
+    signalbox(tmp_path, "init", "--python")
+    file = tmp_path / "jobs/weather.py"
+    lines = len(file.read_text().splitlines())
+    with file.open("a") as more:
+        more.write('    report(extract("rain", window_date))\n    task.sql("", retrys=1)\n')
+
+    command = [Path(sys.executable).with_name(checker), "jobs/weather.py"]
+    found = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    wrong = re.findall(r"weather.py:(\d+).* error", found.stdout)
+    assert set(map(int, wrong)) == {lines + 1, lines + 2}, found.stdout + found.stderr
+
+
+def test_the_supplied_package_is_enough_for_pytest(tmp_path):
+    signalbox(tmp_path, "init", "--python")
+    (tmp_path / "tests/test_origin.py").write_text(
+        "import signalbox\ndef test_origin(): assert '.signalbox' in signalbox.__file__\n"
+    )
+
+    command = [sys.executable, "-m", "pytest"]
+    env = {"PATH": os.defpath}
+    run = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, check=False)
+    assert b"3 passed" in run.stdout, run.stdout
+
+
+@task
+def frame(day: date) -> pd.DataFrame:
+    return pd.DataFrame({"day": [day]})
+
+
+@task
+def size(rows: pd.DataFrame) -> int:
+    return len(rows)
+
+
+@task
+def shapeless():
+    return object()
+
+
+@job
+def branches(day: date, limit: int = 0):
+    count = size(frame(day))
+    with job.when(count > limit):
+        task.sql("select 1", name="large")
+    with job.unless(count > limit):
+        size(frame(day))
+
+
+@job
+def unusable():
+    shapeless()
+
+
+def test_a_job_runs_in_the_process_with_its_conditions_and_stubs():
+    outcome = branches.test({"day": date(2026, 1, 31)}, stubs={"large": {"rows": 3}})
+
+    assert (outcome.results["size"], outcome.results["large"]) == (1, {"rows": 3})
+    assert outcome.skipped == ["frame_2", "size_2"]
+    assert branches.test({"day": date(2026, 1, 31), "limit": 1}).skipped == ["large"]
+    with pytest.raises(JobError, match="give its result"):
+        branches(date(2026, 1, 31))
+    with pytest.raises(Exception, match="the type object is not supported"):
+        unusable()
