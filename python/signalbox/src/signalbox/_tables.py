@@ -185,9 +185,13 @@ def _same(value: Any, kept: Any) -> bool:
         return value is None or str(value).lower() in ("nan", "nat", "<na>")
     if isinstance(kept, datetime) and type(value) is date:
         value = datetime.combine(value, time())
+    if isinstance(value, bool):
+        return value is kept
     if isinstance(kept, bytes) and isinstance(value, UUID):
         value = value.bytes
-    return bool(value == kept) or (isinstance(kept, float) and math.isnan(kept) and math.isnan(value))
+    return bool(value == kept) or (
+        isinstance(kept, float) and math.isnan(kept) and math.isnan(value)
+    )
 
 
 def _check_storable(pa: Any, name: str, kind: Any) -> None:

@@ -31,6 +31,9 @@ final class Merge {
 
   private static final String UUID = "lower(replace(#, '-', ''))";
 
+  /** A column without a type may hold a number, or its text. */
+  private static final String DIGITS = "cast(# as text)";
+
   private final Session session;
   private final String table;
   private final TableName staged;
@@ -60,10 +63,15 @@ final class Merge {
     this.others = columns.stream().filter(isKey.negate()).toList();
     for (String key : session.product() == Product.SQLITE ? keys : List.<String>of()) {
       List<TypeId> both = types.getOrDefault(key, List.of());
-      if (both.contains(TypeId.TIMESTAMP) || both.contains(TypeId.TIMESTAMPTZ)) {
+      if (both.contains(TypeId.TIMESTAMP)
+          || both.contains(TypeId.TIMESTAMPTZ)
+          || both.contains(TypeId.DATE)) {
         normalForms.put(key, TIME);
       } else if (both.contains(TypeId.UUID)) {
         normalForms.put(key, UUID);
+      } else if (both.getLast() == TypeId.ANY
+          && (both.contains(TypeId.BIGINT) || both.contains(TypeId.DECIMAL))) {
+        normalForms.put(key, DIGITS);
       }
     }
   }
@@ -119,11 +127,16 @@ final class Merge {
         """
         update %1$s as s set %3$s = found.k from (
           select s.rowid r, min(t.%3$s) k from %2$s t cross join %1$s s on %4$s
-          where typeof(t.%3$s) = 'text' and typeof(s.%3$s) = 'text'
+          where %5$d or typeof(t.%3$s) = 'text' and typeof(s.%3$s) = 'text'
           group by s.rowid having not max(t.%3$s = s.%3$s)
         ) found where s.rowid = found.r
         """
-            .formatted(rows, table, session.quote(key), same));
+            .formatted(
+                rows,
+                table,
+                session.quote(key),
+                same,
+                DIGITS.equals(normalForms.get(key)) ? 1 : 0));
     session.execute("drop index " + index);
   }
 

@@ -83,6 +83,27 @@ public final class TableLoad implements AutoCloseable {
               + children.getFirst()
               + " through a foreign key; use \"mode: merge\"");
     }
+    checkSideEffects(catalog);
+  }
+
+  private void checkSideEffects(Catalog catalog) throws SQLException {
+    if (session.product() == Product.POSTGRES && spec.mode() == Mode.REPLACE) {
+      String heir =
+          session.string(
+              "select relname::text from pg_inherits join pg_class c on c.oid = inhrelid where inhparent = to_regclass(?) and not relispartition",
+              session.quote(target));
+      if (!heir.isEmpty()) {
+        throw CopyErrors.invalid(
+            "replacing its rows would empty "
+                + heir
+                + ", which inherits from it; use \"mode: merge\"");
+      }
+    }
+    if (session.product() == Product.SQLITE
+        && catalog.comment(target).matches("(?is).*\\bon\\s+conflict\\s+(ignore|replace)\\b.*")) {
+      notes.add(
+          "Warning: the table's ON CONFLICT clause applies, so it may keep fewer rows than were copied.");
+    }
   }
 
   /**

@@ -51,6 +51,7 @@ final class Temporals {
 
   static Object time(Value value, TargetType to) {
     String text = Texts.of(value);
+    text = (text.indexOf(':') == 1 && Character.isDigit(text.charAt(0))) ? "0" + text : text;
     Matcher time = TIME.matcher(text);
     if (time.matches()) {
       boolean zoned = to.type.id() == TypeId.TIMETZ;

@@ -138,7 +138,16 @@ final class Texts {
       case Value.Int(long number) -> number;
       case Value.Real _ -> Numbers.real(value, to);
       case Value.Bytes(byte[] bytes) -> bytes;
+      case Value.Text(Kind kind, String digits) when kind == Kind.DECIMAL -> sqliteNumber(digits);
       default -> of(value);
     };
+  }
+
+  /** The digits stay text if neither of SQLite's kinds of number holds them. */
+  private static Object sqliteNumber(String digits) {
+    if (digits.matches("-?\\d{1,18}")) {
+      return Long.valueOf(digits);
+    }
+    return digits.matches("-?(?=.{3,16}$)\\d+\\.\\d+") ? Double.valueOf(digits) : digits;
   }
 }

@@ -81,6 +81,7 @@ class FilesTest {
       textBlock =
           """
           a.csv => code/1.1/1.10 => ['code VARCHAR'] ['1.1'] ['1.10']
+          a.jsonl => {'p':2.5}/{'p':2.50} => ['p DOUBLE'] [2.5] [2.5]
           a.csv => price/0.10/0.20 => ['price DECIMAL(15,2)'] [0.10] [0.20]
           a.csv => k;n;x/a;12.000;1,5/b;950;2 => ['k VARCHAR, n BIGINT, x DOUBLE'] ['a',12000,1.5] ['b',950,2.0]
           a.csv => Stock//k;n/a;3 => ['k VARCHAR, n BIGINT'] ['a',3]
@@ -104,6 +105,12 @@ class FilesTest {
           a.csv => k,n/a,12.000/b,950 => "12.000" can mean 12.000 or 12000. Set "decimal"
           a.csv => k,n/a,'1,5' => "1,5" can be a number or text. Set "decimal"
           a.csv => bolt,3/nut,4 => line 1 looks like a row, and not like column names. Set "names"
+          a.csv => 1,Ann,NA/2,Bob,5 => line 1 looks like a row
+          a.csv => Ann,01067/Bob,01069 => line 1 looks like a row
+          a.csv => Ann,31.01.2026/Bob,01.02.2026 => line 1 looks like a row
+          a.csv => Exported by,Ann/id,qty/1,5/2,6 => line 1 or line 2 can have the column names
+          a.tsv => sizes\tkg/1,2\t1.250 => "1.250" can mean 1.250 or 1250
+          a.tsv => id\tn/1\t'/2\tb/3\t' => quotes can enclose several lines
           a.csv => name/Smith, J/Doe, A => Set "skip: 1"
           a.csv => k;price, net/a;1,5 => Set "delimiter"
           a.csv => ,n/0,5 => pass index=False

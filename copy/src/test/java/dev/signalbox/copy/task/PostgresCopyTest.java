@@ -163,4 +163,15 @@ class PostgresCopyTest extends CopyContract {
     assertThat(copies.fits(url, hundreds, new Value.Int(150))).isFalse();
     assertThat(copies.fits(url, hundreds, new Value.Int(100_000_000))).isFalse();
   }
+
+  @Test
+  void replaceLeavesInheritingTablesAlone() throws Exception {
+    sql("create table t (n int); create table heir () inherits (t); insert into heir values (9)");
+    try {
+      assertThatThrownBy(() -> copy("select 1 n", Mode.REPLACE)).hasMessageContaining("heir");
+      assertThat(sql("select n from heir")).containsExactly("[9]");
+    } finally {
+      sql("drop table heir");
+    }
+  }
 }

@@ -88,4 +88,18 @@ class SqliteCopyTest extends CopyContract {
     SqlChild.Setup.in(dir).datasource(url).run("select seen as \"values.last\" from s");
     assertThat(dir.resolve("values")).hasContent("last=2026-01-31 10:00:00");
   }
+
+  @Test
+  void columnWithoutATypeGetsNumbersAndMatchesThem() throws Exception {
+    sql("create table t (k primary key, n); insert into t values (1, 0), ('2', 0)");
+    copy("select unnest([1, 2])::decimal(5,0) k, 2.5 n", Mode.MERGE, "k");
+    assertThat(sql("select k, n from t order by k")).containsExactly("[1,2.5]", "[\"2\",2.5]");
+  }
+
+  @Test
+  void dateMatchesTheKeyOfItsMidnight() throws Exception {
+    sql("create table t (k text, n int); insert into t values ('2026-01-01 00:00:00', 1)");
+    copy("select date '2026-01-01' k, 2 n", Mode.MERGE, "k");
+    assertThat(sql("select n from t")).containsExactly("[2]");
+  }
 }

@@ -42,9 +42,17 @@ record Delimiter(char character, boolean quotes, int skip) {
     for (char each : (given.isEmpty() ? CANDIDATES : given).toCharArray()) {
       if (each == usual || !given.isEmpty() || file.sample().indexOf(each) >= 0) {
         Fit quoted = new Delimiter(each, true, skip).fit(file);
-        Fit bare =
-            (each == '\t' && !quoted.regular) ? new Delimiter(each, false, skip).fit(file) : quoted;
-        fits.add(bare.regular ? bare : quoted);
+        Fit bare = each == '\t' ? new Delimiter(each, false, skip).fit(file) : quoted;
+        if (given.isEmpty()
+            && quoted.regular
+            && bare.regular
+            && bare.split > quoted.split + (file.isComplete() ? 0 : 1)) {
+          throw new TableFileException(
+              "its quotes can enclose several lines, or be a part of the text",
+              "If they enclose lines, set \"delimiter\" in \"load\". If not, save the file as CSV",
+              format.withDelimiter("\t"));
+        }
+        fits.add(bare.regular && !quoted.regular ? bare : quoted);
       }
     }
     if (!given.isEmpty()) {

@@ -42,6 +42,7 @@ public final class FileColumn {
   private final boolean pointIsUsual;
   private char decimal;
   private String doubt = "";
+  private boolean readAsNumber;
 
   /**
    * @param pointIsUsual whether 1.234 is a fraction if nothing shows the decimal separator
@@ -82,6 +83,13 @@ public final class FileColumn {
                 "column " + Quoting.quote(name) + ": " + doubt, NAME_THE_DECIMAL, null));
   }
 
+  /**
+   * Whether it was read as numbers, of which only some have a zero at the end of their fraction.
+   */
+  boolean mayBeCodes() {
+    return readAsNumber && declared == null && guess.isUnevenlyPadded();
+  }
+
   /** Records a field's type, and returns what it stands for. Null stands for text. */
   @Nullable Value observe(String text, Form form) {
     if (text.isEmpty() && (form == Form.NULL || style.quotes == Quotes.EVERYWHERE)) {
@@ -89,7 +97,7 @@ public final class FileColumn {
     }
     Value value = guess.isText() ? null : meaning(text, form);
     if (!guess.isText()) {
-      guess.add(value == null ? Value.Text.of(text) : value);
+      guess.add(value == null ? Value.Text.of(text) : value, form != Form.NUMBER);
     }
     return value;
   }
@@ -223,6 +231,7 @@ public final class FileColumn {
     if (form == Form.NUMBER) {
       return number(text);
     }
+    readAsNumber = true;
     boolean isNumber =
         known instanceof Value.Int
             || (known instanceof Value.Text typed && typed.kind() == Kind.DECIMAL);

@@ -22,6 +22,10 @@ import java.util.stream.Stream;
 record Header(List<String> names, long line, int first, int titles, boolean guessed) {
   private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
 
+  private static final Pattern MISSING =
+      Pattern.compile("(?i)\\s*(#?n/?a|nan|null|none|\\\\N|[-?])?\\s*");
+  private static final Pattern LOCAL_DATE = Pattern.compile("\\d\\d?[./-]\\d\\d?[./-]\\d{4}( .*)?");
+
   /** What a field looks like, as far as that tells a header from a row. */
   private enum Shape {
     EMPTY,
@@ -62,6 +66,9 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
                   spreadsheet ? "" : ", or set \"delimiter\""),
           format.withSkip((int) lines.getFirst().number() - 1));
     }
+    if (!given) {
+      refuseSecondHeader(header, rows, format);
+    }
     List<String> names =
         Stream.of(header.texts()).limit(header.width()).skip(first).map(String::strip).toList();
     return new Header(
@@ -70,6 +77,19 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
         first,
         titles,
         !given && !isConfirmed(header, rows));
+  }
+
+  /** A title can have as many fields as the header below it. */
+  private static void refuseSecondHeader(Line header, List<Line> rows, FileFormat format) {
+    if (rows.size() > 2
+        && !isConfirmed(header, rows)
+        && confirmations(rows.getFirst(), rows.subList(1, rows.size())) > 1) {
+      throw new TableFileException(
+          "line %d or line %d can have the column names"
+              .formatted(header.number(), rows.getFirst().number()),
+          "Set \"skip\" in \"load\" to the number of lines before them",
+          format.withSkip((int) header.number() - 1));
+    }
   }
 
   private static int firstColumn(List<Line> lines) {
@@ -114,9 +134,14 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
 
   /** A name above a column of numbers or dates shows that this line is the header. */
   private static boolean isConfirmed(Line header, List<Line> rows) {
+    return confirmations(header, rows) > 0;
+  }
+
+  private static long confirmations(Line header, List<Line> rows) {
     return IntStream.range(0, header.width())
-        .anyMatch(
-            at -> shape(header, at) == Shape.TEXT && shape(rows, at).compareTo(Shape.TEXT) > 0);
+        .filter(at -> shape(header, at) == Shape.TEXT && shape(rows, at).compareTo(Shape.TEXT) > 0)
+        .limit(2)
+        .count();
   }
 
   private static boolean looksLikeRow(Line header, List<Line> rows) {
@@ -153,13 +178,17 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
 
   private static Shape shape(Line line, int at) {
     String text = at < line.size() ? line.texts()[at] : "";
-    if (text.isBlank()) {
+    if (text.isBlank() || MISSING.matcher(text).matches()) {
       return Shape.EMPTY;
     }
-    if (line.forms()[at] == Form.DATE || DateText.isoKind(text) != null) {
+    if (line.forms()[at] == Form.DATE
+        || DateText.isoKind(text) != null
+        || LOCAL_DATE.matcher(text).matches()) {
       return Shape.DATE;
     }
-    return (NumberText.read(text, '.') != null || NumberText.read(text, ',') != null)
+    return (text.chars().allMatch(Character::isDigit)
+            || NumberText.read(text, '.') != null
+            || NumberText.read(text, ',') != null)
         ? Shape.NUMBER
         : Shape.TEXT;
   }

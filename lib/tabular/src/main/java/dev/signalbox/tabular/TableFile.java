@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -90,6 +91,7 @@ public final class TableFile {
   private void addColumns(List<Line> rows, FileColumn.Style style, FileFormat format) {
     List<NumberText.Evidence> all = new ArrayList<>();
     Set<Character> shown = new HashSet<>();
+    Map<String, ColumnType> types = declaredTypes(format);
     for (int at = 0; at < header.names().size(); at++) {
       NumberText.Evidence evidence = new NumberText.Evidence();
       boolean numbers = true;
@@ -100,13 +102,21 @@ public final class TableFile {
           numbers &= style.mayBeNumber(text, row.forms()[at]);
         }
       }
-      if (numbers && evidence.hasOnlyNumbers() && evidence.separator() != NumberText.UNKNOWN) {
+      boolean isText =
+          Optional.ofNullable(types.get(header.names().get(at)))
+              .filter(type -> type.id() == TypeId.VARCHAR)
+              .isPresent();
+      if (numbers
+          && !isText
+          && evidence.hasOnlyNumbers()
+          && evidence.separator() != NumberText.UNKNOWN) {
         shown.add(evidence.separator());
       }
       all.add(evidence);
     }
-    char common = shown.size() == 1 ? shown.iterator().next() : NumberText.UNKNOWN;
-    Map<String, ColumnType> types = declaredTypes(format);
+    // Without semicolons, 1,2 may be a list, and must not make 1.250 a thousand times larger.
+    boolean agree = shown.size() == 1 && (layout.delimiter() == ';' || shown.contains('.'));
+    char common = agree ? shown.iterator().next() : NumberText.UNKNOWN;
     for (String name : header.names()) {
       NumberText.Evidence own = all.get(columns.size());
       boolean doubtful = own.isContradictory() || (common != ',' && own.doubtsPoint());
@@ -182,6 +192,14 @@ public final class TableFile {
     if (header.titles() > 0) {
       notes.add("The header is on line " + header.line() + ". The lines before it are skipped.");
     }
+    columns.stream()
+        .filter(FileColumn::mayBeCodes)
+        .map(
+            column ->
+                "Warning: column "
+                    + Quoting.quote(column.name())
+                    + " is read as numbers, so 1.10 is the same as 1.1. If it has codes, make it text with \"types\".")
+        .forEach(notes::add);
     if (emptyRows > 0) {
       notes.add("Rows in which every field is empty, and so NULL: " + emptyRows + ".");
     }

@@ -33,7 +33,7 @@ final class TypeGuess {
   private boolean fitsDouble = true;
   private boolean padded;
 
-  void add(Value value) {
+  void add(Value value, boolean mayBeCode) {
     if (value instanceof Value.Int(long number)) {
       seen.add(TypeId.BIGINT);
       scaleMin = 0;
@@ -42,7 +42,7 @@ final class TypeGuess {
       seen.add(
           switch (text.kind()) {
             case STRING -> TypeId.VARCHAR;
-            case DECIMAL -> measure(text.value());
+            case DECIMAL -> measure(text.value(), mayBeCode);
             case DATE -> TypeId.DATE;
             case TIME -> TypeId.TIME;
             case TIMESTAMP -> TypeId.TIMESTAMP;
@@ -54,11 +54,15 @@ final class TypeGuess {
     }
   }
 
+  boolean isUnevenlyPadded() {
+    return padded && scaleMin > 0 && scaleMin != scaleMax;
+  }
+
   boolean isText() {
     return seen.contains(TypeId.VARCHAR);
   }
 
-  private TypeId measure(String number) {
+  private TypeId measure(String number, boolean mayBeCode) {
     int point = NumberText.simpleSeparator(number, '.');
     int scale = Math.max(0, number.length() - point - 1);
     int whole = point - (number.charAt(0) == '-' ? 1 : 0);
@@ -72,7 +76,7 @@ final class TypeGuess {
     scaleMin = Math.min(scaleMin, point < 0 ? -1 : scale);
     scaleMax = Math.max(scaleMax, scale);
     padded |= scale > 1 && number.charAt(number.length() - 1) == '0';
-    return (point >= 0 && scale > 0 && isSpelledTwice(number, scale))
+    return (mayBeCode && point >= 0 && scale > 0 && isSpelledTwice(number, scale))
         ? TypeId.VARCHAR
         : TypeId.DECIMAL;
   }
