@@ -151,6 +151,7 @@ install_part_containers() {
 install_part_browser() {
   install_docker
   install_commands chromium:chromium
+  retry testing/e2e/python/make-dbt "$python_dbt"
   [[ -d /usr/share/fonts/truetype/liberation ]] || packages fonts-liberation
 }
 

@@ -142,6 +142,8 @@ nav:
           - reference/schedules.md
           - reference/webhooks.md
           - reference/copying.md
+          - reference/dbt.md
+          - reference/git.md
           - reference/files.md
           - reference/python.md
           - reference/airflow-import.md

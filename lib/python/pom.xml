@@ -22,6 +22,7 @@
           <include>_graph.py</include>
           <include>_keys.py</include>
           <include>_local.py</include>
+          <include>_misuse.py</include>
           <include>_references.py</include>
           <include>py.typed</include>
           <include>task.py</include>

@@ -58,8 +58,8 @@ def nested(schema: dict[str, Any]) -> str:
     return next(filter(None, map(nested, parts)), "")
 
 
-def typed_dict(name: str, properties: dict[str, Any]) -> str:
-    lines = [f"\n\nclass {name}(TypedDict, total=False):"]
+def typed_dict(name: str, properties: dict[str, Any], base: str = "TypedDict") -> str:
+    lines = [f"\n\nclass {name}({base}, total=False):"]
     for key, schema in properties.items():
         field = key.replace("-", "_") + "_" * keyword.iskeyword(key)
         lines.append(f"    {field}: {'object' if key in RESULTS else python_type(schema)}")
@@ -73,13 +73,12 @@ def source(schema: dict[str, Any]) -> str:
     options["name"] = {"type": "string"}
     own = ("params", "for-each", "into", "setup", "parallel", "retry", "wait")
     text = HEAD + "".join(typed_dict(class_name(name), keys) for name, keys in tables.items())
-    text += typed_dict("Options", options)
     text += typed_dict("FunctionKeys", {key: options[key] for key in options if key not in own})
+    text += typed_dict("Options", {key: options[key] for key in own}, "FunctionKeys")
     text += "\n\nNESTED: dict[str, dict[str, str]] = {\n"
     for name, keys in tables.items():
-        inner = [(key, nested(each)) for key, each in keys.items() if nested(each)]
-        entries = "".join(f'        "{key}": "{table}",\n' for key, table in inner)
-        text += f'    "{name}": {{\n{entries}    }},\n' if inner else ""
+        inner = {key: nested(each) for key, each in keys.items() if nested(each)}
+        text += f'    "{name}": {json.dumps(inner)},\n' if inner else ""
     return (
         text
         + '}\n"""By table and key: the table of the key\'s maps. `*T` is a map of names to T."""\n'

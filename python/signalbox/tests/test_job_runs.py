@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+import sys
 import textwrap
 
 import pytest
@@ -134,6 +135,43 @@ def test_a_value_arrives_as_it_was_returned(project):
     )
 
     assert_succeeded(project.run("values.py", "values"), project)
+
+
+def test_a_server_gives_tasks_what_a_test_gives_them(project):
+    project.write(
+        "alike.py",
+        """
+        import collections, datetime as dt, pandas as pd
+        from signalbox import job, task
+
+        @task
+        def same(x): return x
+        @task
+        def long(): return "x" * 20_000
+        @task
+        def frame(wide: bool) -> pd.DataFrame:
+            return pd.DataFrame({"a": [2.5], "b": [2**60 + 1]} if wide else {"a": [1]})
+        @task
+        def check(items, again, unset: str | None, n, text: str, at: dt.datetime, seen: collections.Counter):
+            assert items == again == [1, "2", True, 1.5]
+            assert (unset, n, len(text), at.tzinfo, seen["b"]) == (None, 5, 20_002, None, 0)
+            assert task.param("n", int) == 5
+        @task
+        def check_rows(rows: pd.DataFrame):
+            assert (list(rows.a), int(rows.b[1])) == ([1, 2.5], 2**60 + 1)
+        @job
+        def alike(unset: str | None = None, n=5):
+            items = same.map([1, "2", True, 1.5])
+            check(items, same.map(items), unset, n, f"<{long()}>", dt.datetime(2026, 1, 1), {"a": 1})
+            check_rows(task.sql("from t order by a", tables={"t": frame.map([False, True])}))
+
+        if __name__ == "__main__":
+            alike.test(stubs={"sql": pd.DataFrame(), "check_rows": None})
+        """,
+    )
+
+    assert_succeeded(project.run("alike.py", "alike"), project)
+    subprocess.run([sys.executable, "alike.py"], cwd=project.directory, check=True)
 
 
 def test_yaml_tasks_pass_tables_too(project):

@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import sys
 import textwrap
+import traceback
 from datetime import date
 from pathlib import Path
 
@@ -148,6 +149,47 @@ def test_an_error_names_its_python_line(tmp_path, body, message):
     result = signalbox(tmp_path, "validate", "bad.py")
     assert result.returncode != 0
     assert re.search(f"bad.py:8:1: .*{message}", result.stdout + result.stderr)
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "{'prod': 1}.get(env, 2)",
+        "env in {'prod'}",
+        "env == f'{env}-eu'",
+        "env is None",
+        "isinstance(env, str)",
+        "str(env) == 'prod'",
+        "str(env)[:2]",
+        "f'a-{env}'.replace('-', '')",
+        "text.upper()",
+        "f'{env == 1}'",
+        "job.when(number).__enter__()",
+        "of_shop()",
+    ],
+)
+def test_what_would_compile_to_another_value_is_refused(tmp_path, monkeypatch, expression):
+    source = f"""
+        @task
+        def one() -> int: return 1
+        @task
+        def of_shop(): return shop
+        jobs = []
+        for shop in "ab":
+            @job
+            def each(env: str = "prod"):
+                number = one()
+                text = f"n{{number}}"
+                {expression}
+            jobs.append(each)
+        jobs[0].test()
+    """
+    (tmp_path / "misuse.py").write_text(HEAD + textwrap.dedent(source))
+    monkeypatch.chdir(tmp_path)
+
+    with pytest.raises(JobError) as raised:
+        runpy.run_path(str(tmp_path / "misuse.py"), run_name="misuse")
+    assert expression in [each.line for each in traceback.extract_tb(raised.tb)]
 
 
 def test_a_loop_defines_jobs_and_tests_can_simulate_them(tmp_path):

@@ -4,7 +4,7 @@ import { runHref } from '../components/runs.js';
 import { State, toneOf } from '../components/state.js';
 import { table } from '../components/table.js';
 import { Time } from '../components/time.js';
-import { count, dateTime } from '../core/format.js';
+import { count, dateTime, duration } from '../core/format.js';
 import { html } from '../core/html.js';
 import { NONE } from './parts.js';
 import { windowText } from './window.js';
@@ -61,7 +61,9 @@ export function Checks({ observations }) {
 
 /** @param {{ observations: Api.DatasetObservation[] }} props */
 export function RowCounts({ observations }) {
-  const counted = observations.filter(({ rows, rowsWritten }) => rows !== undefined || rowsWritten !== undefined);
+  const counted = observations.filter(
+    ({ rows, rowsWritten, durationMs }) => (rows ?? rowsWritten ?? durationMs) !== undefined,
+  );
   if (!counted.length) return null;
   return html`<${Card} title="Row counts">
     ${table(counted.slice(0, ROW_COUNTS_LISTED_MAX), (each) => String(observations.indexOf(each)), [
@@ -69,6 +71,7 @@ export function RowCounts({ observations }) {
       ['Window', (each) => windowText(each) || NONE, 'wide'],
       ['Rows', ({ rows }) => (rows === undefined ? NONE : count(rows))],
       ['Written', ({ rowsWritten }) => (rowsWritten === undefined ? NONE : count(rowsWritten))],
+      ['Duration', ({ durationMs }) => (durationMs === undefined ? NONE : duration(Number(durationMs)))],
       ['Run', ({ run }) => (run ? html`<a href=${runHref(run)}>${run}</a>` : NONE), 'wide'],
     ])}
   <//>`;

@@ -1,12 +1,15 @@
 import { useMemo } from 'preact/hooks';
 import { Button, IconButton } from '../components/dialog.js';
+import { Filter } from '../components/fields.js';
 import { Card } from '../components/layout.js';
 import { labelOf, StateIcon, stateOf, toneOf } from '../components/state.js';
 import { count, duration, elapsedMs, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { hrefWith, setParams, useLocation } from '../core/router.js';
 import { collapse } from './groups.js';
+import { labelsOf, ownName } from './labels.js';
 import { layOut, NODE_HEIGHT } from './layout.js';
+import { around, failedChecks, withChecks } from './models.js';
 import { frameOf, isTiled, tilesOf } from './tiles.js';
 import { useViewport } from './viewport.js';
 
@@ -14,7 +17,6 @@ import { useViewport } from './viewport.js';
 /** @typedef {{ x: number, y: number, width: number }} Box */
 /** @typedef {(zoom: number, isNear: (box: Box) => boolean) => Children} DrawNodes */
 
-const NAME_CHARS_MAX = 28;
 const CHAR_WIDTH = 7.3;
 const MARGIN = 16;
 
@@ -25,18 +27,18 @@ const PAGE_WIDTH = 1300;
 const DRAWN_NODES_MAX = 1200;
 const TEXT_ZOOM_MIN = 0.3;
 
-/** @param {string} name */
-export const shortened = (name) =>
-  name.length > NAME_CHARS_MAX ? `${name.slice(0, 12)}…${name.slice(13 - NAME_CHARS_MAX)}` : name;
+/** Fits the second line of a dbt node. */
+const MODEL_WIDTH_MIN = 184;
 
-/** @param {string} name */
-const widthOf = (name, widthMin = 128) => Math.max(widthMin, 46 + Math.ceil(shortened(name).length * CHAR_WIDTH));
+/** @param {string} label */
+const widthOf = (label, widthMin = 128) => Math.max(widthMin, 46 + Math.ceil(label.length * CHAR_WIDTH));
 
 /**
  * Without the tasks that only stand for a nested job.
  * @param {import('./groups.js').Shown} node
  */
-const failuresOf = ({ items }) => items.filter(({ state, attempts }) => state === 'FAILED' && attempts?.length);
+const failuresOf = ({ items }) =>
+  items.filter(({ state, attempts, childOf }) => state === 'FAILED' && (childOf || attempts?.length));
 
 /** @param {import('./groups.js').Shown} node */
 function detailOf(node) {
@@ -44,6 +46,19 @@ function detailOf(node) {
   const failed = failuresOf(node).length;
   if (size > 1 && failed) return `${count(failed)} of ${count(size)} failed`;
   if (size > 1) return `${count(size)} tasks ▸`;
+  if (!task.childOf) return outcomeOf(task);
+  const { checks = [], kind, state, upstreamFailed } = task;
+  if (failedChecks(task).length) return `${failedChecks(task).length} of ${plural(checks.length, 'test')} failed`;
+  const tests = checks.length > 0 && !upstreamFailed && plural(checks.length, 'test');
+  return [kind, state && outcomeOf(task), hasWarning(task) ? 'warning' : tests].filter(Boolean).join(' · ');
+}
+
+/** @param {import('./models.js').Node} task */
+const hasWarning = (task) =>
+  task.state === 'SUCCEEDED' && [task, ...(task.checks ?? [])].some(({ warning }) => warning);
+
+/** @param {Api.TaskGraph_Node} task */
+function outcomeOf(task) {
   if (task.reused) return 'reused';
   const last = task.attempts?.at(-1);
   if (!last?.endTime || !last.startTime) return task.state ? labelOf(stateOf(task)).toLowerCase() : task.kind;
@@ -54,17 +69,19 @@ function detailOf(node) {
  * @param {import('./groups.js').Shown} node
  * @param {Box} box
  * @param {string | undefined} url
+ * @param {string | undefined} label
  */
-function drawNode(node, { x, y, width }, url) {
-  const state = stateOf(node.task);
+function drawNode(node, { x, y, width }, url, label) {
+  const state = hasWarning(node.task) ? 'WARNING' : stateOf(node.task);
+  const isInput = node.size <= 1 && ['source', 'seed'].includes(node.task.kind ?? '');
   const left = state ? 33 : 12;
   return html`<${url ? 'a' : 'g'} key=${node.name} href=${url} class="node tone-${toneOf(state)}"
     transform="translate(${x} ${y})">
     <title>${node.name}${state && `: ${labelOf(state)}`}${node.size > 1 && failuresOf(node).length > 0 && ` (${detailOf(node)})`}</title>
     ${node.size > 1 && html`<rect x="4" y="4" width=${width} height=${NODE_HEIGHT} rx="8" />`}
-    <rect width=${width} height=${NODE_HEIGHT} rx="8" />
+    <rect width=${width} height=${NODE_HEIGHT} rx=${isInput ? NODE_HEIGHT / 2 : 8} />
     ${state && html`<${StateIcon} state=${state} x="10" y="14" />`}
-    <text x=${left} y="19">${shortened(node.name)}</text>
+    <text x=${left} y="19">${label}</text>
     <text class="detail" x=${left} y="34">${detailOf(node)}</text>
   <//>`;
 }
@@ -93,7 +110,8 @@ function notableOf(nodes, group) {
   const candidates = nodes.filter(({ task }) => group && task.group === group);
   const among = candidates.length ? candidates : nodes;
   /** @param {string} state */
-  const find = (state) => among.find(({ task, size }) => task.state === state && (task.attempts || size > 1));
+  const find = (state) =>
+    among.find(({ task, size }) => task.state === state && (task.attempts || task.childOf || size > 1));
   return nodes.indexOf(find('FAILED') ?? find('RUNNING') ?? among[0]);
 }
 
@@ -151,18 +169,24 @@ function useNodes(tasks, expanded) {
     tasks,
     expanded.filter((name) => !tiled.includes(name)),
   );
+  const short = labelsOf(tasks.map(ownName));
+  const labels = new Map(tasks.map(({ name }, at) => [name, short[at]]));
+  const textOf = (name = '') => labels.get(name) ?? labelsOf([name])[0];
+  /** @type {(task: Api.TaskGraph_Node) => number} */
+  const taskWidth = ({ name, childOf }) => widthOf(textOf(name), childOf ? MODEL_WIDTH_MIN : undefined);
   const frames = groups.map(({ name, items }) =>
-    tiled.includes(name)
-      ? frameOf(items.length, Math.max(...items.map((item) => widthOf(item.name ?? ''))))
-      : undefined,
+    tiled.includes(name) ? frameOf(items.length, Math.max(...items.map(taskWidth))) : undefined,
   );
   const layout = useLayout(
-    groups.map(({ name, needs, size }, at) => ({
+    groups.map(({ name, needs, size, task }, at) => ({
       name,
       needs,
-      width: widthOf(name, size > 1 ? 156 : 128),
+      width: size > 1 ? widthOf(textOf(name), 156) : taskWidth(task),
       ...frames[at],
     })),
+    undefined,
+    // A model's edges say what it reads, so none is redundant.
+    groups.some(({ task, size }) => task.childOf && size <= 1),
   );
   const placed = frames.flatMap((frame, at) =>
     frame
@@ -170,6 +194,7 @@ function useNodes(tasks, expanded) {
       : /** @type {ReturnType<typeof tilesOf>} */ ([[groups[at], layout.boxes[at]]]),
   );
   return {
+    textOf,
     nodes: placed.map(([node]) => node),
     layout: { ...layout, boxes: placed.map(([, box]) => box) },
     frames: frames.flatMap((frame, at) =>
@@ -180,15 +205,28 @@ function useNodes(tasks, expanded) {
 
 /** @param {{ tasks: Api.TaskGraph_Node[], taskHref?: (name: string) => string }} props */
 export function Graph({ tasks, taskHref }) {
-  const expanded = useLocation().query.getAll('expand');
-  const { nodes, layout, frames } = useNodes(tasks, expanded);
+  const { query } = useLocation();
+  const [expanded, search] = [query.getAll('expand'), query.get('model') ?? ''];
+  const part = useMemo(
+    () => (search ? around(withChecks(tasks), search) : { nodes: withChecks(tasks) }),
+    [tasks, search],
+  );
+  const open = search ? [...new Set(part.nodes.map(({ group = '' }) => group))] : expanded;
+  const { nodes, layout, frames, textOf } = useNodes(part.nodes, open);
   const failed = tasks.some(({ state }) => state === 'FAILED');
   const large = nodes.length > DRAWN_NODES_MAX;
 
   /** @param {import('./groups.js').Shown} node */
   function urlOf(node) {
-    if (node.size <= 1) return taskHref?.(node.name);
+    if (node.size <= 1) {
+      // A source is not a task, but its tests are.
+      const name = node.name.includes('.source:')
+        ? (failedChecks(node.task)[0] ?? node.task.checks?.[0])?.name
+        : node.name;
+      return name && taskHref?.(name);
+    }
     const [failure] = failuresOf(node);
+    if (failure?.childOf) return hrefWith({ model: ownName(failure) });
     return failure && taskHref
       ? `${taskHref(failure.name ?? '')}&state=FAILED`
       : hrefWith({ expand: [...expanded, node.name] });
@@ -197,15 +235,17 @@ export function Graph({ tasks, taskHref }) {
   function draw(zoom, isNear) {
     if (large && zoom < TEXT_ZOOM_MIN) return drawOverview(nodes, layout.boxes);
     const near = nodes.flatMap((node, at) =>
-      large && !isNear(layout.boxes[at]) ? [] : drawNode(node, layout.boxes[at], urlOf(node)),
+      large && !isNear(layout.boxes[at]) ? [] : drawNode(node, layout.boxes[at], urlOf(node), textOf(node.name)),
     );
     return [frames, near];
   }
-  const title = html`Graph <span class="count">${plural(tasks.length, 'task')}</span>`;
+  const title = html`Graph <span class="count">${search ? `${plural(nodes.length, 'node')} near the match` : plural(tasks.length, 'task')}</span>`;
   const closed = nodes.filter(({ size }) => size > 1).map(({ name }) => name);
   const actions = expanded.length
     ? html`<${Button} onClick=${() => setParams({ expand: null })}>Collapse groups<//>`
     : closed.length > 0 && html`<${Button} onClick=${() => setParams({ expand: closed })}>Expand groups<//>`;
-  return html`<${Canvas} title=${title} actions=${actions} label="Tasks and their dependencies" layout=${layout}
-    subject="${failed} ${expanded}" notable=${notableOf(nodes, expanded.at(-1))} draw=${draw} />`;
+  const finder = tasks.some(({ childOf }) => childOf) && html`<${Filter} name="model" label="Find a model" />`;
+  const notable = search ? nodes.findIndex(({ name }) => name === part.first) : notableOf(nodes, expanded.at(-1));
+  return html`<${Canvas} title=${title} actions=${[finder, !search && actions]} label="Tasks and their dependencies" layout=${layout}
+    subject="${failed} ${expanded} ${search}" notable=${notable} draw=${draw} />`;
 }

@@ -9,6 +9,7 @@ import { dateTime, duration, elapsedMs, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRuns, useQuery } from '../core/query.js';
 import { href, hrefWith, useLocation } from '../core/router.js';
+import { labelsOf } from '../graph/labels.js';
 
 const COLUMNS = 30;
 const DATE_EVERY_COLUMNS = 4;
@@ -43,12 +44,17 @@ function drawCell(run, task, cell) {
 }
 
 /** @param {HTMLElement | null} element */
-const showNewest = (element) => element?.scrollTo(element.scrollWidth, 0);
+function showNewest(element) {
+  // Empty columns follow the newest run until the grid is full.
+  const newest = [...(element?.querySelectorAll('thead th') ?? [])].at(-1)?.getBoundingClientRect();
+  if (element && newest) element.scrollBy(newest.right + newest.width - element.getBoundingClientRect().right, 0);
+}
 
 /** @param {{ runs: Api.Run[], rows: Api.TaskGrid_Row[] }} props newest run first */
 function Grid({ runs, rows }) {
   const nowMs = useNow();
   const durations = runs.map((run) => elapsedMs(run, nowMs) ?? 0);
+  const labels = labelsOf(rows.map(({ task = '' }) => task));
   const longestMs = Math.max(1, ...durations);
   const successes = durations.filter((_, at) => runs[at].state === 'SUCCEEDED').sort((a, b) => a - b);
   const medianMs = successes[successes.length >> 1];
@@ -76,8 +82,8 @@ function Grid({ runs, rows }) {
     </tr></thead>
     <tbody>
       ${rows.map(
-        ({ task, cells = [] }) => html`<tr key=${task}>
-        <th scope="row" title=${task}>${task}</th>${columns.map((at) => drawCell(runs[at], task, cells[at] ?? {}))}
+        ({ task, cells = [] }, row) => html`<tr key=${task}>
+        <th scope="row" title=${task}>${labels[row]}</th>${columns.map((at) => drawCell(runs[at], task, cells[at] ?? {}))}
       </tr>`,
       )}
     </tbody>

@@ -181,6 +181,7 @@ export function JobPage({ name }) {
       <//>
       ${isOverdue(job) && html`<${Overdue} name=${name} waitsFor=${job.waitsFor} />`}
       ${tab !== 'schedule' && html`<${ActiveBackfills} name=${name} />`}
+      ${job.behind && html`<${Notice}>This job may be behind its repository: <a href=${href(`jobs/${job.syncedBy}`)}>its last sync</a> has failed.<//>`}
       ${job.skippedTime && skipped}
       ${job.calendarWarning && html`<${Notice}>Warning: ${job.calendarWarning}.<//>`}
       ${hasTrigger(job) && html`<${DatasetView} view="Trigger" job=${job} />`}

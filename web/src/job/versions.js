@@ -67,10 +67,11 @@ export function Versions({ job }) {
   const version = Number(useLocation().query.get('version')) || latest || 0;
   const previous = versions.find(({ number = 0 }) => number < version)?.number;
   const links = versions.map(
-    ({ number, author, time, commit }) =>
+    ({ number, author, time, commit, commitAuthor, commitSubject }) =>
       html`<a href=${hrefWith({ version: number })} aria-current=${number === version ? 'page' : undefined}>
         <span>Version ${number}${author && html`<span class="note">${author}</span>`}
-          ${commit && html`<code class="note" title=${commit}>${commit.slice(0, 12)}</code>`}</span>
+          ${commit && html`<code class="note" title=${commit}>${commit.slice(0, 12)}</code>`}
+          ${commitSubject && html`<span class="note" title=${commitSubject}>${commitAuthor}: ${commitSubject}</span>`}</span>
         <small><${Time} time=${time} /></small>
       </a>`,
   );

@@ -28,6 +28,7 @@ const SHOWN = [
 export const JobTags = ({ job }) =>
   html`${job.paused && html`<${Tag}>Paused<//>`}${isOverdue(job) && html`<${Tag} tone="warn">Overdue<//>`}
     ${job.waitsFor && !isOverdue(job) && html`<${Tag} tone="busy">Waiting for data<//>`}
+    ${job.behind && html`<${Tag} tone="warn">Behind git<//>`}
     ${job.calendarWarning && html`<${Tag} tone="warn">Check calendar<//>`}`;
 
 /** @type {(job: Api.KeptJob, url?: (tag: string) => string) => import('../core/html.js').Children} */

@@ -20,6 +20,7 @@ import { Results } from '../sql/results.js';
 import { ApprovalCard } from './approval.js';
 import { hasArtifacts } from './files.js';
 import { MarkButtons } from './mark.js';
+import { NodeList } from './model.js';
 import { openRetryForm } from './retry.js';
 
 const REASONS_LISTED_MAX = 6;
@@ -38,13 +39,13 @@ const Report = lazy(async () => {
 
 /** @param {{ run: Api.Run, task: Api.Task }} props */
 export const RetryFromTask = ({ run, task }) =>
-  !task.childOf &&
   !isLive(run.state) &&
   canOn('runner', run.name) &&
-  html`<${Button} icon="retry" onClick=${() => openRetryForm(run, task.name)}>Retry from here…<//>`;
+  html`<${Button} icon="retry" onClick=${() => openRetryForm(run, task.name)}>${task.childOf ? 'Run again…' : 'Retry from here…'}<//>`;
 
-/** @param {{ run: Api.Run, task: Api.Task }} props */
-function Failure({ run, task }) {
+/** @param {{ run: Api.Run, task: Api.Task, summary: Api.RunSummary }} props */
+function Failure({ run, task, summary: { failedChildren = [] } }) {
+  const nodes = failedChildren.filter(({ childOf }) => childOf === task.name);
   const last = task.attempts?.at(-1);
   const actions = html`<a class="button" href=${runHref(run.id, { task: task.name, view: 'log' })}>Full log</a>
     <${MarkButtons} run=${run} task=${task} /><${RetryFromTask} run=${run} task=${task} />`;
@@ -52,7 +53,8 @@ function Failure({ run, task }) {
   const title = html`<${StateIcon} state="FAILED" />Task ${task.name} failed ${tries}`;
   return html`<${Card} tone="bad" title=${title} actions=${actions}>
     <pre class="padded message">${task.message || last?.message}</pre>
-    ${last && html`<${LogTail} quiet run=${run.id} task=${task.name} attempt=${last.number} />`}
+    ${nodes.length > 0 && html`<${NodeList} run=${run} title="Failed nodes" nodes=${nodes} />`}
+    ${last && !nodes.length && html`<${LogTail} quiet run=${run.id} task=${task.name} attempt=${last.number} />`}
   <//>`;
 }
 
@@ -177,7 +179,7 @@ export function Summary({ run, summary }) {
   const taskHref = (task) => runHref(id, { task });
   return html`
     ${approvals.map((task) => html`<${ApprovalCard} key=${task.name} run=${run} task=${task} />`)}
-    ${failures.slice(0, TASKS_SHOWN_MAX).map((task) => html`<${Failure} key=${task.name} run=${run} task=${task} />`)}
+    ${failures.slice(0, TASKS_SHOWN_MAX).map((task) => html`<${Failure} key=${task.name} run=${run} task=${task} summary=${summary} />`)}
     ${failures.length > TASKS_SHOWN_MAX && html`<p>${allFailures}</p>`}
     ${
       stopped &&

@@ -8,6 +8,16 @@ import { api } from '../core/api.js';
 import { count } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRun, useQuery } from '../core/query.js';
+import { labelsOf, ownName } from '../graph/labels.js';
+
+/**
+ * The API lists child tasks last.
+ * @param {Api.Task[]} tasks
+ */
+const withChildrenInPlace = (tasks) =>
+  [...new Set(tasks.map(({ childOf, name }) => childOf ?? name))].flatMap((parent) =>
+    tasks.filter(({ childOf, name }) => (childOf ?? name) === parent),
+  );
 
 /** @param {KeyboardEvent} event */
 function moveFocus(event) {
@@ -61,12 +71,14 @@ export function TaskList({ id, selected, states, search, taskHref }) {
     html`<${Button} disabled=${!token} onClick=${() => setTurned({ selected, token })}>${label}<//>`;
   return loaded(query, ({ tasks = [], offset = 0, total = 0, previousPageToken, nextPageToken }) => {
     const tabStop = [focused, selected].find((name) => tasks.some((task) => task.name === name)) ?? tasks[0]?.name;
-    /** @param {Api.Task} task */
-    function draw({ name, attempts, ...task }) {
+    const ordered = withChildrenInPlace(tasks);
+    const labels = labelsOf(ordered.map(ownName));
+    /** @type {(task: Api.Task, at: number) => unknown} */
+    function draw({ name, attempts, ...task }, at) {
       const last = attempts?.at(-1);
       return html`<a key=${name} href=${taskHref(name)} aria-current=${name === selected ? 'page' : undefined}
-        title=${name} tabindex=${name === tabStop ? 0 : -1} onFocus=${() => setFocused(name)}>
-        <${StateIcon} state=${stateOf(task)} labelled /><span>${name}</span>
+        class=${task.childOf && 'child'} title=${name} tabindex=${name === tabStop ? 0 : -1} onFocus=${() => setFocused(name)}>
+        <${StateIcon} state=${stateOf(task)} labelled /><span>${task.childOf ? labels[at] : name}</span>
         ${last?.startTime && html`<small><${Elapsed} span=${last} /></small>`}
       </a>`;
     }
@@ -76,7 +88,7 @@ export function TaskList({ id, selected, states, search, taskHref }) {
       ${turn('Next', nextPageToken)}
     </div>`;
     return html`<nav class="task-list" aria-label="Tasks" ref=${list} onKeyDown=${moveFocus}>
-        ${tasks.map(draw)}
+        ${ordered.map(draw)}
         ${!tasks.length && html`<p class="padded muted">No task matches.</p>`}
       </nav>
       <${Button} kind="link skip-to-output" onClick=${focusOutput}>Go to the task's output<//>

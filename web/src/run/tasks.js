@@ -15,6 +15,7 @@ import { Results } from '../sql/results.js';
 import { AnswerButtons, Question } from './approval.js';
 import { useFresh } from './fresh.js';
 import { isExpanded, MarkButtons } from './mark.js';
+import { Builds, NodeList, nodeFacts, QueryLink } from './model.js';
 import { RetryFromTask, Waiting } from './summary.js';
 import { TaskList } from './task-list.js';
 
@@ -53,17 +54,20 @@ function factsOf(id, { needs = [], stateRead = {} }, attempt) {
   ];
 }
 
-/** @param {{ run: Api.Run, task: Api.Task, definition?: string, opened?: number }} props */
-function TaskDetail({ run, task, definition, opened }) {
+/** @param {{ run: Api.Run, task: Api.Task, definition?: string, opened?: number, node?: Api.NodeDetails }} props */
+function TaskDetail({ run, task, definition, opened, node }) {
   const { query } = useLocation();
   const { id = '' } = run;
   const { attempts = [], name } = task;
   const latest = attempts.at(-1);
   const attempt = attempts.find(({ number }) => number === Number(query.get('attempt') ?? opened)) ?? latest;
   const values = Object.entries(task.values ?? {});
-  const views = [task.kind === 'sql' && 'results', 'log', values.length > 0 && 'outputs', 'definition'].filter(
-    (view) => view !== false,
-  );
+  const views = [
+    task.kind === 'sql' && 'results',
+    'log',
+    values.length > 0 && 'outputs',
+    node ? !!node.sql && 'sql' : 'definition',
+  ].filter((view) => view !== false);
   const view = views.find((each) => each === (query.has('line') ? 'log' : query.get('view'))) ?? views[0];
   const source = { key: attempt?.number, run: id, task: name, attempt: attempt?.number };
   const message = attempt === latest ? task.message || attempt?.message : attempt?.message;
@@ -75,12 +79,13 @@ function TaskDetail({ run, task, definition, opened }) {
     each === attempt,
   ]);
   const viewTabs = views.map((each) => [
-    labelOf(each.toUpperCase()),
+    each === 'sql' ? 'Compiled SQL' : labelOf(each.toUpperCase()),
     hrefWith({ ...OF_ATTEMPT, task: name, view: each }),
     each === view,
   ]);
   function content() {
     if (view === 'definition') return html`<${Code} text=${definition} />`;
+    if (view === 'sql') return html`<${Code} text=${node?.sql} />`;
     if (view === 'outputs') return html`<${Facts} stacked items=${values} />`;
     if (attempt) return html`<${view === 'log' ? LogViewer : Results} ...${source} />`;
     if (isExpanded(task)) {
@@ -96,14 +101,16 @@ function TaskDetail({ run, task, definition, opened }) {
     html`<${Notice}>${attempt?.state === 'SUCCEEDED' ? 'The task was repeated.' : 'The task was retried.'} <a href=${attemptHref(latest)}>Show attempt ${latest.number}</a><//>`;
   return html`<${Card} title=${html`${name} <${State} pill state=${stateOf(task)} />`}
     actions=${html`<${AnswerButtons} run=${run} task=${task} /><${MarkButtons} run=${run} task=${task} />
-      <${RetryFromTask} run=${run} task=${task} />`}>
+      ${node?.sql && html`<${QueryLink} run=${run} task=${task} />`}<${RetryFromTask} run=${run} task=${task} />`}>
     <div class="padded stack">
       ${newer}
+      ${node?.description && html`<p class="description">${node.description}</p>`}
       ${task.approval && html`<${Question} approval=${task.approval} />`}
       ${attempts.length > 1 && html`<${Tabs} kind="segments" label="Attempts" items=${attemptTabs} />`}
       ${message && html`<pre class="message">${message}</pre>`}
-      <${Facts} items=${factsOf(id, task, attempt)} />
+      <${Facts} items=${[...factsOf(id, task, attempt), ...(node ? nodeFacts(id, task, node) : [])]} />
     </div>
+    ${node?.checks && html`<${NodeList} run=${run} title="Tests" nodes=${node.checks} />`}
     ${['WAITING', 'READY'].includes(task.state ?? '') && html`<${Waiting} run=${id} task=${name} />`}
     ${task.reusedFrom && html`<p class="padded"><a href=${runHref(task.reusedFrom, { task: name })}>Open ${name} in ${task.reusedFrom}</a></p>`}
     ${!task.bypassed && html`<${Tabs} label="Task" items=${viewTabs} />${content()}`}
@@ -117,11 +124,13 @@ function OneTask({ run, name }) {
   // A new attempt must not replace the log that the user is reading.
   const opened = useRef(/** @type {number | undefined} */ (undefined));
   if (useFresh(query)) opened.current ??= query.data?.tasks?.[0].attempts?.at(-1)?.number;
-  return loaded(query, ({ tasks, definition }) =>
-    tasks
-      ? html`<${TaskDetail} run=${run} task=${tasks[0]} definition=${definition} opened=${opened.current} />`
-      : html`<${Card}><${Empty} title="This run has no task ${name}" /><//>`,
-  );
+  return loaded(query, ({ tasks, definition, node }) => {
+    if (!tasks) return html`<${Card}><${Empty} title="This run has no task ${name}" /><//>`;
+    const detail = html`<${TaskDetail} run=${run} task=${tasks[0]} definition=${definition} opened=${opened.current} node=${node} />`;
+    return node
+      ? html`<div class="stack">${detail}${node.dataset && html`<${Builds} dataset=${node.dataset} />`}</div>`
+      : detail;
+  });
 }
 
 /** @param {import('./summary.js').RunProps} props */

@@ -76,7 +76,7 @@ export function Timeline({ run }) {
   return html`<${Card}>
     ${loaded(query, ({ nodes = [] }) =>
       run.startTime
-        ? html`<${Bars} run=${run} tasks=${[...nodes].sort((a, b) => startOf(a) - startOf(b))} />`
+        ? html`<${Bars} run=${run} tasks=${nodes.filter(({ state }) => state).sort((a, b) => startOf(a) - startOf(b))} />`
         : html`<${Empty} title="This run has not started" />`,
     )}
   <//>`;

@@ -16,6 +16,7 @@ import { useCatalog } from './catalog.js';
 import { Editor } from './editor.js';
 import { History } from './history.js';
 import { completions, quoted } from './names.js';
+import { NodeQuery } from './node-query.js';
 import { Results } from './results.js';
 
 const DRAFT_KEY = 'signalbox-sql';
@@ -169,6 +170,7 @@ function Workbench({ namespace, namespaces }) {
   }
 
   return html`<div class="workbench"><div class="stack">
+    ${query.has('node') && html`<${NodeQuery} run=${query.get('of') ?? ''} name=${query.get('node')} editor=${editor} />`}
     <${Card}>
       <div class="toolbar row">
         <${Button} kind="primary" icon="play" disabled=${state.busy || !editor || listed.outdated} onClick=${run}>

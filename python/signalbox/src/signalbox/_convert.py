@@ -55,7 +55,7 @@ def note(message: Any) -> models.Note:
 
 def _task_info(task: Any) -> models.TaskInfo:
     return models.TaskInfo(
-        **_copy(task, "name kind state message reused_from optional_failure child_of"),
+        **_copy(task, "name kind state message reused_from optional_failure child_of check_of"),
         awaits_approval=task.approval.open,
         question=task.approval.question,
         needs=tuple(task.needs),

@@ -69,18 +69,26 @@ def arguments(function: Any, params: Mapping[str, list[str]], home: str = "") ->
     """Converts arguments, each given as its text and its JSON, to the function's types.
 
     In an argument's JSON, `{PART: NAME}` stands for the value of the argument PART + NAME.
+    With the key "optional", an empty value stands for None.
     Paths of results are relative to `home`.
     """
-    plain, reader = undecorated(function), _Reader(home)
+    exact = hasattr(function, "is_signalbox_task")
+    plain, reader = undecorated(function), _Reader(home, exact)
     parts = {name: json.loads(each[1]) for name, each in params.items() if name.startswith(PART)}
+
+    def joined(fields: dict[str, Any]) -> object:
+        found = reader.in_text(parts[PART + fields[PART]]) if PART in fields else fields
+        return None if found == "" and "optional" in fields else found
+
     converted = {}
-    for name, (text, typed) in params.items():
+    for name, (text, *forms) in params.items():
+        typed = forms[-1 if exact else 0]
         if name in parts:
             continue
         try:
-            value = json.loads(
-                typed, object_hook=lambda each: parts[PART + each[PART]] if PART in each else each
-            )
+            value = json.loads(typed, object_hook=joined)
+            if isinstance(value, str) and RESULTS in value:
+                value = text = reader.in_text(value)
             hint = annotation(plain, name)
             converted[name] = (
                 reader.convert(hint, value, _text(value) if parts and PART in typed else text)
@@ -109,8 +117,18 @@ def _choice(choices: dict[str, Any], text: str) -> Any:
 
 
 class _Reader:
-    def __init__(self, home: str) -> None:
+    def __init__(self, home: str, keeps_naive_times: bool) -> None:
         self.home = home
+        self.keeps_naive_times = keeps_naive_times
+
+    def in_text(self, value: Any) -> Any:
+        """Inside a longer string, a large result stands for its content, as a small one does."""
+        import re
+
+        path = RESULTS + r"/\w+-[0-9a-f]{8}\.json"
+        if not isinstance(value, str) or re.fullmatch(path, value):
+            return value
+        return re.sub(path, lambda found: _text(self.stored(found[0])), value)
 
     def like_default(self, function: Any, name: str, value: object) -> object:
         """Without an annotation, the string "false" would be true where the default is False."""
@@ -162,7 +180,7 @@ class _Reader:
             return _choice({**hint.__members__, **{_text(each.value): each for each in hint}}, text)
         if hasattr(hint, "fromisoformat"):
             time = hint.fromisoformat(text.replace("Z", "+00:00"))
-            is_naive = hasattr(time, "astimezone") and not time.tzinfo
+            is_naive = hasattr(time, "astimezone") and not (time.tzinfo or self.keeps_naive_times)
             return hint.fromisoformat(time.isoformat() + "+00:00") if is_naive else time
         return _duration(hint, text) if kind == "timedelta" else hint(text)
 
@@ -180,8 +198,9 @@ class _Reader:
             fields = value.items() if isinstance(value, dict) else zip(kind._fields, value)
             return kind(**{name: item(hints.get(name), each) for name, each in fields})
         if isinstance(value, dict) and issubclass(kind, Mapping):
-            keys, values = members or (None, None)
-            return {item(keys, key): item(values, each) for key, each in value.items()}
+            keys, values, *_ = (*members, None, None)
+            entries = {item(keys, key): item(values, each) for key, each in value.items()}
+            return kind(entries) if kind.__name__ in ("Counter", "OrderedDict") else entries
         if isinstance(value, list) and kind is tuple and members and ... not in members:
             if len(members) != len(value):
                 raise ValueError(f"expected {len(members)} items")
@@ -229,13 +248,30 @@ class _Reader:
         from importlib import import_module
 
         path = os.path.join(self.home, path)
-        if library == "pandas":
+        if library == "pandas" and path.endswith(".pandas.parquet"):
             return import_module(library).read_parquet(path)
         if library == "polars":
             polars = import_module(library)
             return (polars.scan_parquet if kind == "LazyFrame" else polars.read_parquet)(path)
         table = import_module("pyarrow.parquet").read_table(path)
+        if library == "pandas":
+            return _to_pandas(import_module(library), table)
         return table.combine_chunks().to_batches()[0] if kind == "RecordBatch" else table
+
+
+def _to_pandas(pandas: Any, table: Any) -> Any:
+    """By default, integers with a missing value would become floats, and lose digits."""
+    frame = table.to_pandas()
+    for name, column in zip(table.column_names, table.columns):
+        kind = str(column.type).replace("uint", "UInt").replace("int", "Int")
+        if column.null_count and kind.startswith(("Int", "UInt")) and name in frame:
+            nullable = {column.type: pandas.api.types.pandas_dtype(kind)}
+            frame[name] = column.to_pandas(types_mapper=nullable.get).array
+    return frame
+
+
+def _warn(text: str) -> None:
+    print("WARNING signalbox: " + text, file=sys.stderr)
 
 
 def _is_scalar(hint: Any, kind: str) -> bool:
@@ -285,6 +321,9 @@ def plain(value: Any, special: Callable[[Any], object]) -> Any:
     if hasattr(kind, "total_seconds"):
         micros = (value.days * 86_400 + value.seconds) * 1_000_000 + value.microseconds
         return f"PT{'-' * (micros < 0)}{abs(micros) // 1_000_000}.{abs(micros) % 1_000_000:06}S"
+    index = getattr(value, "index", None) if kind.__name__ == "Series" else None
+    if index is not None and (index.name is not None or index.dtype.kind not in "iu"):
+        _warn("a Series is passed on without its index; use to_frame() or to_dict() to keep it")
     # NumPy's tolist() turns times into integers.
     if not hasattr(kind, "dtype") or getattr(value.dtype, "kind", "") not in ("m", "M"):
         for method in ("isoformat", "tolist", "to_list", "to_pylist", "as_py"):
@@ -361,6 +400,10 @@ class Writer:
             if sum(sizes.values()) > _OUTPUT_BYTES_MAX and sizes[name] > 200:
                 texts[name] = json.dumps(self._json(values[name]))
                 sizes[name] = len(name) + len(texts[name])
+                if isinstance(values[name], str):
+                    _warn(
+                        f'"{name}" is too long for an output, so tasks that are not Python functions get the path of a JSON file'
+                    )
         return texts
 
     def _path(self, ending: str) -> str:

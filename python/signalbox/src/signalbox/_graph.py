@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 
-from signalbox import _exchange, _flow, _keys
+from signalbox import _exchange, _flow, _keys, _misuse
 from signalbox._flow import Job, JobError, Task
 from signalbox._references import (
     Condition,
@@ -27,6 +27,7 @@ from signalbox._references import (
 )
 
 _TIMES = ("tick", "window_start", "window_end", "window_date")
+_NOT_TEXT = (int, float, bool)
 _TASK_LISTS = ("needs", "tears-down", "artifacts-from")
 _TYPES: dict[object, str] = {
     str: "text",
@@ -112,7 +113,7 @@ def parameter(hint: Any, default: object) -> object:
     choices = choices or tuple(each.value for each in getattr(hint, "__members__", {}).values())
     if choices:
         declared["choices"], hint = list(choices), type(choices[0])
-    if hint is None and isinstance(default, (list, tuple, dict)):
+    if hint is None and isinstance(default, (list, tuple, dict, int, float, dt.date)):
         hint = type(default)
     kind = "list" if is_list(hint) else _TYPES.get(typing.get_origin(hint) or hint)
     if kind:
@@ -139,6 +140,9 @@ class Tracer:
         self.conditions: list[Condition] = []
         self.used: dict[str, Reference] = {}
         self.sources: set[str] = set()
+        self.optional: set[str] = set()
+        self.globals = _exchange.undecorated(job).__globals__
+        self.globals_on_workers = dict(self.globals)
 
     def document(self) -> dict[str, Any]:
         function, keys = self.job.function, dict(self.job.keys)
@@ -149,6 +153,9 @@ class Tracer:
             timed = name in _TIMES and ("schedule" in keys or "on" in keys)
             if not timed or each.default is not each.empty:
                 params[name] = parameter(types.get(name), each.default)
+            if each.default is None:
+                self.optional.add(references[name]._whole())
+        _misuse.check(_exchange.undecorated(function))
         with active(self):
             self.job.describe(**references)
         summary = (inspect.getdoc(function) or "").partition("\n\n")[0].replace("\n", " ")
@@ -163,16 +170,34 @@ class Tracer:
     def call(self, task: Task[..., Any], args: Any, kwargs: Any, mapped: bool) -> Result:
         arguments = bind(task.function, args, kwargs)
         keys = {"python": self.locate(task), **task.keys}
+        self.check_globals(_exchange.undecorated(task))
         hint = hints(task.function).get("return")
         if mapped:
             name = mapped_argument(task.function, arguments)
             keys["for_each"], arguments[name] = arguments[name], self.ref("each")
+            items = keys["for_each"]
+            is_literal = isinstance(items, (list, tuple, set, range))
+            is_typed = hints(task.function).get(name) in _TYPES
+            if is_literal and not is_typed and any(type(each) in _NOT_TEXT for each in items):
+                # The scalars of a job file's list are text, but the fields of an item have types.
+                keys["for_each"] = [{"item": each} for each in self.constant(items)]
+                arguments[name] = self.ref("each.item")
             hint = list[hint] if hint else list  # type: ignore[valid-type]
         if keys.get("container") and "artifacts" not in keys and _has_frame(hint):
             keys["artifacts"] = _exchange.RESULTS
         self.sources = set()
         params = self.arguments(arguments)
         return self.add(task.function.__name__, keys, hint, {"params": params} if params else {})
+
+    def check_globals(self, function: Any) -> None:
+        """A worker has the variables as they are after the last iteration of a loop of jobs."""
+        is_beside = function.__globals__ is self.globals
+        for name in _misuse.globals_read(function.__code__) if is_beside else ():
+            if self.globals.get(name) is not self.globals_on_workers.get(name):
+                raise JobError(
+                    f"{function.__name__}() reads the global {name}, which has another value on a"
+                    " worker; pass it as an argument"
+                )
 
     def arguments(self, arguments: Mapping[str, Any]) -> dict[str, Any]:
         """A reference inside a list or a dictionary is an argument of its own, to keep its type."""
@@ -186,11 +211,13 @@ class Tracer:
             if not isinstance(value, str) or "${" not in value:
                 return value
             parts[f"{_exchange.PART}{len(parts)}"] = value
-            return {_exchange.PART: str(len(parts) - 1)}
+            optional = {"optional": True} if value in self.optional else {}
+            return {_exchange.PART: str(len(parts) - 1), **optional}
 
         plain = {name: self.constant(value) for name, value in arguments.items()}
         whole = {
-            name: each if isinstance(each, str) else separate(each) for name, each in plain.items()
+            name: each if isinstance(each, str) and each not in self.optional else separate(each)
+            for name, each in plain.items()
         }
         return {**whole, **parts}
 
@@ -208,7 +235,9 @@ class Tracer:
             source = f"getvariable('{path[2:-1]}')" if path.startswith("${") else f"'{path}'"
             # A task gets the outputs of a loop only if it refers to them outside its SQL too.
             own["env"] = {**own.get("env", {}), f"SIGNALBOX_TABLE_{at}": path}
-            create = f'CREATE TEMP VIEW "{view}" AS FROM read_parquet({source});'
+            create = (
+                f'CREATE TEMP VIEW "{view}" AS FROM read_parquet({source}, union_by_name = true);'
+            )
             own["setup"] = f"{create}\n{own.get('setup', '')}"
         for key in ("sql", "script"):
             if isinstance(own.get(key), str) and any(text in own[key] for text in self.used):

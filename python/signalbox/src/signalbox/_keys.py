@@ -127,7 +127,7 @@ class Container(TypedDict, total=False):
 
 class Dbt(TypedDict, total=False):
     project: str
-    command: Literal["build", "run", "test", "seed", "snapshot"]
+    command: Literal["build", "run", "test", "seed", "snapshot", "source freshness", "run-operation"]
     select: str | Sequence[str]
     exclude: str | Sequence[str]
     selector: object
@@ -135,6 +135,11 @@ class Dbt(TypedDict, total=False):
     schema: object
     threads: object
     full_refresh: object
+    macro: object
+    event_time: Literal["window", "none"]
+    state: str | float
+    defer: object
+    args: Sequence[object]
 
 
 class Defaults(TypedDict, total=False):
@@ -415,51 +420,6 @@ class Window(TypedDict, total=False):
     model: Literal["calendar", "optimus-1", "optimus-2"]
 
 
-class Options(TypedDict, total=False):
-    needs: object
-    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
-    tears_down: object
-    optional: bool
-    if_: object
-    for_each: object
-    at_most: int
-    item_of: str | float
-    requirements: str
-    into: Into
-    datasource: str
-    setup: str
-    parallel: bool
-    retry: Literal["program", "statement"]
-    params: Mapping[str, object]
-    wait: bool
-    env: Mapping[str, object]
-    secrets: Sequence[str] | Mapping[str, str]
-    secret_files: Sequence[str] | Mapping[str, str]
-    workdir: str
-    artifacts: str | Sequence[str]
-    artifacts_from: object
-    retries: int | Retries
-    timeout: str | timedelta
-    on_timeout: Literal["fail", "skip", "succeed"]
-    exit_codes: ExitCodes
-    repeat: Repeat
-    state: Mapping[str, object]
-    state_key: str
-    renamed_from: str | float
-    produces: str | Sequence[str]
-    reads: str | Sequence[str]
-    checks: Mapping[str, Sequence[Check]]
-    descriptions: Mapping[str, str]
-    sends: str | Sequence[str]
-    pool: str | float | Pool
-    priority: int
-    grace: str | timedelta
-    limits: Limits
-    runs_on: str | Sequence[str]
-    container: str | Container
-    name: str
-
-
 class FunctionKeys(TypedDict, total=False):
     needs: object
     when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
@@ -498,86 +458,25 @@ class FunctionKeys(TypedDict, total=False):
     name: str
 
 
+class Options(FunctionKeys, total=False):
+    params: Mapping[str, object]
+    for_each: object
+    into: Into
+    setup: str
+    parallel: bool
+    retry: Literal["program", "statement"]
+    wait: bool
+
+
 NESTED: dict[str, dict[str, str]] = {
-    "job": {
-        "params": "*parameter",
-        "concurrency": "concurrency",
-        "schedule": "schedule",
-        "window": "window",
-        "after": "after",
-        "on": "on",
-        "alerts": "alerts",
-        "retention": "retention",
-        "assets": "projectAssets",
-        "defaults": "defaults",
-        "tasks": "*task",
-        "hooks": "hooks",
-        "dbt": "dbt",
-        "sql": "sqlFile",
-        "load": "load",
-        "into": "into",
-        "wait-for": "waitFor",
-        "retries": "retries",
-        "exit-codes": "exitCodes",
-        "repeat": "repeat",
-        "checks": "*check",
-        "pool": "pool",
-        "limits": "limits",
-        "container": "container",
-    },
-    "check": {
-        "rows": "rowRange",
-    },
-    "defaults": {
-        "retries": "retries",
-        "exit-codes": "exitCodes",
-        "pool": "pool",
-        "limits": "limits",
-        "container": "container",
-    },
-    "hook": {
-        "dbt": "dbt",
-        "sql": "sqlFile",
-        "load": "load",
-        "into": "into",
-        "wait-for": "waitFor",
-        "retries": "retries",
-        "exit-codes": "exitCodes",
-        "repeat": "repeat",
-        "checks": "*check",
-        "pool": "pool",
-        "limits": "limits",
-        "container": "container",
-    },
-    "hooks": {
-        "before": "hook",
-        "after": "hook",
-        "on-failure": "hook",
-        "always": "hook",
-    },
-    "on": {
-        "webhook": "webhook",
-    },
-    "schedule": {
-        "calendar": "calendar",
-    },
-    "task": {
-        "for-each": "range",
-        "dbt": "dbt",
-        "sql": "sqlFile",
-        "load": "load",
-        "into": "into",
-        "wait-for": "waitFor",
-        "retries": "retries",
-        "exit-codes": "exitCodes",
-        "repeat": "repeat",
-        "checks": "*check",
-        "pool": "pool",
-        "limits": "limits",
-        "container": "container",
-    },
-    "waitFor": {
-        "inputs": "*parameter",
-    },
+    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "check": {"rows": "rowRange"},
+    "defaults": {"retries": "retries", "exit-codes": "exitCodes", "pool": "pool", "limits": "limits", "container": "container"},
+    "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "hooks": {"before": "hook", "after": "hook", "on-failure": "hook", "always": "hook"},
+    "on": {"webhook": "webhook"},
+    "schedule": {"calendar": "calendar"},
+    "task": {"for-each": "range", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "waitFor": {"inputs": "*parameter"},
 }
 """By table and key: the table of the key's maps. `*T` is a map of names to T."""

@@ -9,11 +9,13 @@ from __future__ import annotations
 import asyncio
 import inspect
 import json
+import os
 import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Any
+from unittest import mock
 
 from signalbox import _exchange, _graph
 from signalbox._flow import Job, JobError, Task
@@ -179,10 +181,21 @@ def test(job: Job[..., Any], params: Mapping[str, Any], stubs: Mapping[str, Any]
         raise JobError(f"the job has no task {', '.join(sorted(unknown))}")
     with tempfile.TemporaryDirectory() as home:
         runner = _Runner(home, stubs, params)
-        with _graph.active(runner):
-            own = {name: value for name, value in params.items() if "." not in name}
+        own = {name: value for name, value in params.items() if "." not in name}
+        with _graph.active(runner), mock.patch.dict(os.environ, _variables(job, own)):
             runner.outcome.value = job.describe(**own)
     return runner.outcome
+
+
+def _variables(job: Job[..., Any], params: Mapping[str, Any]) -> dict[str, str]:
+    """What `task.param` reads."""
+    given = inspect.signature(job.function).bind_partial(**params)
+    given.apply_defaults()
+    return {
+        "SIGNALBOX_PARAM_" + name: value if isinstance(value, str) else json.dumps(value)
+        for name, value in _exchange.plain(given.arguments, str).items()
+        if value is not None
+    }
 
 
 def call(job: Job[..., Any], args: Any, kwargs: Any) -> Any:

@@ -4,7 +4,6 @@ import json
 import os
 import re
 from collections.abc import Callable, Iterator, Sequence
-from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
@@ -88,33 +87,28 @@ class _Pattern:
     """A line of .gitignore."""
 
     def __init__(self, line: str) -> None:
+        import pathspec
+
         if re.search(r"\[[^]]*(\[:|\\)", re.sub(r"\\\[", "", line)):
             raise _invalid(
                 f"the Python client cannot match the ignore pattern {line!r}; write its brackets"
                 " without named classes and backslashes, or use the signalbox command"
             )
         self.negated = line.startswith("!")
-        line = re.sub(r"\\([*?[ ])|\\(.)|\[\^", self._for_fnmatch, line.removeprefix("!")).rstrip(
-            " "
-        )
+        line = re.sub(r"(\\.)| +$", r"\1", line.removeprefix("!"))
         self._only_directories = line.endswith("/")
         line = line.removesuffix("/")
-        self._globs = line.removeprefix("/").split("/") if "/" in line else ["**", line]
-        if self._globs[-1] == "**":
-            self._globs.append("*")
-
-    @staticmethod
-    def _for_fnmatch(match: re.Match[str]) -> str:
-        return f"[{match[1]}]" if match[1] else match[2] or "[!"
+        glob = line.removeprefix("/") if "/" in line else f"**/{line}"
+        glob += "/*" if glob.endswith("/**") else ""
+        # pathspec also matches what is below a match, which git does not do for a negation.
+        # A last name that no file has makes it compare the whole path.
+        self._spec = pathspec.GitIgnoreSpec.from_lines(
+            [] if line.endswith("\\") else [f"/{glob}/\0"]
+        )
 
     def matches(self, names: Sequence[str], is_directory: bool) -> bool:
-        ends = [0]
-        for glob in self._globs:
-            if glob == "**" and ends:
-                ends = list(range(ends[0], len(names)))
-            else:
-                ends = [at + 1 for at in ends if at < len(names) and fnmatchcase(names[at], glob)]
-        return len(names) in ends and (is_directory or not self._only_directories)
+        wanted = is_directory or not self._only_directories
+        return wanted and self._spec.match_file("/".join((*names, "\0")))
 
 
 def _patterns(lines: list[str]) -> list[_Pattern]:

@@ -52,6 +52,9 @@ class Condition:
     __rand__ = __and__
     __ror__ = __or__
 
+    def __str__(self) -> str:
+        raise JobError(f"the condition {self._text} cannot be put into a string")
+
     def __bool__(self) -> NoReturn:
         raise JobError(
             f"{self._text} is known only when the job runs, so Python's if, and, or and not cannot"
@@ -137,7 +140,7 @@ class Reference(Condition):
     __call__ = __contains__ = __int__ = __float__ = __index__ = __neg__ = _refuse
     __add__ = __radd__ = __sub__ = __rsub__ = __mul__ = __rmul__ = __mod__ = _refuse
     __truediv__ = __rtruediv__ = __floordiv__ = _refuse
-    __hash__ = object.__hash__
+    __hash__ = _refuse
 
     def __eq__(self, other: object) -> Condition:  # type: ignore[override]
         return _combine(self, "==", _operand(other))
@@ -203,6 +206,8 @@ def _operand(value: object) -> Condition:
     constant = _exchange.plain(value, _not_comparable)
     if isinstance(constant, (list, dict)):
         _not_comparable(value)
+    if isinstance(constant, str) and "${" in constant:
+        raise JobError("a condition cannot compare with a string that has a value in it")
     if isinstance(constant, float):
         from decimal import Decimal
 
@@ -218,6 +223,9 @@ def _not_comparable(value: object) -> NoReturn:
 
 def condition(value: object) -> Condition:
     """A string is a condition in the syntax of the job file."""
+    hint = value._hint if isinstance(value, Reference) else None
+    if (typing.get_origin(hint) or hint) in (int, float, str, list, dict, set, tuple):
+        raise JobError(f"{value} is not a bool; compare it with a value")
     if isinstance(value, Condition):
         return value
     if isinstance(value, bool):

@@ -50,6 +50,8 @@ class TaskInfo:
     """For a child task, such as a dbt model: the task whose process runs it."""
     state_read: dict[str, str] = field(default_factory=dict)
     """The task state that it started from."""
+    check_of: str = ""
+    """For a dbt test: the child task that it checks."""
 
 
 @dataclass(frozen=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 from pathlib import Path
+from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from . import Options
@@ -49,3 +50,22 @@ def write(settings: dict[str, str | int], directory: str) -> list[str]:
     profile = {"target": namespace, "outputs": {namespace: target}}
     Path(directory, "profiles.yml").write_text(json.dumps({"signalbox": profile}))
     return ["--profiles-dir", directory, "--profile", "signalbox", "--target", namespace]
+
+
+def count_rows(settings: dict[str, str | int], nodes: list[Any]) -> dict[str, int]:
+    """By unique id, the rows of DuckDB's tables. Its adapter reports none, and counting is cheap."""
+    kinds = ("table", "incremental", "seed", "snapshot")
+    tables = [node for node in nodes if getattr(node.config, "materialized", "") in kinds]
+    if settings.get("type") != "duckdb" or not tables or not os.path.isfile(str(settings["path"])):
+        return {}
+    import duckdb
+
+    try:
+        with duckdb.connect(str(settings["path"])) as database:
+            queries = {
+                node.unique_id: f"select count(*) from {node.relation_name}" for node in tables
+            }
+            return {key: database.execute(sql).fetchall()[0][0] for key, sql in queries.items()}
+    except duckdb.Error as error:
+        print(f"The rows were not counted: {error}")
+        return {}

@@ -5,14 +5,20 @@ from __future__ import annotations
 import gc
 import json
 import os
+import re
+import shutil
 import signal
 import sys
 import tempfile
+import time
 from pathlib import Path
 from typing import Any, NoReturn
 
 from . import Options, Params, call, dbt_profile, one_line
-from .dbt_nodes import Log, Nodes, Tables, state_of
+from .dbt_batches import Batches, window
+from .dbt_log import Log, message_of, ran_token, state_of
+from .dbt_nodes import Nodes, is_source
+from .dbt_tables import Tables
 
 _RESOURCE_TYPES = {
     "build": ("model", "seed", "snapshot", "test", "unit_test", "function"),
@@ -21,6 +27,18 @@ _RESOURCE_TYPES = {
     "seed": ("seed",),
     "snapshot": ("snapshot",),
 }
+_HAS_A_KEY = re.compile(
+    r"(-[smtf]|--(select(or)?|models?|exclude|vars|target|threads|full-refresh|defer|state"
+    r"|profile|(profiles|project)-dir))(=.*)?",
+    re.DOTALL,
+)
+_CHANGES_SELECTION = re.compile(r"--((exclude-)?resource-types?|indirect-selection)\b")
+_OF_NODES = ("models", "seeds", "snapshots", "tests", "data_tests", "unit_tests", "sources")
+_AFFECTS_NODES = re.compile(r"DBT_(?!ENV_|.*(LOG|DEBUG|_PATH|_DIR))")
+_MAY_SELECT_NOTHING = re.compile(r"--selector=|\b(state|source_status):")
+_TRUE = ("1", "true", "t", "yes", "y", "on")
+_LOCKED = ("Could not set lock on file", "Conflicting lock")
+_SQL_CHARS_MAX = 8 << 20
 
 
 def _fail(message: object) -> NoReturn:
@@ -56,8 +74,13 @@ class _Invocation:
         self.scratch = scratch
         self.command = options.get("command", "build")
         self.vars = {name: json.loads(each[1]) for name, each in params.items()}
+        numbered = (name for name in options if name.startswith("args."))
+        self.args = [options[name] for name in sorted(numbered, key=lambda name: int(name[5:]))]
+        for each in filter(_HAS_A_KEY.fullmatch, self.args):
+            _fail(f'{each} cannot be in "args"; use the keys of "dbt", "params" and "datasource"')
         self.log = Log(os.environ.get("DBT_LOG_LEVEL") == "debug")
         self.manifest: Any = None
+        self.skipped: list[str] = []
         signal.signal(signal.SIGTERM, self._interrupt)
         self.profile = (
             dbt_profile.write(connection, scratch) if connection else self._flags("target")
@@ -85,35 +108,119 @@ class _Invocation:
         common = ["--log-level", "none", "--no-use-colors", "--vars", self.yaml.dump(self.vars)]
         runner = self.runner(self.manifest, [] if quiet else [self.log.on_event])
         outcome = runner.invoke([*arguments, *common, *self.profile])
+        pause = 0.0
+        # The adapter opens a DuckDB file once, before any node or hook has run.
+        while any(text in str(outcome.exception) for text in _LOCKED):
+            if not pause:
+                print("Waiting for the DuckDB file, which another process has open")
+            pause = min(5, 2 * pause or 0.25)
+            time.sleep(pause)
+            outcome = runner.invoke([*arguments, *common, *self.profile])
         if outcome.exception:
             _fail(f"dbt {arguments[0]}: {str(outcome.exception) or 'interrupted'}")
         return outcome
 
     def run(self, done: set[str]) -> None:
+        project = self.yaml.safe_load(Path("dbt_project.yml").read_bytes())
+        state = self._state(project)
         has_packages = any(map(os.path.exists, ("packages.yml", "dependencies.yml")))
         if has_packages and not any(Path("dbt_packages").glob("*")):
             self._invoke("deps")
         # A cached parse has the paths of the directory in which it was made.
         self.manifest = self._invoke("parse", "--no-write-json", "--no-partial-parse").result
+        if self.command == "run-operation":
+            return self._operate(state)
         try:
-            nodes = self.log.nodes = Nodes(self.manifest, self._settings())
-        except ValueError as cycle:
-            _fail(cycle)
-        selection = self._flags("select", "exclude", "selector")
+            nodes = Nodes(self.manifest, self._settings(project))
+            batches = Batches(nodes, done, time.time())
+            times = batches.flags(self._event_time())
+        except ValueError as error:
+            _fail(error)
+        self.log.begin(nodes, batches, done)
+        selection = [*self._flags("select", "exclude", "selector"), *state]
         reused: list[str] = []
-        if done and self._keeps_results():
-            selected = self._list(selection)
-            reused = nodes.reusable(selected, done)
-            if reused and len(reused) == len(selected) and self._has_end_hook():
-                reused.remove(self._harmless(reused))
-            print(
-                f"Reusing {len(reused)} of {len(selected)} nodes; the others are unfinished or changed"
-            )
-            for key in reused:
-                self.log.reuse(key, done)
-            selection = self._select_exactly(selected.difference(reused))
-        outcome = self._invoke(self.command, *selection, *self._flags("threads"), *self._refresh())
-        self._conclude(outcome, nodes, reused)
+        running = set(nodes.all)
+        if self._may_reuse(done):
+            reused, running = self._reuse(nodes, self._list(selection), done)
+            selection = self._select_exactly(running)
+        batches.extend(running)
+        for key in filter(self.log.appends, () if self._refreshes() else running):
+            if ran_token(key) in done:
+                self.log.warnings[key] = "it is incremental, and keeps the earlier attempt's rows."
+        switches = [*self._switch("full-refresh"), *self._switch("defer"), *self._flags("threads")]
+        outcome = self._invoke(*self.command.split(), *selection, *times, *switches, *self.args)
+        self._conclude(outcome, nodes, reused, done)
+
+    def _state(self, project: dict[str, Any]) -> list[str]:
+        """Copies the manifest to compare with, before this invocation replaces it."""
+        job, source = self.options.get("state"), os.environ.get("DBT_STATE")
+        if job:
+            source = os.environ.get("DBT_TARGET_PATH") or project.get("target-path", "target")
+            if "has-state" not in self.options:
+                _fail(f"the state of {job} is only given to runs that a user or a client starts")
+            if not Path(source, "manifest.json").is_file():
+                _fail(f"the artifacts of {job} lack this project's {source}/manifest.json")
+        for name in ("manifest.json", "sources.json") if source else ():
+            if Path(str(source), name).is_file():
+                shutil.copy(Path(str(source), name), self.scratch)
+        return ["--state", self.scratch] if job else []
+
+    def _event_time(self) -> str:
+        given = any(each.startswith(("--event-time", "--sample")) for each in self.args)
+        if given or "DBT_EVENT_TIME_START" in os.environ or self.command not in ("build", "run"):
+            return "given"
+        # A full refresh of one window would drop all others.
+        return "none" if self._refreshes() else self.options.get("event-time", "")
+
+    def _refreshes(self) -> bool:
+        texts = (os.environ.get(f"DBT_{each}FULL_REFRESH", "") for each in ("", "ENGINE_"))
+        return bool(self._switch("full-refresh")) or any(each.lower() in _TRUE for each in texts)
+
+    def _operate(self, state: list[str]) -> None:
+        macro = self.options["macro"]
+        package, _, name = macro.rpartition(".")
+        heads = (
+            each.macro_sql.partition("%}")[0]
+            for each in self.manifest.macros.values()
+            if each.name == name and package in ("", each.package_name)
+        )
+        accepted = set(re.findall(r"[(,]\s*(\w+)", " ".join(heads)))
+        own = self.yaml.dump({key: self.vars[key] for key in accepted & self.vars.keys()})
+        arguments = ("--args", own, *state, *self._switch("defer"), *self.args)
+        outcome = self._invoke("run-operation", macro, *arguments)
+        if not outcome.success:
+            _fail(f"{macro} failed: {' '.join(map(message_of, outcome.result.results))}")
+        print("[dbt.tables] total: 0 read, 0 built")
+
+    def _may_reuse(self, done: set[str]) -> bool:
+        if not done or self.command not in _RESOURCE_TYPES:
+            return False
+        possible = self._keeps_results() and not any(map(_CHANGES_SELECTION.match, self.args))
+        if not possible and "chosen:" in done:
+            _fail("this task cannot run only some nodes again; retry the whole dbt task")
+        return possible
+
+    def _reuse(
+        self, nodes: Nodes, selected: set[str], done: set[str]
+    ) -> tuple[list[str], set[str]]:
+        """Reports the nodes that do not run. Returns the reused ones, and those that do run."""
+        # A retry of one node names all the others: those that have succeeded, and the rest.
+        kept = {key for key in selected if "keep:" + nodes.names[key] in done}
+        self.skipped = sorted(key for key in selected if "skip:" + nodes.names[key] in done)
+        outdated = nodes.following(key for key in selected if not nodes.has_succeeded(key, done))
+        reused = [key for key in nodes.fingerprints if key in selected and key not in outdated]
+        running = (selected & outdated).difference(kept, self.skipped)
+        if reused and not running and nodes.hooks("on-run-start", "on-run-end"):
+            running.add(self._harmless(reused))
+            reused.remove(*running)
+        print(f"Reusing {len(reused)} of {len(selected)} nodes, and running {len(running)}")
+        for key in reused:
+            self.log.reuse(key, done)
+        for key in sorted(kept & outdated):
+            self.log.keep_outdated(key)
+        for key in self.skipped:
+            self.log.report(key, "SKIPPED", message="it has not succeeded, and was not selected")
+        return reused, running
 
     def _harmless(self, nodes: list[str]) -> str:
         """A node that can run twice, because dbt runs no hook without a node."""
@@ -126,25 +233,24 @@ class _Invocation:
             )
         return (tests or nodes)[-1]
 
-    def _has_end_hook(self) -> bool:
-        return any("on-run-end" in node.tags for node in self.manifest.nodes.values())
-
-    def _refresh(self) -> list[str]:
-        value = self.options.get("full-refresh", "").lower()
+    def _switch(self, name: str) -> list[str]:
+        value = self.options.get(name, "").lower()
         if value not in ("true", "false", ""):
-            _fail(f'"full-refresh" is {value!r}; expected true or false')
-        return ["--full-refresh"] if value == "true" else []
+            _fail(f'"{name}" is {value!r}; expected true or false')
+        return ["--" + name] if value == "true" else []
 
-    def _settings(self) -> object:
+    def _settings(self, project: dict[str, Any]) -> object:
         """What may change the result of any node."""
-        project = self.yaml.safe_load(Path("dbt_project.yml").read_bytes())
-        return repr(
-            (
-                self.vars,
-                project.get("vars"),
-                {**self.connection, "password": ""},
-                self._flags("target", "full-refresh"),
-            )
+        return (
+            self.vars,
+            Path("vars.yml").read_text("utf-8") if os.path.isfile("vars.yml") else "",
+            {key: each for key, each in project.items() if key not in (*_OF_NODES, "on-run-end")},
+            {**self.connection, "password": ""} if self.connection else _own_profiles(),
+            self._flags("target", "full-refresh", "defer", "event-time"),
+            self.args,
+            window(),
+            sorted(each for each in os.environ.items() if _AFFECTS_NODES.match(each[0])),
+            self.manifest.metadata.dbt_version,
         )
 
     def _keeps_results(self) -> bool:
@@ -180,27 +286,62 @@ class _Invocation:
         Path(self.scratch, "run_results.json").write_text(json.dumps(results))
         return ["--select=result:error", "--indirect-selection=empty", "--state", self.scratch]
 
-    def _conclude(self, outcome: Any, nodes: Nodes, reused: list[str]) -> None:
+    def _conclude(self, outcome: Any, nodes: Nodes, reused: list[str], done: set[str]) -> None:
         results = {each.node.unique_id: each for each in outcome.result or ()}
         for key, result in results.items():
             self.log.finish(key, result)
-        tables = Tables(self.manifest)
-        for key in reused:
-            tables.print_test(key, "warn" if key in self.log.warned else "pass", "reused")
+        tables = Tables(self.manifest, nodes)
+        # Passed tests alone would hide the failed ones that were left out.
+        for key in () if self.skipped else reused:
+            tables.print_test(key, "warn" if key in self.log.warnings else "pass", "reused")
         for key, result in results.items():
+            if is_source(key):
+                tables.print_freshness(key, result, message_of(result))
             tables.print_test(key, str(result.status), result.message)
         failed = [key for key, each in results.items() if state_of(each.status) == "FAILED"]
+        compiled = {key: results[key].node for key in (*failed, *results)}
+        self._describe([*compiled.values(), *(nodes.all[key] for key in reused)], tables)
         if failed:
-            more = f" and {len(failed) - 1} more" if failed[1:] else ""
-            _fail(f"{nodes.names[failed[0]]}{more} failed: {results[failed[0]].message}")
+            _fail(f"{_first_of(failed, nodes)} failed: {message_of(results[failed[0]])}")
         if not outcome.success:
             _fail(f"dbt {self.command} failed")
-        if not results and not reused:
+        if self.skipped:
+            others = _first_of(self.skipped, nodes)
+            _fail(f"the selected nodes have succeeded, but not {others}; use retry --failed")
+        compares = _MAY_SELECT_NOTHING.search(
+            " ".join(self._flags("select", "exclude", "selector"))
+        )
+        if not results and not reused and not (compares and "state" in self.options):
             _fail(f"dbt {self.command} selected no node; check the selection with dbt list")
         built = [key for key, each in results.items() if state_of(each.status) == "SUCCEEDED"]
+        rows = dbt_profile.count_rows(self.connection, [results[key].node for key in built])
         for key in built:
-            tables.print_details(key, results[key].adapter_response.get("rows_affected"))
-        for key in reused:
-            tables.print_details(key, None)
-        tables.print_use({*built, *reused})
-        call.write_outputs({"nodes": len(results) + len(reused), "warnings": len(self.log.warned)})
+            tables.print_build(key, results[key], rows.get(key))
+        # The earlier run has recorded its own updates, if its task succeeded.
+        updated = [*built, *(() if "recorded:" in done else reused)]
+        for key in updated:
+            tables.print_details(key)
+        tables.print_use({key for key in updated if not is_source(key)}, filter(is_source, results))
+        counts = {"nodes": len(results) + len(reused), "warnings": len(self.log.warnings)}
+        call.write_outputs(counts)
+
+    def _describe(self, described: list[Any], tables: Tables) -> None:
+        """The limit leaves room in the log for the list of tables."""
+        room = _SQL_CHARS_MAX
+        for node in described:
+            key = node.unique_id
+            sql = (getattr(node, "compiled_code", None) or "").strip()
+            room -= len(sql)
+            self.log.text(key, "table", tables.name(key))
+            self.log.text(key, "description", node.description)
+            self.log.text(key, "sql", sql if room >= 0 else "")
+
+
+def _first_of(keys: list[str], nodes: Nodes) -> str:
+    return nodes.names[keys[0]] + (f" and {len(keys) - 1} more" if keys[1:] else "")
+
+
+def _own_profiles() -> list[str]:
+    homes = (os.environ.get("DBT_PROFILES_DIR", "."), ".", os.path.expanduser("~/.dbt"))
+    files = (Path(home, "profiles.yml") for home in homes)
+    return [file.read_text("utf-8") for file in files if file.is_file()][:1]

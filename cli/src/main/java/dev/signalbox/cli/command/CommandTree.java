@@ -120,10 +120,7 @@ final class CommandTree {
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
     commands.put("ui", UiCommand::new);
-    commands.put(
-        "job",
-        context ->
-            new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)));
+    commands.put("job", CommandTree::job);
     commands.put("sdk", SdkCommand::new);
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);
@@ -147,7 +144,9 @@ final class CommandTree {
     return commands;
   }
 
-  private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {
+  private static CommandLine job(ProcessContext context) { return new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)); }
+
+private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {
     commands.put("server", _ -> new ServerCommand());
     commands.put("worker", _ -> new WorkerCommand());
     commands.put("cluster", ClusterCommand::new);

@@ -178,6 +178,11 @@ public final class JobText {
         + detail("version", Integer.toString(job.getVersion()))
         + detail("commit", job.getCommit())
         + detail("synced by", job.getSyncedBy())
+        + detail(
+            "behind",
+            job.getBehind()
+                ? "the last sync has failed; see: signalbox status " + job.getSyncedBy()
+                : "")
         + detail("state", state(job).text())
         + detail("queue", job.getQueue())
         + detail("schedule", job.getSchedule())
@@ -206,6 +211,7 @@ public final class JobText {
         job.getPaused()
             ? "paused"
             : !job.getWaitsFor().isEmpty() ? delayed : job.hasSkippedTime() ? "skipped" : "active";
+    state += job.getBehind() ? ", behind" : "";
     return state.equals("active") ? Cell.left(state) : Cell.left(state).with(style::yellow);
   }
 
@@ -228,15 +234,19 @@ public final class JobText {
 
   public String history(KeptJob job) {
     int columns =
-        job.getVersionsList().stream().allMatch(each -> each.getCommit().isEmpty()) ? 3 : 4;
+        job.getVersionsList().stream().allMatch(each -> each.getCommit().isEmpty()) ? 3 : 6;
     Table table =
-        new Table(Arrays.copyOf(new String[] {"VERSION", "TIME", "BY", "COMMIT"}, columns));
+        new Table(
+            Arrays.copyOf(
+                new String[] {"VERSION", "TIME", "BY", "COMMIT", "AUTHOR", "SUBJECT"}, columns));
     for (JobVersion version : job.getVersionsList()) {
       Object[] row = {
         version.getNumber(),
         Times.full(version.getTime(), clock.getZone()),
         Cells.printable(version.getAuthor()),
-        "%.12s".formatted(version.getCommit())
+        "%.12s".formatted(version.getCommit()),
+        Cells.printable(version.getCommitAuthor()),
+        Cells.printable(version.getCommitSubject())
       };
       table.row(Arrays.copyOf(row, columns));
     }

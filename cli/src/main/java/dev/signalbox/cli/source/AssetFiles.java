@@ -278,6 +278,9 @@ public final class AssetFiles implements AssetSource {
     if (++entries > ENTRIES_MAX || files.size() > Blob.FILES_MAX) {
       throw new IOException(TOO_LARGE);
     }
+    if (tree.isUncommitted(path)) {
+      return;
+    }
     if (projectRules != null
         && (projectRules.ignores(directory.relativize(path).toString())
             || (Files.exists(path) && SourceTree.isInGit(jobDirectory.toRealPath(), path)))) {

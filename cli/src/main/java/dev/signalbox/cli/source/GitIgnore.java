@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.eclipse.jgit.ignore.FastIgnoreRule;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which files below a directory git ignores, without running git. */
 final class GitIgnore {
@@ -17,18 +21,22 @@ final class GitIgnore {
 
   private static final int FILE_BYTES_MAX = 1024 * 1024;
 
+  private static final Pattern CLASS =
+      Pattern.compile("(?<!\\\\)\\[[!^]?+]?+(?:\\[:\\w+:]|[^]])*+]");
+  private static final Pattern RANGE = Pattern.compile("(\\w)-\\w");
+
   private final Path root;
-  private final Path top;
-  private final List<IgnorePattern> overrides;
-  private final Map<Path, List<IgnorePattern>> byDirectory = new HashMap<>();
+  private final @Nullable Path top;
+  private final List<FastIgnoreRule> overrides;
+  private final Map<Path, List<FastIgnoreRule>> byDirectory = new HashMap<>();
   private final Map<Path, Boolean> decided = new HashMap<>();
 
   /**
    * @param root a real path; it is never ignored itself
-   * @param top the highest directory whose rules apply
+   * @param top the highest directory whose rules apply; null if none do
    * @param overrides patterns relative to the root, which take precedence over all files
    */
-  GitIgnore(Path root, Path top, List<String> overrides) {
+  GitIgnore(Path root, @Nullable Path top, List<String> overrides) {
     this.root = root;
     this.top = top;
     this.overrides = parse(overrides.stream());
@@ -54,25 +62,25 @@ final class GitIgnore {
 
   private boolean matches(Path path) throws IOException {
     boolean isDirectory = Files.isDirectory(path);
-    Optional<IgnorePattern> match = lastMatch(overrides, root.relativize(path), isDirectory);
+    Optional<FastIgnoreRule> match = lastMatch(overrides, root.relativize(path), isDirectory);
     for (Path above = path.getParent();
-        match.isEmpty() && above != null && above.startsWith(top);
+        match.isEmpty() && above != null && top != null && above.startsWith(top);
         above = above.getParent()) {
       match = lastMatch(patternsIn(above), above.relativize(path), isDirectory);
     }
-    return match.filter(pattern -> !pattern.isNegated()).isPresent();
+    return match.filter(FastIgnoreRule::getResult).isPresent();
   }
 
-  private static Optional<IgnorePattern> lastMatch(
-      List<IgnorePattern> patterns, Path path, boolean isDirectory) {
-    List<List<Integer>> names = IgnorePattern.split(path.toString());
+  private static Optional<FastIgnoreRule> lastMatch(
+      List<FastIgnoreRule> patterns, Path path, boolean isDirectory) {
+    String name = asBytes(path.toString());
     return patterns.reversed().stream()
-        .filter(each -> each.matches(names, isDirectory))
+        .filter(each -> each.isMatch(name, isDirectory, true))
         .findFirst();
   }
 
-  private List<IgnorePattern> patternsIn(Path directory) throws IOException {
-    List<IgnorePattern> patterns = byDirectory.get(directory);
+  private List<FastIgnoreRule> patternsIn(Path directory) throws IOException {
+    List<FastIgnoreRule> patterns = byDirectory.get(directory);
     if (patterns == null) {
       patterns =
           parse(
@@ -98,7 +106,37 @@ final class GitIgnore {
         .lines();
   }
 
-  private static List<IgnorePattern> parse(Stream<String> lines) {
-    return lines.map(IgnorePattern::parse).flatMap(Optional::stream).toList();
+  private static List<FastIgnoreRule> parse(Stream<String> lines) {
+    return lines.map(GitIgnore::asBytes).map(GitIgnore::rule).toList();
+  }
+
+  /** JGit splits a class such as [^/] at its slash, and rejects a range such as [c-a]. */
+  private static FastIgnoreRule rule(String line) {
+    String adapted =
+        CLASS
+            .matcher(line)
+            .replaceAll(
+                each ->
+                    Matcher.quoteReplacement(
+                        RANGE
+                            .matcher(each.group())
+                            .replaceAll(
+                                range ->
+                                    range.group().charAt(0) > range.group().charAt(2) ? "$1" : "$0")
+                            .replace('/', '\0')));
+    // Any slash before the end anchors a pattern.
+    return new FastIgnoreRule(
+        adapted.indexOf('\0') < 0 || line.startsWith("#")
+            ? adapted
+            : adapted.replaceFirst("^(!?)/?", "$1/"));
+  }
+
+  /** Git compares bytes. Those beyond ASCII become private characters, which no named class has. */
+  private static String asBytes(String text) {
+    StringBuilder bytes = new StringBuilder();
+    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+      bytes.append((char) (each < 0 ? 0xE100 + each : each));
+    }
+    return bytes.toString();
   }
 }

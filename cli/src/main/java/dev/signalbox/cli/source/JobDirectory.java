@@ -35,6 +35,7 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
     List<String> skipped = new ArrayList<>();
     try {
       Path root = directory.toRealPath();
+      tree.checkSearch(root);
       GitIgnore rules = tree.ignoreRules(root, root, List.of());
       List<Path> files = files(root, tree, name -> mayBeJob(name.replaceFirst("^\\.github/", "")));
       Set<Path> assets = AssetFiles.dataOf(files, tree);

@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -76,7 +77,10 @@ public final class JobFiles {
     }
   }
 
-  /**
+  /** The directory of the job files, and the files that count. Without those, .gitignore decides. */
+public record Checkout(String path, @Nullable CommitFiles commit) {}
+
+/**
    * Reads the jobs of an untrusted checkout, which is the context's directory. Nothing outside it,
    * or in .git, is read.
    *
@@ -84,12 +88,12 @@ public final class JobFiles {
    */
   public static List<JobDocument> confined(
       ProcessContext context,
-      String path,
+      Checkout checkout,
       String namespace,
       Archiver archiver,
       Consumer<String> notices) {
     List<InputFile> files =
-        read(context, List.of(path), new SourceTree(context.directory()), notices);
+        read(context, List.of(checkout.path()), new SourceTree(context.directory(), checkout.commit()), notices);
     Map<InputFile, AssetFiles> assets = new LinkedHashMap<>();
     List<String> problems =
         problems(

@@ -10,19 +10,35 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of the file system that job files may read. */
 final class SourceTree {
-  static final SourceTree ANYWHERE = new SourceTree(null);
+  static final SourceTree ANYWHERE = new SourceTree(null, null);
 
   private final @Nullable Path checkout;
+  private final @Nullable CommitFiles commit;
 
-  /** Confines reads to a directory, which must not change while it is read. */
-  SourceTree(@Nullable Path checkout) {
+  /** Confines reads to a directory. With a commit, its files count instead of .gitignore. */
+  SourceTree(@Nullable Path checkout, @Nullable CommitFiles commit) {
     this.checkout = checkout;
+    this.commit = commit;
+  }
+
+  boolean isUncommitted(Path path) throws IOException {
+    return commit != null && commit.isAdded(path);
+  }
+
+  /** Refuses a directory in which a search would miss job files. */
+  void checkSearch(Path directory) throws IOException {
+    if (commit != null) {
+      commit.checkSearch(directory);
+    }
   }
 
   /** Refuses a path that leads out of the checkout, or into .git, which may hold credentials. */
   void check(Path path) throws IOException {
     if (checkout == null) {
       return;
+    }
+    if (commit != null) {
+      commit.check(path);
     }
     // One message for all cases, so that it does not reveal which files exist outside.
     Path top = checkout.toRealPath();
@@ -54,6 +70,6 @@ final class SourceTree {
                     above.stream().filter(job::startsWith))
                 .findFirst()
                 .orElse(real);
-    return new GitIgnore(real, top, overrides);
+    return new GitIgnore(real, commit == null ? top : null, overrides);
   }
 }

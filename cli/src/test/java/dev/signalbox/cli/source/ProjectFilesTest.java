@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProjectFilesTest {
   @TempDir Path temp;
+  private @Nullable CommitFiles commit;
   private final List<String> notices = new ArrayList<>();
   private final List<String> archived = new ArrayList<>();
 
@@ -60,7 +62,7 @@ class ProjectFilesTest {
     Terminal terminal = new Terminal(none, none, false, false, WindowSize.fixed(80, 24), false);
     return JobFiles.confined(
         new Sessions(path("")).context(terminal),
-        ".",
+        new JobFiles.Checkout(".", commit),
         "prod",
         files -> {
           archived.addAll(files.names());
@@ -111,6 +113,14 @@ class ProjectFilesTest {
         .filteredOn(task -> task.get(TaskOption.NO_ASSETS))
         .map(task -> task.name())
         .containsExactly("d");
+  }
+
+  @Test
+  void aCommitSendsItsIgnoredFilesButNoneThatWereAddedSince() throws IOException {
+    commit = CommitFiles.in(path(""));
+    write("etl/cache/a", "x");
+    assertThat(sent("assets: {root: .., paths: [etl]}"))
+        .containsExactlyInAnyOrder("etl/a.sql", "etl/.env", "etl/build/b");
   }
 
   @Test

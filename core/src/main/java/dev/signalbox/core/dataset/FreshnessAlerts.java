@@ -35,6 +35,7 @@ public final class FreshnessAlerts {
       long sinceMs =
           old.map(Freshness::sinceMs)
               .or(() -> datasets.get(limit.dataset()).map(Dataset::freshMs))
+              .or(() -> datasets.profile(limit.dataset()).flatMap(Profile::loadedMs))
               .orElse(nowMs);
       DatasetsChanged.store(
           step,
@@ -48,11 +49,23 @@ public final class FreshnessAlerts {
   }
 
   static void updated(Step<? extends DatasetView> step, String dataset) {
-    long nowMs = step.state().clockMs();
+    restart(step, dataset, step.state().clockMs());
+  }
+
+  /** A source is as fresh as its newest row or its last update. A negative time is unknown. */
+  static void loaded(Step<? extends DatasetView> step, String dataset, long loadedMs) {
+    if (loadedMs >= 0) {
+      long updatedMs = step.state().datasets().get(dataset).map(Dataset::freshMs).orElse(0L);
+      restart(step, dataset, Math.min(step.state().clockMs(), Math.max(loadedMs, updatedMs)));
+    }
+  }
+
+  private static void restart(Step<? extends DatasetView> step, String dataset, long sinceMs) {
     for (Freshness limit : step.state().datasets().limits(dataset)) {
+      boolean stale = limit.stale() && sinceMs + limit.maxAgeMs() < step.state().clockMs();
       DatasetsChanged.store(
-          step, new Freshness(dataset, limit.job(), limit.maxAgeMs(), nowMs, false));
-      if (limit.stale()) {
+          step, new Freshness(dataset, limit.job(), limit.maxAgeMs(), sinceMs, stale));
+      if (limit.stale() && !stale) {
         alert(step, AlertEvent.RECOVERY, limit.job(), "dataset " + dataset + " is fresh again");
       }
     }

@@ -21,8 +21,39 @@ public record Observation(
     List<Column> columns,
     long rows,
     long rowsWritten,
-    List<Result> checks) {
+    List<Result> checks,
+    Build build) {
   public static final int DESCRIPTION_CHARS_MAX = 2_000;
+
+  /**
+   * How the table came about, as dbt reports it.
+   *
+   * @param inputs the datasets that it was built from
+   * @param durationMs -1 if it is not known
+   * @param loadedMs the wall time of a source's newest row, or -1
+   */
+  public record Build(List<String> inputs, long durationMs, long loadedMs) {
+    public static final Build NONE = new Build(List.of(), -1, -1);
+
+    public Build {
+      inputs = List.copyOf(inputs);
+    }
+
+    private Build and(Build other) {
+      return new Build(
+          Stream.concat(inputs.stream(), other.inputs.stream()).toList(),
+          Math.max(durationMs, other.durationMs),
+          Math.max(loadedMs, other.loadedMs));
+    }
+
+    /** What is known after a later attempt. A build replaces the inputs, even with none. */
+    Build updatedBy(Build later) {
+      return new Build(
+          later.durationMs < 0 && later.inputs.isEmpty() ? inputs : later.inputs,
+          -1,
+          later.loadedMs < 0 ? loadedMs : later.loadedMs);
+    }
+  }
 
   /** The type may be empty. */
   public record Column(String name, String type) {}
@@ -50,7 +81,7 @@ public record Observation(
   }
 
   public static Observation of(String dataset) {
-    return new Observation(dataset, "", List.of(), -1, -1, List.of());
+    return new Observation(dataset, "", List.of(), -1, -1, List.of(), Build.NONE);
   }
 
   /** With what a later observation of the same attempt adds. */
@@ -61,11 +92,12 @@ public record Observation(
         Stream.concat(columns.stream(), later.columns.stream()).distinct().toList(),
         later.rows < 0 ? rows : later.rows,
         later.rowsWritten < 0 ? rowsWritten : later.rowsWritten,
-        Stream.concat(checks.stream(), later.checks.stream()).toList());
+        Stream.concat(checks.stream(), later.checks.stream()).toList(),
+        build.and(later.build));
   }
 
   public Observation withDescription(String text) {
-    return new Observation(dataset, text, columns, rows, rowsWritten, checks);
+    return new Observation(dataset, text, columns, rows, rowsWritten, checks, build);
   }
 
   /** From a list that alternates between names and types. */
@@ -74,26 +106,38 @@ public record Observation(
         IntStream.range(0, namesAndTypes.size() / 2)
             .mapToObj(i -> new Column(namesAndTypes.get(2 * i), namesAndTypes.get(2 * i + 1)))
             .toList();
-    return new Observation(dataset, description, all, rows, rowsWritten, checks);
+    return new Observation(dataset, description, all, rows, rowsWritten, checks, build);
   }
 
   public Observation withRows(long all, long written) {
-    return new Observation(dataset, description, columns, all, written, checks);
+    return new Observation(dataset, description, columns, all, written, checks, build);
   }
 
   public Observation with(Result check) {
-    return and(new Observation(dataset, "", List.of(), -1, -1, List.of(check)));
+    return and(new Observation(dataset, "", List.of(), -1, -1, List.of(check), Build.NONE));
   }
 
-  /** Without the description and the columns. */
+  public Observation with(Build other) {
+    return new Observation(dataset, description, columns, rows, rowsWritten, checks, other);
+  }
+
+  /** Only what is recorded over time. */
   public Observation measurements() {
-    return new Observation(dataset, "", List.of(), rows, rowsWritten, checks);
+    return new Observation(
+        dataset,
+        "",
+        List.of(),
+        rows,
+        rowsWritten,
+        checks,
+        new Build(List.of(), build.durationMs, -1));
   }
 
   /** Its size in memory, roughly. */
   public long bytes() {
     return 150L
         + description.length()
+        + build.inputs.stream().mapToLong(each -> 50L + each.length()).sum()
         + columns.stream().mapToLong(each -> 60L + each.name.length()).sum()
         + checks.stream().mapToLong(each -> 70L + each.name.length() + each.message.length()).sum();
   }
@@ -107,6 +151,7 @@ public record Observation(
         .list(
             checks,
             (each, to) -> to.string(each.name).u8(each.status.ordinal()).string(each.message));
+    out.strings(build.inputs, build.inputs.size()).zigzag(build.durationMs).zigzag(build.loadedMs);
   }
 
   static Observation read(ByteReader in) {
@@ -116,6 +161,7 @@ public record Observation(
         in.list(from -> new Column(from.string(), from.word())),
         in.zigzag(),
         in.zigzag(),
-        in.list(from -> new Result(from.word(), from.oneOf(Status.values()), from.string())));
+        in.list(from -> new Result(from.word(), from.oneOf(Status.values()), from.string())),
+        new Build(in.strings(), in.zigzag(), in.zigzag()));
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What tasks have found out about a dataset.
  *
- * @param schema has the latest known description and columns
+ * @param schema has the latest known description, columns, inputs and load time
  * @param history the latest row counts and check results, oldest first
  */
 public record Profile(String name, Observation schema, List<Entry> history)
@@ -40,6 +40,11 @@ public record Profile(String name, Observation schema, List<Entry> history)
   /** The results of the last attempt that has run checks. */
   public List<Observation.Result> latestChecks() {
     return lastChecked().map(entry -> entry.observed().checks()).orElse(List.of());
+  }
+
+  /** The wall time of a source's newest row. */
+  public Optional<Long> loadedMs() {
+    return Optional.of(schema.build().loadedMs()).filter(timeMs -> timeMs >= 0);
   }
 
   private Optional<Entry> lastChecked() {
@@ -77,15 +82,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
       Profile old = known.orElse(new Profile(name, Observation.of(observed.dataset()), List.of()));
       observed.checks().stream()
           .filter(old::isNews)
-          .forEach(
-              check ->
-                  problems.add(
-                      name
-                          + ", "
-                          + check.name()
-                          + ": "
-                          + check.message()
-                          + (check.status() == Observation.Status.WARNING ? " (warning)" : "")));
+          .forEach(check -> problems.add(problem(name, check)));
       long usedBytes = state.datasets().profileBytes(name);
       Profile next =
           old.with(
@@ -95,6 +92,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
           || (known.isPresent() && next.schema.bytes() <= old.schema.bytes())) {
         DatasetsChanged.store(step, next);
       }
+      FreshnessAlerts.loaded(step, name, observed.build().loadedMs());
     }
     if (!problems.isEmpty() && run.submission().origin().version() > 0) {
       var incident =
@@ -112,6 +110,15 @@ public record Profile(String name, Observation schema, List<Entry> history)
                   step.emit(
                       new AlertsChanged(state.alerts().about(job, incident, state.timeMs()))));
     }
+  }
+
+  private static String problem(String dataset, Observation.Result check) {
+    return dataset
+        + ", "
+        + check.name()
+        + ": "
+        + check.message()
+        + (check.status() == Observation.Status.WARNING ? " (warning)" : "");
   }
 
   private boolean isNews(Observation.Result check) {
@@ -144,7 +151,8 @@ public record Profile(String name, Observation schema, List<Entry> history)
             observed.columns().isEmpty() ? schema.columns() : observed.columns(),
             -1,
             -1,
-            List.of());
+            List.of(),
+            schema.build().updatedBy(observed.build()));
     return new Profile(name, latest, entries);
   }
 

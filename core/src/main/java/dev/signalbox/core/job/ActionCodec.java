@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,12 +38,20 @@ public final class ActionCodec {
   private static final List<TaskOption<?>> KIND_OPTIONS =
       List.of(TaskOption.DETACHED, TaskOption.APPROVAL, TaskOption.PYTHON, TaskOption.COPY);
 
+  /** A worker of an earlier release would ignore these. */
+  private static final Pattern NEWER_DBT_OPTION =
+      Pattern.compile("--(args\\.\\d+|macro|state|defer|event-time)=|--command=source ");
+
   private ActionCodec() {}
 
   static void write(Action action, ByteWriter out) {
     switch (action) {
       case Action.Command _, Action.Python _, Action.Dbt _, Action.Sync _, Action.Loop _ -> {
         List<String> argv = command(action).orElseThrow();
+        if (action instanceof Action.Dbt
+            && argv.stream().anyMatch(each -> NEWER_DBT_OPTION.matcher(each).lookingAt())) {
+          out.uses(Feature.DBT_GRAPH);
+        }
         out.u8(COMMAND).strings(argv, argv.size());
       }
       case Action.Script(String text) -> out.u8(SCRIPT).string(text);

@@ -103,7 +103,9 @@ public enum Feature {
   CHECKS(FeatureLevel.L5, "checks and descriptions of datasets"),
   TASK_EVENTS(FeatureLevel.L5, "events that tasks send"),
   FILE_FORMATS(FeatureLevel.L5, "the keys of load"),
-  REQUIREMENTS(FeatureLevel.L5, "requirements of commands and scripts");
+  REQUIREMENTS(FeatureLevel.L5, "requirements of commands and scripts"),
+  DBT_GRAPH(FeatureLevel.L5, "dbt's graph, and its further commands and keys"),
+  COMMIT_DETAILS(FeatureLevel.L5, "the authors of commits, and rollbacks that stay synced");
 
   private final FeatureLevel since;
   private final String description;

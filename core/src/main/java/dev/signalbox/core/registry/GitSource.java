@@ -2,6 +2,10 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
+import java.util.Optional;
 
 /**
  * Where a version of a job was deployed from.
@@ -10,19 +14,63 @@ import dev.signalbox.core.codec.ByteWriter;
  * @param run the number of the sync's run
  * @param fence of that run's attempt, which must be live when the change is applied
  */
-public record GitSource(String sync, String commit, long run, long fence) {
+public record GitSource(
+    String sync, String commit, long run, long fence, String author, String subject) {
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field DETAILS = FIELDS.field(1, Feature.COMMIT_DETAILS);
+
+  /** Of the author and of the subject. */
+  public static final int TEXT_CHARS_MAX = 200;
+
   /** Of a version that was applied directly. */
   public static final GitSource NONE = new GitSource("", "", 0, 0);
+
+  public GitSource(String sync, String commit, long run, long fence) {
+    this(sync, commit, run, fence, "", "");
+  }
+
+  public GitSource describedAs(String by, String what) {
+    return new GitSource(
+        sync, commit, run, fence, Bounds.cut(by, TEXT_CHARS_MAX), Bounds.cut(what, TEXT_CHARS_MAX));
+  }
+
+  /**
+   * The source of a definition that is applied directly. A return to an earlier version has that
+   * version's commit, and leaves the job with its sync.
+   */
+  static GitSource ofRollback(JobRegistry jobs, RegisteredJob job, JobDefinition definition) {
+    for (JobVersion version : job.versions().reversed()) {
+      if (version.text().equals(definition.text())
+          && version.assets().equals(definition.spec().assets())) {
+        GitSource old = version.source();
+        String owner = job.latest().source().isNone() ? old.sync : job.latest().source().sync;
+        return jobs.get(owner).isEmpty()
+            ? NONE
+            : new GitSource(owner, old.commit, old.run, old.fence, old.author, old.subject);
+      }
+    }
+    return NONE;
+  }
 
   public boolean isNone() {
     return sync.isEmpty();
   }
 
   void write(ByteWriter out) {
+    if (!author.isEmpty() || !subject.isEmpty()) {
+      new Extensions().put(DETAILS, value -> value.string(author).string(subject)).write(out);
+    }
     out.string(sync).string(commit).varint(run).varint(fence);
   }
 
   static GitSource read(ByteReader in) {
-    return new GitSource(in.word(), in.word(), in.varint(), in.varint());
+    Optional<ByteReader> details = Extensions.read(in, FIELDS).get(DETAILS);
+    return new GitSource(
+        in.word(),
+        in.word(),
+        in.varint(),
+        in.varint(),
+        details.map(ByteReader::word).orElse(""),
+        details.map(ByteReader::word).orElse(""));
   }
 }

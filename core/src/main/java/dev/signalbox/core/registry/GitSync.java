@@ -23,6 +23,11 @@ public record GitSync(String url, String ref, String path) {
   /** The task's output with the commit's hash. */
   public static final String COMMIT = "commit";
 
+  /** Its outputs that describe a commit that it has fetched. */
+  public static final String AUTHOR = "author";
+
+  public static final String SUBJECT = "subject";
+
   private static final String HOST = "(\\w[\\w.-]*|\\[[0-9a-fA-F:.]+])";
   private static final String USER = "(\\w[\\w.-]*@)?";
   private static final String PATH = "[\\w.~%+@/-]*";

@@ -1,6 +1,7 @@
 package dev.signalbox.core.registry;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -51,8 +52,8 @@ public final class RegistryDecisions {
       if (!step.state().hasQueue(queue)) {
         return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
       }
-      changed.add(
-          jobs.changed(definition, command.author(), step.state().clockMs(), change.source()));
+      GitSource source = sourceOf(step.state(), change, definition);
+      changed.add(jobs.changed(definition, command.author(), step.state().clockMs(), source));
     }
     if (changed.isEmpty() && gone.isEmpty()) {
       return step.accepted();
@@ -70,6 +71,15 @@ public final class RegistryDecisions {
     }
     apply(step, changed, gone);
     return step.accepted();
+  }
+
+  private static GitSource sourceOf(RegistryView state, JobChange change, JobDefinition next) {
+    return state
+        .jobs()
+        .get(change.job())
+        .filter(_ -> change.source().isNone() && state.level().has(Feature.COMMIT_DETAILS))
+        .map(job -> GitSource.ofRollback(state.jobs(), job, next))
+        .orElse(change.source());
   }
 
   private static void apply(

@@ -34,6 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The results that the retried run recorded, by task name. */
 final class EarlierResults {
@@ -207,8 +209,10 @@ final class EarlierResults {
 
   private static Optional<String> checkpoint(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
-    if (!ChildTasks.done(run, task).isEmpty()) {
-      return Optional.of(String.join(",", ChildTasks.done(run, task)));
+    List<String> done =
+        ChildTasks.done(run, task).stream().filter(item -> !ChildTasks.isChoice(item)).toList();
+    if (!done.isEmpty()) {
+      return Optional.of(String.join(",", done));
     }
     return Engines.isInWorkflow(spec) && spec.action() instanceof Action.Database
         ? run.values(task)
@@ -353,6 +357,18 @@ final class EarlierResults {
   /** Whether the task has a result, or had no reason to run. */
   boolean isFinished(String task) {
     return finished.contains(task) || results.containsKey(task);
+  }
+
+  /** What a dbt task that runs all nodes again must know, such as the batches that it lacks. */
+  Optional<String> progressOf(TaskSpec task) {
+    return Optional.ofNullable(checkpoints.get(task.name()))
+        .filter(_ -> task.action() instanceof Action.Dbt)
+        .map(
+            all ->
+                Stream.of(all.split(",", -1))
+                    .filter(ChildTasks::isProgress)
+                    .collect(Collectors.joining(",")))
+        .filter(progress -> !progress.isEmpty());
   }
 
   /** Where a dbt task, or a SQL program on Argo, resumes. Empty if its action has changed. */

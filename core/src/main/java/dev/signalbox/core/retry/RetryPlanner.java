@@ -375,6 +375,7 @@ public final class RetryPlanner {
 
   private Reuse.Result run(int task, Optional<Reuse.Result> recorded, boolean isChosen) {
     TaskSpec spec = trial.taskSpec(task);
+    earlier.progressOf(spec).ifPresent(progress -> checkpoints.put(spec.name(), progress));
     if (chosen.isEmpty() && !stale.get(task) && !anyNeed(task, working)) {
       earlier
           .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task).texts()))

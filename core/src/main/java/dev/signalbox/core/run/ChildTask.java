@@ -2,7 +2,10 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Times;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A unit of work inside a task's process, such as a dbt model. The process reports it, and no rule
@@ -19,6 +23,8 @@ import java.util.regex.Pattern;
  * @param attempt the task's attempt that ran it; 0 if it succeeded in an earlier run
  * @param startedMs by the worker's clock
  * @param fingerprint identifies the work, so that a later attempt can leave it out
+ * @param needs the names of other children, or {@link #SOURCE} and the name of an outside input
+ * @param progress what the process wants a later attempt to know, whatever the child's state is
  */
 public record ChildTask(
     String name,
@@ -28,15 +34,99 @@ public record ChildTask(
     long startedMs,
     long durationMs,
     String fingerprint,
-    String message) {
+    String message,
+    List<String> needs,
+    List<String> progress) {
+  public static final String SOURCE = "source:";
+
+  /** Starts a line with a JSON array: a child's name, a kind of detail, and its items. */
+  public static final String DETAIL = "[dbt.node] ";
+
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field GRAPH = FIELDS.field(1, Feature.DBT_GRAPH);
   private static final int MESSAGE_CHARS_MAX = 200;
   private static final int OBJECT_BYTES = 200;
+  private static final int ITEM_BYTES = 48;
   private static final Pattern REPORT =
       Pattern.compile(
           "(?s)\\[(\\S{1,128})] :: (RUNNING|SUCCEEDED|FAILED|SKIPPED|REUSED) (\\S{1,32}) (\\S+) ([0-9]{1,12})ms (\\S{1,32}) (.*)");
 
   public ChildTask {
     message = Bounds.cut(message, MESSAGE_CHARS_MAX);
+    needs = List.copyOf(needs);
+    progress = List.copyOf(progress);
+  }
+
+  public ChildTask(
+      String name,
+      String kind,
+      TaskState state,
+      int attempt,
+      long startedMs,
+      long durationMs,
+      String fingerprint,
+      String message) {
+    this(
+        name,
+        kind,
+        state,
+        attempt,
+        startedMs,
+        durationMs,
+        fingerprint,
+        message,
+        List.of(),
+        List.of());
+  }
+
+  public ChildTask with(List<String> otherNeeds, List<String> otherProgress) {
+    return new ChildTask(
+        name,
+        kind,
+        state,
+        attempt,
+        startedMs,
+        durationMs,
+        fingerprint,
+        message,
+        otherNeeds,
+        otherProgress);
+  }
+
+  /** With what only an earlier report of the same child has said. */
+  ChildTask after(ChildTask earlier) {
+    return with(
+        needs.isEmpty() ? earlier.needs : needs,
+        Stream.concat(earlier.progress.stream(), progress.stream()).distinct().toList());
+  }
+
+  /** Whether it has succeeded, but not with the project's current definition and inputs. */
+  public boolean isOutdated() {
+    return state == TaskState.SUCCEEDED && fingerprint.equals("-");
+  }
+
+  public boolean hasWarning() {
+    return state == TaskState.SUCCEEDED && message.startsWith("warning:");
+  }
+
+  /** Whether a line of a dbt task's standard output is for Signalbox, and not for people. */
+  public static boolean isInternal(String line) {
+    return line.startsWith("[")
+        && (line.startsWith(DETAIL)
+            || line.startsWith("[dbt.tables] ")
+            || REPORT.matcher(line).matches());
+  }
+
+  /** The array of a line that starts with {@link #DETAIL}; empty for any other line. */
+  public static List<String> detail(String line) {
+    return line.startsWith(DETAIL)
+        ? JsonArray.items(line.substring(DETAIL.length()).strip()).orElse(List.of())
+        : List.of();
+  }
+
+  /** The child or source that this one tests; empty if it is no test, or has no subject. */
+  public Optional<String> subject() {
+    return needs.stream().findFirst().filter(_ -> kind.equals("test") || kind.equals("unit_test"));
   }
 
   /** Reads a line of the attempt's standard output; empty if it is not a report. */
@@ -69,7 +159,12 @@ public record ChildTask(
 
   /** Its size in memory, roughly. */
   public long bytes() {
-    return (long) OBJECT_BYTES + name.length() + message.length();
+    return (long) OBJECT_BYTES
+        + name.length()
+        + message.length()
+        + Stream.concat(needs.stream(), progress.stream())
+            .mapToLong(each -> ITEM_BYTES + (long) each.length())
+            .sum();
   }
 
   /** The same child after its process has ended without reporting its end. */
@@ -82,12 +177,24 @@ public record ChildTask(
         startedMs,
         Math.max(0, ended.endedMs() - startedMs),
         fingerprint,
-        "the process ended without reporting its result");
+        "the process ended without reporting its result",
+        needs,
+        progress);
   }
 
   public static void write(List<ChildTask> children, ByteWriter out) {
     out.varint(children.size());
     for (ChildTask child : children) {
+      if (!child.needs.isEmpty() || !child.progress.isEmpty()) {
+        new Extensions()
+            .put(
+                GRAPH,
+                value ->
+                    value
+                        .strings(child.needs, child.needs.size())
+                        .strings(child.progress, child.progress.size()))
+            .write(out);
+      }
       out.string(child.name).string(child.kind).u8(child.state.ordinal()).varint(child.attempt);
       out.varint(child.startedMs)
           .varint(child.durationMs)
@@ -99,6 +206,7 @@ public record ChildTask(
   public static List<ChildTask> read(ByteReader in) {
     List<ChildTask> children = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
+      Optional<ByteReader> graph = Extensions.read(in, FIELDS).get(GRAPH);
       children.add(
           new ChildTask(
               in.string(),
@@ -108,7 +216,9 @@ public record ChildTask(
               in.varint(),
               in.varint(),
               in.string(),
-              in.string()));
+              in.string(),
+              graph.map(ByteReader::strings).orElse(List.of()),
+              graph.map(ByteReader::strings).orElse(List.of())));
     }
     return children;
   }

@@ -9,11 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The rules of a run's {@link ChildTask}s. */
 public final class ChildTasks {
   /** A child with its full name, and the index of its task. */
   public record Found(String name, int task, ChildTask child) {}
+
+  private static final Pattern CHOICE = Pattern.compile("(chosen|recorded|keep|skip):");
 
   private ChildTasks() {}
 
@@ -27,7 +31,7 @@ public final class ChildTasks {
       ChildTask known = all.get(child.name());
       if ((child.isReused() || child.attempt() == attempt)
           && (known == null ? all.size() < most : replaces(child, known))) {
-        all.put(child.name(), child);
+        all.put(child.name(), known == null ? child : child.after(known));
       }
     }
     return List.copyOf(all.values());
@@ -66,7 +70,10 @@ public final class ChildTasks {
         : all(run).stream().filter(found -> found.name.equals(name)).findFirst();
   }
 
-  /** The fingerprints of the work that the task's next attempt, or a retry, need not repeat. */
+  /**
+   * What the task's next attempt knows of earlier ones: the fingerprints of the work that it need
+   * not repeat, the children's progress, and the choice of a {@code NodeRetry}.
+   */
   public static List<String> done(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     if (!(spec.action() instanceof Action.PythonProgram) || !spec.get(TaskOption.REPEAT).isNone()) {
@@ -74,13 +81,28 @@ public final class ChildTasks {
     }
     List<ChildTask> children = run.task(task).children();
     Reuse reuse = run.submission().origin().reuse();
+    List<String> inherited = reuse == null ? List.of() : reuse.fingerprints(spec.name());
     // An attempt reports what it reuses before it runs anything, so its children are complete.
-    return children.isEmpty() && reuse != null
-        ? reuse.fingerprints(spec.name())
-        : children.stream()
-            .filter(child -> child.state() == TaskState.SUCCEEDED)
-            .map(ChildTask::fingerprint)
+    return children.isEmpty()
+        ? inherited
+        : Stream.of(
+                children.stream()
+                    .filter(child -> child.state() == TaskState.SUCCEEDED)
+                    .map(ChildTask::fingerprint),
+                children.stream().flatMap(child -> child.progress().stream()).distinct(),
+                inherited.stream().filter(ChildTasks::isChoice))
+            .flatMap(items -> items)
             .toList();
+  }
+
+  /** Whether an item of {@link #done} holds only for the run that was given it. */
+  public static boolean isChoice(String item) {
+    return CHOICE.matcher(item).lookingAt();
+  }
+
+  /** Whether an item of {@link #done} also holds if all work is done again. */
+  public static boolean isProgress(String item) {
+    return item.contains(":") && !isChoice(item) && !item.startsWith("rest:");
   }
 
   /** The least from which a separate worker computes the same {@link #done}. */

@@ -198,6 +198,12 @@ public final class Reuse {
     return joined == null ? List.of() : List.of(joined.split(",", -1));
   }
 
+  public Reuse withCheckpoint(String task, List<String> items) {
+    Map<String, String> all = new TreeMap<>(checkpoints);
+    all.put(task, String.join(",", items));
+    return new Reuse(results, forced, added, all);
+  }
+
   public Set<String> added() {
     return Collections.unmodifiableSet(added);
   }

@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GitSourceTest {
-  private final Story story = Story.withSlots(5);
+  private Story story = Story.withSlots(5);
 
   private GitSource fetching(String commit) {
     if (story.state.jobs().get("sync").isEmpty()) {
@@ -38,12 +39,24 @@ class GitSourceTest {
 
   @Test
   void versionsAndRunsKeepTheirCommitInASnapshot() throws IOException {
-    GitSource source = fetching("abc");
+    GitSource source = fetching("abc").describedAs("an author", "a subject");
     deploy(source);
     RunId run = story.submit("job");
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(restored.jobs().get("job").orElseThrow().latest().source()).isEqualTo(source);
     assertThat(RunMetadata.of(restored.run(run).orElseThrow()).commit()).isEqualTo("abc");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"L4,''", "L5,sync"})
+  void aRollbackLeavesAJobWithItsSync(FeatureLevel level, String owner) {
+    story = Story.withSlots(5, level);
+    deploy(fetching("abc"));
+    story.keep(Story.definition("job", Story.task("a"), Story.task("b")));
+    story.keep(Story.definition("job", Story.task("a")));
+    assertThat(story.state.jobs().get("job").orElseThrow().versions())
+        .map(version -> version.source().sync())
+        .containsExactly("sync", "", owner);
   }
 
   @Test

@@ -3,9 +3,14 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.attempt.OlderReports;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.dataset.DatasetReport;
+import dev.signalbox.core.dataset.Observation;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.AttemptKey;
@@ -13,6 +18,7 @@ import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.TaskState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,5 +118,50 @@ class PythonJobsTest {
     job.retry(new Selection(List.of("load"), true, List.of()));
     job.succeed("load");
     assertThat(done()).isEmpty();
+  }
+
+  @Test
+  void progressOutlivesItsReportAndAnUpstreamRetry() {
+    job.submit("tasks: {load: {script: x}, m: {needs: load, dbt: {}}}");
+    job.succeed("load");
+    var started =
+        new ChildTask(
+            "b",
+            "model",
+            TaskState.RUNNING,
+            1,
+            0,
+            0,
+            "fb",
+            "",
+            List.of("a"),
+            List.of("from:b:1", "rest:fb:2"));
+    job.apply(new AttemptCommand.ReportChildren(job.key("m"), List.of(started)));
+    report("b", "FAILED");
+    assertThat(RunCodec.decode(RunCodec.encode(job.run())).task(1).children().getFirst().needs())
+        .containsExactly("a");
+    assertThat(done()).containsExactly("from:b:1", "rest:fb:2");
+
+    job.exit("m", 1);
+    job.retry(new Selection(List.of("load"), true, List.of()));
+    job.succeed("load");
+    assertThat(done()).containsExactly("from:b:1");
+  }
+
+  @Test
+  void theReportsOfADbtTaskFitAClusterThatIsBeingUpgraded() {
+    job.submit("tasks: {m: {dbt: {}}}");
+    var child =
+        new ChildTask("b", "model", TaskState.RUNNING, 1, 0, 0, "fb", "", List.of("a"), List.of());
+    var end = new AttemptCommand.ReportEnded(job.key("m"), Outcome.failed("x"), 0, 0);
+    for (AttemptCommand report :
+        List.of(
+            new AttemptCommand.ReportChildren(job.key("m"), List.of(child)),
+            end.with(end.outcome(), DatasetReport.NONE.with(List.of(Observation.of("b")))))) {
+      ByteWriter out = new ByteWriter(64);
+      OlderReports.at(FeatureLevel.L4, report).write(out);
+      assertThat(out.newestFeature().filter(feature -> !FeatureLevel.L4.has(feature))).isEmpty();
+      assertThat(OlderReports.at(FeatureLevel.L5, report)).isSameAs(report);
+    }
   }
 }

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * What the runner is to do.
  *
- * @param params by name, the text of each argument and its JSON
+ * @param params by name, the text of each argument and its JSON; for a loop's item, also its exact
+ *     JSON
  * @param items a command's arguments, a script, or what the kind needs besides
  */
 public record RunnerCall(
@@ -43,6 +44,7 @@ public record RunnerCall(
           "_graph.py",
           "_keys.py",
           "_local.py",
+          "_misuse.py",
           "_references.py",
           "py.typed",
           "task.py");
@@ -60,7 +62,7 @@ public record RunnerCall(
   /** Each gets only the modules that it uses, because every attempt has a copy of them. */
   public enum Kind {
     PYTHON("call"),
-    DBT("call dbt_nodes dbt_profile dbt_task"),
+    DBT("call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task"),
     COMMAND(""),
     SCRIPT(""),
     COMPILE("call tools"),

@@ -138,7 +138,7 @@ public record Services(
     limits.register(table);
     cluster.register(table);
     new ChangeService(jobs.replica()).register(table);
-    new RunDetailService(runs.runs(), runs).register(table);
+    new RunDetailService(runs.runs(), runs, fetches.output()).register(table);
     new AttentionService(runs).register(table);
     new JobDetailService(jobs).register(table);
     new DataSourceService(jobs.replica(), jobs.proposals(), sources).register(table);

@@ -105,6 +105,7 @@ public final class Main {
     all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
     all.put("python", PythonTasks::all);
+    all.put("dbt_large", LargeDbtProject::all);
     all.put("airflow_chain", AirflowChain::all);
     all.put("log-tail", LogTails::all);
     all.put("log-tail-s3", ArchivedTails::all);

@@ -80,6 +80,12 @@ record WebPage(String name, String path, String probe, Content expected) {
     return new WebPage("log", "runs/" + run + "?task=" + task, probe, (_, _) -> lastLine);
   }
 
+  static WebPage run(String run) {
+    String probe =
+        "return all('.graph .node').length && !all('.loading').length && texts('h1 .id')[0];";
+    return new WebPage("run", "runs/" + run, probe, (_, _) -> run);
+  }
+
   static WebPage graph(String run, int tasks) {
     String probe =
         """

@@ -51,6 +51,26 @@ final class WebUi {
     return figures;
   }
 
+  /** The pages of two runs, until their graphs are drawn. Empty without a browser. */
+  static Optional<Figure> compareRuns(String name, BenchServer server, String large, String small)
+      throws Exception {
+    Optional<Path> chromium = BenchBrowser.executable();
+    if (chromium.isEmpty()) {
+      return Optional.empty();
+    }
+    try (BenchBrowser browser = new BenchBrowser(chromium.get());
+        Tab tab = browser.newTab(WebPage.run(large).probe())) {
+      return Optional.of(
+          figure(
+              name,
+              medians(
+                  ROUNDS,
+                  () -> loadMs(tab, WebPage.run(large), server),
+                  () -> loadMs(tab, WebPage.run(small), server)),
+              true));
+    }
+  }
+
   private Figure graph() throws Exception {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       WebPage page = WebPage.graph(finish(server, layeredJob()), GRAPH_TASKS);

@@ -4,6 +4,7 @@ import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -64,7 +65,10 @@ public final class RunnerScript {
     Map<String, List<String>> params = new TreeMap<>();
     for (var each : ((Action.PythonProgram) written.action()).params().entrySet()) {
       String text = Objects.requireNonNull(task.params().get(each.getKey())).text();
-      params.put(each.getKey(), List.of(text, json(each.getValue(), resolver, written)));
+      String json = json(each.getValue(), resolver, written);
+      // Functions without @task get a scalar item as a string, as they did in release 0.4.
+      boolean exact = isTypedItem(each.getValue(), written) && JsonArray.isJson(text);
+      params.put(each.getKey(), exact ? List.of(text, json, text) : List.of(text, json));
     }
     Map<String, String> options = new TreeMap<>(task.options());
     if (!resolved.container().isNone()
@@ -76,9 +80,18 @@ public final class RunnerScript {
               + ResultFiles.DIRECTORY
               + "\"");
     }
+    if (DbtState.isIn(written)) {
+      options.put("has-state", "true");
+    }
     RunnerCall.Kind kind =
         task instanceof Action.Dbt ? RunnerCall.Kind.DBT : RunnerCall.Kind.PYTHON;
     return Optional.of(new RunnerCall(kind, options, params, done));
+  }
+
+  private static boolean isTypedItem(Action.Argument written, TaskSpec task) {
+    return task.get(TaskOption.TYPED_ITEMS)
+        && !task.get(TaskOption.TEXT_ITEM)
+        && written.text().equals(task.env().get(FanOut.VARIABLE));
   }
 
   /** An argument that is one reference has the type of that value. */
@@ -92,9 +105,7 @@ public final class RunnerScript {
     if (written.json() && value.type() != ValueType.NUMBER) {
       return text.isEmpty() ? "null" : new TypedValue(text, ValueType.JSON).json();
     }
-    if (task.get(TaskOption.TYPED_ITEMS)
-        && !task.get(TaskOption.TEXT_ITEM)
-        && written.text().equals(task.env().get(FanOut.VARIABLE))) {
+    if (isTypedItem(written, task)) {
       value = value.structured();
     }
     return value.type() == ValueType.UNKNOWN || value.type().isText()

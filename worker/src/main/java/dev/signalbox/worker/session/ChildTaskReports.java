@@ -94,6 +94,7 @@ final class ChildTaskReports implements Reports {
     // Used by one flush at a time.
     private final WholeLines lines = new WholeLines("[");
     private final List<ChildTask> unreported = new ArrayList<>();
+    private final ChildLines children = new ChildLines();
     private final DbtTables tables;
     private long offset;
 
@@ -151,7 +152,7 @@ final class ChildTaskReports implements Reports {
           byte[] frame = new byte[Math.clamp(in.readInt(), 0, FrameCodec.FRAME_BYTES_MAX)];
           in.readFully(frame);
           for (String line : lines.add(FrameCodec.read(new ByteReader(frame)))) {
-            ChildTask.parse(line, key.number()).ifPresent(unreported::add);
+            children.read(line, key.number()).ifPresent(unreported::add);
             tables.read(line);
           }
           offset += Integer.BYTES + (long) frame.length;

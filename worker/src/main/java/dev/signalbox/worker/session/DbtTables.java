@@ -29,7 +29,8 @@ final class DbtTables {
   private static final String END = "[dbt.tables] total: ";
 
   private static final Pattern OBSERVED =
-      Pattern.compile("\\[dbt\\.tables] (about|columns|rows|test) (.*)", Pattern.DOTALL);
+      Pattern.compile(
+          "\\[dbt\\.tables] (about|columns|inputs|loaded|rows|test) (.*)", Pattern.DOTALL);
 
   /** Limits the size of the report. The runner lists test results first, so they fit. */
   private static final long OBSERVED_BYTES_MAX = 2 * 1024 * 1024;
@@ -66,12 +67,23 @@ final class DbtTables {
     }
   }
 
-  private static Observation observation(Observation none, String kind, List<String> items) {
+  private Observation observation(Observation none, String kind, List<String> items) {
     String first = items.getFirst();
     return switch (kind) {
       case "about" -> none.withDescription(Bounds.cut(first, Observation.DESCRIPTION_CHARS_MAX));
       case "columns" -> none.withColumns(items);
-      case "rows" -> none.withRows(-1, first.matches("[0-9]{1,18}") ? Long.parseLong(first) : -1);
+      case "rows" ->
+          none.withRows(number(items, 1), number(items, 0))
+              .with(new Observation.Build(List.of(), number(items, 2), -1));
+      case "loaded" -> none.with(new Observation.Build(List.of(), -1, number(items, 0)));
+      case "inputs" ->
+          none.with(
+              new Observation.Build(
+                  items.stream()
+                      .flatMap(table -> TableDataset.name(source, table).stream())
+                      .toList(),
+                  -1,
+                  -1));
       default ->
           none.with(
               new Observation.Result(
@@ -83,6 +95,12 @@ final class DbtTables {
                           : Observation.Status.FAILED,
                   items.size() > 2 ? items.get(2) : ""));
     };
+  }
+
+  private static long number(List<String> items, int at) {
+    return at < items.size() && items.get(at).matches("[0-9]{1,18}")
+        ? Long.parseLong(items.get(at))
+        : -1;
   }
 
   private void collect(String line, String prefix, Set<String> names) {

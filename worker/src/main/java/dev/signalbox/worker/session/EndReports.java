@@ -41,13 +41,6 @@ final class EndReports {
     }
   }
 
-  /** What to report to a cluster whose feature level has rejected this report. */
-  static AttemptCommand.ReportEnded reduced(AttemptCommand.ReportEnded end, String why) {
-    return end.datasets().observations().isEmpty()
-        ? refused(end, why)
-        : end.with(end.outcome(), end.datasets().with(List.of()));
-  }
-
   /**
    * A success whose updates or events cannot be recorded is a failure, because jobs wait for them.
    */

@@ -478,7 +478,7 @@ public final class Worker implements WorkerPort, AttemptListener {
                   } else if (decision instanceof Decision.Rejected(var reason, String why)
                       && reason == Decision.Reason.FEATURE_LEVEL
                       && !(end.datasets().isNone() && end.events().isEmpty())) {
-                    reportEnded(EndReports.reduced(end, why));
+                    reportEnded(EndReports.refused(end, why));
                   } else if (decision instanceof Decision.Rejected rejected) {
                     LOG.info(
                         "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());

@@ -67,6 +67,9 @@ public final class LineageCommand extends ClientCommand {
       description = "Which is meant, if a job and a dataset have the name. Default: both.")
   private @Nullable Kind kind;
 
+  @Option(names = "--tables", description = "Connect each table to those that it is built from.")
+  private boolean tables;
+
   @Mixin private NamespaceOption namespace = new NamespaceOption();
 
   public LineageCommand(ProcessContext context) {
@@ -79,6 +82,7 @@ public final class LineageCommand extends ClientCommand {
         LineageRequest.newBuilder()
             .setName(namespace.job(context, name))
             .setKind(kind == null ? "" : kind.name().toLowerCase(Locale.ROOT))
+            .setView(tables ? "tables" : "")
             .setDepth(positive("--depth", depth))
             .setLimit(positive("--limit", limit));
     if (upstream != downstream) {

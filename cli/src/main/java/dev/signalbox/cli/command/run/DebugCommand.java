@@ -166,7 +166,9 @@ public final class DebugCommand extends SingleRunCommand {
     Map<String, List<String>> params = new TreeMap<>();
     inputs
         .getArgumentsMap()
-        .forEach((name, each) -> params.put(name, List.of(each.getText(), each.getJson())));
+        .forEach(
+            (name, each) ->
+                params.put(name, List.of(each.getText(), each.getJson(), each.getExactJson())));
     return new RunnerCall(
         RunnerCall.Kind.valueOf(inputs.getKind().toUpperCase(Locale.ROOT)),
         inputs.getOptionsMap(),

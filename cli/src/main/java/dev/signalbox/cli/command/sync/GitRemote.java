@@ -4,6 +4,8 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.text.Quoting;
 import java.io.IOException;
@@ -26,6 +28,21 @@ final class GitRemote {
 
   private static final String CREDENTIAL_HELPER =
       "!f() { printf 'username=%s\\npassword=%s\\n' \"${SYNC_USERNAME:-x-access-token}\" \"$SYNC_TOKEN\"; }; f";
+
+  private static final Map<String, String> WITHOUT_CONFIGURATION =
+      Map.of(
+          "GIT_CONFIG_NOSYSTEM",
+          "1",
+          "GIT_ATTR_NOSYSTEM",
+          "1",
+          "GIT_CONFIG_PARAMETERS",
+          "",
+          "GIT_CONFIG_COUNT",
+          "1",
+          "GIT_CONFIG_KEY_0",
+          "core.attributesFile",
+          "GIT_CONFIG_VALUE_0",
+          "/dev/null");
 
   private final ProcessContext context;
   private final GitSync sync;
@@ -109,20 +126,40 @@ final class GitRemote {
    * there was a push since the ref was resolved.
    */
   String checkOut(Head head, Path into) throws IOException, InterruptedException {
-    git("init", "--quiet", "--bare", "--template=");
+    if (!GitSync.isCommit(head.commit())) {
+      throw failed("SHA-256 repositories are not supported");
+    }
+    local("init", "--quiet", "--bare", "--template=", "--object-format=sha1");
     git("fetch", "--quiet", "--depth=1", "--no-tags", "--no-auto-gc", "--", sync.url(), head.ref());
-    String commit = git("rev-parse", "--verify", "FETCH_HEAD^{commit}").strip();
-    git("--work-tree=" + into, "read-tree", "--reset", "-u", commit);
+    String commit = local("rev-parse", "--verify", "FETCH_HEAD^{commit}").strip();
+    local("--work-tree=" + into, "read-tree", "--reset", "-u", commit);
     return commit;
   }
 
+  /** One field of a fetched commit, such as {@code %an}, as a short line. */
+  String describe(String commit, String format) throws IOException, InterruptedException {
+    String text = local("log", "-1", "--format=" + format, commit);
+    return Bounds.cut(text.replaceAll("\\p{Cntrl}", " ").strip(), GitSource.TEXT_CHARS_MAX);
+  }
+
+  /** The machine's configuration is for reaching the remote. Its filters must not change a file. */
+  private String local(String... arguments) throws IOException, InterruptedException {
+    return git(WITHOUT_CONFIGURATION, arguments);
+  }
+
   private String git(String... arguments) throws IOException, InterruptedException {
+    return git(Map.of(), arguments);
+  }
+
+  private String git(Map<String, String> overrides, String[] arguments)
+      throws IOException, InterruptedException {
     Path errors = scratch.resolve("errors");
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList())
             .directory(scratch.toFile())
             .redirectError(errors.toFile());
     builder.environment().putAll(env);
+    builder.environment().putAll(overrides);
     Process git;
     try {
       git = builder.start();
@@ -139,7 +176,10 @@ final class GitRemote {
     throw failed(
         text.contains("could not read Username")
             ? "it needs credentials, or does not exist; see --token-secret"
-            : text.lines().findFirst().orElse("git failed"));
+            : text.lines()
+                .filter(line -> !line.matches("(?i)(warning|hint):.*"))
+                .findFirst()
+                .orElse("git failed"));
   }
 
   private CliException failed(String why) {

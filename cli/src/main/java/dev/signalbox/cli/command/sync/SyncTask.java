@@ -1,9 +1,9 @@
 package dev.signalbox.cli.command.sync;
 
-import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.source.CommitFiles;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
@@ -17,11 +17,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
 public record SyncTask(ProcessContext context, GitSync sync) {
@@ -32,9 +32,6 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   static final String APPLIED = "SYNC_APPLIED";
 
   static final String RUN_KIND = "SYNC_RUN_KIND";
-
-  private static final ByteString LFS_POINTER =
-      ByteString.copyFromUtf8("version https://git-lfs.github.com/spec/");
 
   public void run(boolean allowLocal) throws IOException, InterruptedException {
     Optional<String> problem = sync.problem();
@@ -54,6 +51,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();
     String commit = head.commit();
+    List<String> outputs = new ArrayList<>();
     if (context.variable(RUN_KIND, "").equals("scheduled")
         && context.variable(APPLIED, "").equals(identity(commit))) {
       log("commit " + commit + " is already applied");
@@ -61,7 +59,10 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       Path checkout = Files.createDirectory(scratch.resolve("repository"));
       commit = remote.checkOut(head, checkout);
       log("fetched commit " + commit);
-      clearIgnoreRules(checkout);
+      outputs.add(GitSync.AUTHOR + "=" + remote.describe(commit, "%an"));
+      outputs.add(GitSync.SUBJECT + "=" + remote.describe(commit, "%s"));
+      // Marks the top of the repository, as in a developer's checkout.
+      Files.createDirectory(checkout.resolve(".git"));
       Files.write(
           scratch.resolve(GitSync.REQUEST),
           ApplyJobsRequest.newBuilder()
@@ -69,32 +70,15 @@ public record SyncTask(ProcessContext context, GitSync sync) {
               .build()
               .toByteArray());
     }
-    Files.write(
-        Path.of(context.variable("SIGNALBOX_VALUES", "")),
-        List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
-  }
-
-  /**
-   * Empties all .gitignore files. Git never ignores a committed file, and the checkout contains
-   * only committed files.
-   */
-  private static void clearIgnoreRules(Path checkout) throws IOException {
-    try (Stream<Path> found =
-        Files.find(
-            checkout,
-            Integer.MAX_VALUE,
-            (file, attributes) -> attributes.isRegularFile() && file.endsWith(".gitignore"))) {
-      for (Path file : found.toList()) {
-        Files.writeString(file, "");
-      }
-    }
+    outputs.addAll(List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
+    Files.write(Path.of(context.variable("SIGNALBOX_VALUES", "")), outputs);
   }
 
   private String identity(String commit) {
     return commit + ":" + sync.path();
   }
 
-  private List<JobDocument> documents(Path checkout, String commit) {
+  private List<JobDocument> documents(Path checkout, String commit) throws IOException {
     var inCheckout =
         new ProcessContext(
             forRepositoryCode(),
@@ -104,19 +88,15 @@ public record SyncTask(ProcessContext context, GitSync sync) {
             context.clock(),
             List.of(),
             context.nodes());
-    if (Files.exists(checkout.resolve(".gitmodules"))) {
-      log("warning: submodules are not fetched, so their directories are empty");
-    }
+
     try {
-      List<JobDocument> documents =
-          JobFiles.confined(
-              inCheckout,
-              sync.path(),
-              FullName.namespace(context.variable("SIGNALBOX_JOB", "")),
-              this::store,
-              this::log);
-      documents.forEach(document -> document.getAssetsMap().forEach(SyncTask::rejectPointer));
-      return documents;
+      return JobFiles.confined(
+          inCheckout,
+          new JobFiles.Checkout(sync.path(), CommitFiles.in(checkout)),
+          FullName.namespace(context.variable("SIGNALBOX_JOB", "")),
+          this::store,
+          this::log);
+
     } catch (CliException e) {
       // The last line becomes the message of the run and of its alert.
       List<String> problems = e.line().replace(checkout.toString(), ".").lines().toList();
@@ -132,13 +112,6 @@ public record SyncTask(ProcessContext context, GitSync sync) {
         .keySet()
         .removeAll(List.of(GitRemote.TOKEN, GitRemote.KEY_FILE, "SIGNALBOX_VALUES", "VIRTUAL_ENV"));
     return variables;
-  }
-
-  private static void rejectPointer(String asset, ByteString content) {
-    if (content.startsWith(LFS_POINTER)) {
-      throw CliException.usage(
-          "the asset " + asset + " is in Git LFS, which a sync does not fetch");
-    }
   }
 
   private dev.signalbox.api.v1.Blob store(FileSet files) throws IOException {

@@ -3,6 +3,7 @@ package dev.signalbox.jobfile.keys;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
@@ -11,9 +12,11 @@ import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of Python and dbt tasks. */
@@ -40,7 +43,15 @@ public final class PythonKeys {
               "The directory with `dbt_project.yml`. Default: the working directory."),
           dbt(
               "command",
-              Type.oneOf(List.of("build", "run", "test", "seed", "snapshot")),
+              Type.oneOf(
+                  List.of(
+                      "build",
+                      "run",
+                      "test",
+                      "seed",
+                      "snapshot",
+                      "source freshness",
+                      "run-operation")),
               "The dbt command. Default: `build`."),
           dbt("select", SELECTION, "The nodes to run, in dbt's selection syntax. Default: all."),
           dbt("exclude", SELECTION, "The nodes to leave out."),
@@ -54,7 +65,38 @@ public final class PythonKeys {
               TEXT,
               "The schema in the task's `datasource`. Default: `main` in DuckDB, `public` in PostgreSQL."),
           dbt("threads", TEXT, "How many nodes run at a time. Default: the profile's, or 4."),
-          dbt("full-refresh", TEXT, "If `true`, rebuilds incremental models."));
+          dbt("full-refresh", TEXT, "If `true`, rebuilds incremental models."),
+          dbt(
+              "macro",
+              TEXT,
+              "The macro of `run-operation`. It gets those `params` that it declares as arguments."),
+          dbt(
+              "event-time",
+              Type.oneOf(List.of("window", "none")),
+              "What microbatch models build: the run's window, or dbt's own range. Default: dbt's range if it covers the window, and otherwise the window."),
+          dbt(
+              DbtState.OPTION,
+              Type.FULL_NAME,
+              "A registered job. `state:` selectors and `defer` use the manifest of its last successful run."),
+          dbt(
+              "defer",
+              TEXT,
+              "If `true`, models that are neither selected nor built are read where `state` has built them."));
+
+  /** Each argument is an option of its own, so that a reference stays inside its argument. */
+  private static final String ARGUMENT = "args.";
+
+  private static final Key<Action.PythonProgram, List<String>> ARGS =
+      DBT.key(
+              "args",
+              Type.texts(Type.SCALAR, Bounds.ARGV_MAX, Bounds.PATH_BYTES_MAX, "[\"--fail-fast\"]"),
+              "Further arguments of the dbt command.")
+          .from(
+              task ->
+                  IntStream.iterate(0, at -> at + 1)
+                      .mapToObj(at -> task.options().get(ARGUMENT + at))
+                      .takeWhile(Objects::nonNull)
+                      .toList());
 
   private PythonKeys() {}
 
@@ -84,9 +126,27 @@ public final class PythonKeys {
     }
     Fields dbt = DBT.open(task, TaskKeys.DBT);
     DBT_KEYS.forEach(key -> key.find(dbt).ifPresent(text -> options.put(key.name(), text)));
+    List<String> arguments = ARGS.get(dbt);
+    IntStream.range(0, arguments.size())
+        .forEach(at -> options.put(ARGUMENT + at, arguments.get(at)));
+    check(dbt, options);
+    return new Action.Dbt(options, params(task, job));
+  }
+
+  private static void check(Fields dbt, Map<String, String> options) {
+    if ("run-operation".equals(options.get("command")) != options.containsKey("macro")) {
+      dbt.report(
+          options.containsKey("macro") ? "macro" : "command",
+          ErrorCode.JOB_INVALID_VALUE,
+          "needs both \"command: run-operation\" and \"macro\"");
+    }
+    if (options.containsKey("defer") && !options.containsKey(DbtState.OPTION)) {
+      dbt.report("defer", ErrorCode.JOB_INVALID_VALUE, "needs \"state\"");
+    }
     for (var pair :
         List.of(
             List.of("schema", "target"),
+            List.of("select", "macro"),
             List.of("select", "selector"),
             List.of("exclude", "selector"))) {
       if (options.keySet().containsAll(pair)) {
@@ -96,7 +156,6 @@ public final class PythonKeys {
             "cannot be used with " + Problems.quote(pair.getLast()));
       }
     }
-    return new Action.Dbt(options, params(task, job));
   }
 
   /** A task at the top level of its job gets the job's parameters. */

@@ -230,7 +230,7 @@ public enum TaskKind {
             .map(kind -> "\"" + kind.action + "\"")
             .distinct()
             .toList();
-    if (actions.size() > NAMED_ACTIONS_MAX) {
+    if (actions.size() > NAMED_ACTIONS_MAX && !group.conflict.isEmpty()) {
       return "cannot be used with " + group.conflict;
     }
     String first = String.join(", ", actions.subList(0, actions.size() - 1));

@@ -1,8 +1,7 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.attempt.OlderReports;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.JobRegistry;
@@ -56,11 +55,7 @@ public final class CommandRouter implements Proposals {
    * LogException}.
    */
   public CompletionStage<Decision> report(Command command) {
-    Command readable =
-        (command instanceof AttemptCommand.ReportEnded end
-                && !applier.state().level().has(Feature.QUOTAS))
-            ? end.withoutOutputBytes()
-            : command;
+    Command readable = OlderReports.at(applier.state().level(), command);
     return route(List.of(readable), Origin.INTERNAL).getFirst();
   }
 

@@ -7,16 +7,26 @@ import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskState;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Child tasks as the API's tasks. */
 public final class ChildMessages {
   private ChildMessages() {}
 
   public static List<Task> all(Run run) {
-    return ChildTasks.all(run).stream().map(found -> of(run, found)).toList();
+    return matching(run, _ -> true).toList();
   }
 
-  private static Task of(Run run, ChildTasks.Found found) {
+  public static Stream<Task> matching(Run run, Predicate<ChildTasks.Found> wanted) {
+    List<ChildTasks.Found> all = ChildTasks.all(run);
+    Set<String> names = all.stream().map(ChildTasks.Found::name).collect(Collectors.toSet());
+    return all.stream().filter(wanted).map(found -> of(run, found, names));
+  }
+
+  private static Task of(Run run, ChildTasks.Found found, Set<String> names) {
     ChildTask child = found.child();
     Task.Builder task =
         Task.newBuilder()
@@ -30,6 +40,9 @@ public final class ChildMessages {
                 child.state() == TaskState.FAILED
                     && RunMessages.isOptionalFailure(run, found.task()))
             .setMessage(child.message());
+    String prefix = task.getChildOf() + ".";
+    child.needs().stream().map(prefix::concat).filter(names::contains).forEach(task::addNeeds);
+    child.subject().map(prefix::concat).filter(names::contains).ifPresent(task::setCheckOf);
     if (!child.isReused() && child.state() != TaskState.SKIPPED) {
       Attempt.Builder attempt =
           task.addAttemptsBuilder()

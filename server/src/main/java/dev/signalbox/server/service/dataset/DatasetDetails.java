@@ -56,6 +56,9 @@ record DatasetDetails(Caller caller, ReplicatedState replica) {
       }
       Optional.ofNullable(entry.window())
           .ifPresent(window -> message.setWindowStart(window.start()).setWindowEnd(window.end()));
+      if (observed.build().durationMs() >= 0) {
+        message.setDurationMs(observed.build().durationMs());
+      }
       if (observed.rows() >= 0) {
         message.setRows(observed.rows());
       }

@@ -10,6 +10,7 @@ import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.Freshness;
 import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.RunId;
@@ -81,7 +82,8 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
     if (limits.stream().anyMatch(Freshness::stale)) {
       return "STALE";
     }
-    if (datasets.get(name).isEmpty()) {
+    if (datasets.get(name).isEmpty()
+        && datasets.profile(name).flatMap(Profile::loadedMs).isEmpty()) {
       return "EMPTY";
     }
     return limits.isEmpty() ? "UPDATED" : "FRESH";

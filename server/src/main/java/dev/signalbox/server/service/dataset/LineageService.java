@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Answers what is upstream and downstream of a job, a dataset or a run. */
 public record LineageService(RunFinder runs) {
@@ -80,26 +81,55 @@ public record LineageService(RunFinder runs) {
       throw messages.notFound(
           request.getKind().isEmpty() ? "job or dataset" : request.getKind(), name);
     }
+    return walk(messages, request, starts, directions);
+  }
+
+  private LineageGraph walk(
+      DatasetMessages messages,
+      LineageRequest request,
+      List<Node> named,
+      List<Integer> directions) {
+    Lineage lineage = messages.lineage();
+    TableEdges tables = new TableEdges(lineage, messages.datasets());
+    boolean direct =
+        switch (request.getView()) {
+          case "", "jobs" -> false;
+          case "tables" -> true;
+          case "auto" -> named.stream().anyMatch(tables::areReported);
+          default -> throw ApiErrors.badRequest("view must be jobs, tables or auto");
+        };
+    int limit = request.getLimit() == 0 ? NODES_DEFAULT : request.getLimit();
     LineageWalk walk =
-        new LineageWalk(
-            messages.lineage(),
-            caller,
-            request.getLimit() == 0 ? NODES_DEFAULT : request.getLimit());
+        direct
+            ? new LineageWalk(lineage.jobs(), tables::at, messages.caller(), limit)
+            : new LineageWalk(lineage, messages.caller(), limit);
+    // Between tables, a job stands for those that it writes.
+    Stream<Node> written =
+        named.stream()
+            .filter(node -> direct && node.isJob())
+            .flatMap(job -> tables.outputsOf(job.name()).stream())
+            .filter(name -> Roles.sees(messages.caller(), name))
+            .map(name -> new Node(false, name));
+    List<Node> all = Stream.concat(named.stream(), written).distinct().toList();
+    List<Node> starts = all.stream().limit(Math.max(limit, named.size())).toList();
     walk.from(
         starts,
         directions,
         request.getDepth() == 0 ? Integer.MAX_VALUE : request.getDepth(),
         _ -> true);
-    return graph(walk, messages);
+    return graph(walk, messages)
+        .setTruncated(walk.truncated() || starts.size() < all.size())
+        .setView(direct ? "tables" : "jobs")
+        .build();
   }
 
-  private LineageGraph graph(LineageWalk walk, DatasetMessages messages) {
+  private LineageGraph.Builder graph(LineageWalk walk, DatasetMessages messages) {
     Map<String, List<RunRow>> latest =
         runs.history()
             .search()
             .recent(
                 walk.distances().keySet().stream().filter(Node::isJob).map(Node::name).toList(), 1);
-    LineageGraph.Builder graph = LineageGraph.newBuilder().setTruncated(walk.truncated());
+    LineageGraph.Builder graph = LineageGraph.newBuilder();
     Map<Node, Integer> indexes = new HashMap<>();
     walk.distances()
         .forEach(
@@ -138,7 +168,7 @@ public record LineageService(RunFinder runs) {
               .setTarget(Objects.requireNonNull(indexes.get(edge.target())))
               .setKind(edge.kind()));
     }
-    return graph.build();
+    return graph;
   }
 
   private RunDatasets ofRun(Caller caller, RunDatasetsRequest request) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,7 +33,7 @@ final class LineageWalk {
 
   record Edge(Node source, Node target, String kind) {}
 
-  private final Lineage lineage;
+  private final Function<Node, Stream<Edge>> ofDatasets;
   private final Caller caller;
   private final int nodesMax;
   private final Map<Node, List<Edge>> betweenJobs = new HashMap<>();
@@ -42,10 +43,16 @@ final class LineageWalk {
   private boolean truncated;
 
   LineageWalk(Lineage lineage, Caller caller, int nodesMax) {
-    this.lineage = lineage;
+    this(lineage.jobs(), node -> throughJobs(lineage, node), caller, nodesMax);
+  }
+
+  /** {@code ofDatasets} gives a node's edges, except those between two jobs. */
+  LineageWalk(
+      JobRegistry jobs, Function<Node, Stream<Edge>> ofDatasets, Caller caller, int nodesMax) {
+    this.ofDatasets = ofDatasets;
     this.caller = caller;
     this.nodesMax = nodesMax;
-    JobRegistry jobs = lineage.jobs();
+
     jobs.followers()
         .forEach(job -> jobs.needs(job).forEach(upstream -> link(upstream, job, "after")));
     jobs.callers().forEach(job -> jobs.subJobs(job).forEach(nested -> link(job, nested, "job")));
@@ -116,12 +123,14 @@ final class LineageWalk {
   }
 
   private List<Edge> edgesOf(Node node) {
-    return Stream.concat(
-            (node.isJob() ? lineage.ofJob(node.name()) : lineage.ofDataset(node.name()))
-                .filter(edge -> edge.kind() != DatasetEdge.Kind.FRESHNESS)
-                .map(LineageWalk::edge),
-            betweenJobs.getOrDefault(node, List.of()).stream())
+    return Stream.concat(ofDatasets.apply(node), betweenJobs.getOrDefault(node, List.of()).stream())
         .toList();
+  }
+
+  static Stream<Edge> throughJobs(Lineage lineage, Node node) {
+    return (node.isJob() ? lineage.ofJob(node.name()) : lineage.ofDataset(node.name()))
+        .filter(edge -> edge.kind() != DatasetEdge.Kind.FRESHNESS)
+        .map(LineageWalk::edge);
   }
 
   private static Edge edge(DatasetEdge edge) {

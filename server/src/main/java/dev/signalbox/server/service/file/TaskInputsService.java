@@ -73,7 +73,8 @@ record TaskInputsService(FileService files) {
                     name,
                     TaskInputs.Argument.newBuilder()
                         .setText(value.getFirst())
-                        .setJson(value.getLast())
+                        .setJson(value.get(1))
+                        .setExactJson(value.getLast())
                         .build()));
     AttemptKey key =
         new AttemptKey(run.id(), spec.name(), Math.max(1, run.task(task).attempts().size()), 1);

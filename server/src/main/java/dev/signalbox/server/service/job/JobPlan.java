@@ -10,6 +10,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -106,6 +107,7 @@ final class JobPlan {
     now.all().stream()
         .filter(job -> plan.isOwn(job) && !plan.names.contains(job.name()))
         .forEach(plan::delete);
+    plan.answer.addAllWarnings(SyncRules.leftBehind(now, source, plan.names, plan.deleted));
     plan.refuseTooMuch();
     return plan;
   }
@@ -153,6 +155,9 @@ final class JobPlan {
           Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
           Roles.requireDatasets(caller, DatasetEdge.of(name, job.schedule().datasets()));
           Roles.requireSubJobs(caller, use, job.spec(), this::subJobsAfterwards);
+          job.spec().tasks().stream()
+              .flatMap(task -> DbtState.jobOf(job.spec(), task).stream())
+              .forEach(other -> Roles.require(caller, Role.VIEWER, other));
           for (String other : job.schedule().after().jobs()) {
             Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
           }

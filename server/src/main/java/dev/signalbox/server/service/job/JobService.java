@@ -237,6 +237,8 @@ public record JobService(
           dev.signalbox.api.v1.JobVersion.newBuilder()
               .setNumber(each.number())
               .setCommit(each.source().commit())
+              .setCommitAuthor(each.source().author())
+              .setCommitSubject(each.source().subject())
               .setAuthor(each.author())
               .setTime(RunMessages.time(each.timeMs())));
     }
@@ -375,6 +377,12 @@ public record JobService(
     message.setScheduleDescription(ScheduleWords.of(job.schedule()));
     JobResult result = result(job);
     message.setFailures(result.failures());
+    message.setBehind(
+        replica
+            .jobs()
+            .get(message.getSyncedBy())
+            .filter(sync -> result(sync).failures() > 0)
+            .isPresent());
     if (result.succeededMs() > 0) {
       message.setSuccessTime(RunMessages.time(result.succeededMs()));
     }

@@ -13,6 +13,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
@@ -77,9 +78,15 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
       return packed;
     }
     String commit = packed.values().text(GitSync.COMMIT).orElse("");
+    var source = new GitSource(run.spec().name(), commit, key.run().value(), key.fence());
+    if (jobs.replica().levels().latest().has(Feature.COMMIT_DETAILS)) {
+      source =
+          source.describedAs(
+              packed.values().text(GitSync.AUTHOR).orElse(""),
+              packed.values().text(GitSync.SUBJECT).orElse(""));
+    }
     try {
-      return apply(
-          run, new GitSource(run.spec().name(), commit, key.run().value(), key.fence()), packed);
+      return apply(run, source, packed);
     } catch (IOException | RuntimeException e) {
       Throwable cause =
           e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;

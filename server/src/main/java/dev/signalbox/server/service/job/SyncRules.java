@@ -9,7 +9,9 @@ import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.server.rpc.ServiceException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks the definitions of git syncs, and which jobs a sync may change. */
 final class SyncRules {
@@ -41,6 +43,25 @@ final class SyncRules {
               .formatted(job.name(), owner.get()));
     }
     return Optional.empty();
+  }
+
+  /** Warns of the jobs that have left the repository, but stay because somebody has edited them. */
+  static List<String> leftBehind(
+      JobRegistry now, GitSource source, Set<String> committed, Set<String> deleted) {
+    return now.all().stream()
+        .filter(job -> job.latest().source().isNone())
+        .filter(
+            job ->
+                job.versions().stream()
+                    .anyMatch(each -> each.source().sync().equals(source.sync())))
+        .map(RegisteredJob::name)
+        .filter(name -> !committed.contains(name) && !deleted.contains(name))
+        .map(
+            name ->
+                name
+                    + " has left the repository, but stays registered because it was applied directly; to remove it: signalbox job delete "
+                    + name)
+        .toList();
   }
 
   static void requireValid(JobSpec job) {

@@ -1,6 +1,5 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskGraph;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
@@ -9,16 +8,13 @@ import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskOutcomes;
-import dev.signalbox.server.service.common.ChildMessages;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Builds the graph of a job or a run. Clients lay it out. */
 public final class TaskGraphs {
   private static final int ATTEMPTS_MAX = 10;
-  private static final int CHILD_NEEDS_MAX = 10;
 
   private TaskGraphs() {}
 
@@ -46,37 +42,8 @@ public final class TaskGraphs {
           .forEach(attempt -> node.addAttempts(span(attempt)));
       graph.addNodes(node);
     }
-    ChildMessages.all(run).forEach(child -> addChild(graph, run.spec(), child));
+    ChildGraph.addTo(graph, run);
     return graph.build();
-  }
-
-  /** Like the item of a loop, a child follows the needs of its task, and the task follows it. */
-  private static void addChild(TaskGraph.Builder graph, JobSpec job, Task child) {
-    int task = job.indexOf(child.getChildOf());
-    int needs = job.tasks().get(task).needs().size();
-    TaskGraph.Node.Builder parent = graph.getNodesBuilder(task).addNeeds(graph.getNodesCount());
-    TaskGraph.Node.Builder node =
-        graph
-            .addNodesBuilder()
-            .setName(child.getName())
-            .setKind(child.getKind())
-            .setState(child.getState())
-            .setUpstreamFailed(child.getUpstreamFailed())
-            .setOptionalFailure(child.getOptionalFailure())
-            .setGroup(parent.getGroup().isEmpty() ? parent.getName() : parent.getGroup());
-    IntStream.range(0, Math.min(needs, CHILD_NEEDS_MAX))
-        .map(parent::getNeeds)
-        .forEach(node::addNeeds);
-    for (var attempt : child.getAttemptsList()) {
-      var span =
-          node.addAttemptsBuilder()
-              .setNumber(attempt.getNumber())
-              .setState(attempt.getState())
-              .setStartTime(attempt.getStartTime());
-      if (attempt.hasEndTime()) {
-        span.setEndTime(attempt.getEndTime());
-      }
-    }
   }
 
   private static TaskGraph.Node.Builder node(JobSpec job, TaskGroups groups, TaskSpec task) {

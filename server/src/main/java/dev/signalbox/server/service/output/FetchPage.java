@@ -358,7 +358,7 @@ final class FetchPage {
             Math.max(0, room.bytesMax() - bytes),
             room.rowForm());
     for (Response response : part.responses()) {
-      if (!give(response)) {
+      if (!ReportLines.isOne(run, reading.task, response) && !give(response)) {
         return false;
       }
       reading.given(++given);

@@ -59,6 +59,10 @@ public final class FetchService {
     observer = executions;
   }
 
+  public OutputSource output() {
+    return output;
+  }
+
   public void register(OperationTable table) {
     table.nonBlocking(
         SignalboxGrpc.getFetchMethod(),

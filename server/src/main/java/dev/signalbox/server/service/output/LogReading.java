@@ -256,6 +256,7 @@ public final class LogReading {
         boolean wanted =
             request.getStream() == Stream.STREAM_UNSPECIFIED || request.getStream() == stream;
         ByteString data = wanted ? data(log, place) : ByteString.EMPTY;
+        data = ReportLines.areIn(run, place.task()) ? ReportLines.without(data) : data;
         if (request.getTimestamps() && log.timeMs() != 0) {
           chunk.setTime(Timestamps.fromMillis(log.timeMs()));
         }

@@ -179,7 +179,13 @@ final class OutputService {
             : output
                 .queries()
                 // The run may be named by a token, which other servers do not need.
-                .query(query(target).setLog(request.toBuilder().clearRun()).build())
+                .query(
+                    query(target)
+                        .setLog(
+                            request.toBuilder()
+                                .clearRun()
+                                .setWithoutReports(ReportLines.areIn(target.run(), target.task())))
+                        .build())
                 .getLog()
                 .toBuilder();
     return window.setAttempt(target.number()).setComplete(target.ended()).build();

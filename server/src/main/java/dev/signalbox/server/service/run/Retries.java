@@ -21,12 +21,12 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobRenames;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.retry.NodeRetry;
 import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
-import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Run;
@@ -67,6 +67,7 @@ final class Retries {
   private final Optional<RegisteredJob> registered;
 
   private final LaterRuns later;
+  private final NodeRetry nodes;
 
   /** The submission with the names of its tasks, as {@link RetryPlan} describes them. */
   private record Retry(
@@ -87,6 +88,7 @@ final class Retries {
     jobs = runs.replica().jobs();
     Run found = runs.found(caller, role, request.getRetry());
     before = options.getLatest() ? found : runs.withAssets(found);
+    nodes = NodeRetry.of(before, options.getTasksList(), options.getDownstream());
     registered =
         found.submission().origin().version() > 0
             ? jobs.get(jobs.currentName(found.spec().name()))
@@ -194,13 +196,20 @@ final class Retries {
     TaskSelections.requireInputs(
         plan, "run the upstream task again with --task TASK --downstream, or retry the whole run");
     return new Retry(
-        planned.submission(), plan.tasks(), plan.reused(), planned.changed(), plan.leftOut());
+        nodes.addTo(planned.submission()),
+        nodes.inPlaceOfTask(plan.tasks()),
+        plan.reused(),
+        planned.changed(),
+        plan.leftOut());
   }
 
   private Selection selection() {
     return isWhole()
         ? Selection.ALL
-        : new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
+        : new Selection(
+            nodes.chosen().isEmpty() ? options.getTasksList() : nodes.tasks(),
+            options.getDownstream(),
+            options.getDoneList());
   }
 
   /** A repeated request must get the plan that it got before its own run existed. */
@@ -231,14 +240,7 @@ final class Retries {
     if (request.getUnfinished() && options.getTasksCount() > 0) {
       throw rejected("tasks", "retry either these tasks or all failed tasks, not both");
     }
-    for (String task : options.getTasksList()) {
-      if (ChildTasks.find(before, task).isPresent()) {
-        throw rejected(
-            "tasks",
-            task
-                + " is a child task; name its dbt task, or use --failed to run the unfinished nodes");
-      }
-    }
+    checkNodes();
     if (options.getDownstream() && options.getTasksCount() == 0) {
       throw rejected("downstream", "name the tasks whose downstream tasks should run");
     }
@@ -247,6 +249,21 @@ final class Retries {
           "done", "it applies only to a retry of the failed tasks, or to the tasks that are named");
     }
     checkVersion(run);
+  }
+
+  private void checkNodes() {
+    if (nodes.chosen().isEmpty()) {
+      return;
+    }
+    if (nodes.chosen().size() < options.getTasksCount()
+        || nodes.tasks().size() > 1
+        || options.getDoneCount() > 0) {
+      throw rejected("tasks", "name either nodes of one dbt task, or whole tasks");
+    }
+    if (!reusesResults() || !nodes.isPossible(runs.replica().levels().latest())) {
+      throw rejected(
+          "tasks", "this run cannot repeat single nodes; name their dbt task, or use --failed");
+    }
   }
 
   private void checkVersion(String run) {

@@ -34,6 +34,7 @@ import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.job.TaskGraphs;
+import dev.signalbox.server.store.output.OutputSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -41,10 +42,11 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /** Reads runs in parts. All calls may read a disk. */
-public record RunDetailService(RunFinder runs, RunService service) {
+public record RunDetailService(RunFinder runs, RunService service, OutputSource output) {
   private static final int SUMMARY_TASKS_MAX = 5;
   private static final int SUMMARY_ATTEMPTS_MAX = 10;
   private static final int SUMMARY_NEEDS_MAX = 100;
+  private static final int SUMMARY_CHILDREN_MAX = 10;
   private static final int PAGE_DEFAULT = 100;
 
   public void register(OperationTable table) {
@@ -84,6 +86,9 @@ public record RunDetailService(RunFinder runs, RunService service) {
       String state = found.child().state().name();
       summary.putTaskCounts(state, summary.getTaskCountsOrDefault(state, 0) + 1);
     }
+    ChildMessages.matching(run, each -> each.child().state() == TaskState.FAILED)
+        .limit(SUMMARY_CHILDREN_MAX)
+        .forEach(summary::addFailedChildren);
     TaskOutcomes.results(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addResults(brief(run, i)));
     IntStream.range(0, run.tasks().size())
         .filter(task -> Approvals.isOpen(run, task))
@@ -136,6 +141,8 @@ public record RunDetailService(RunFinder runs, RunService service) {
     if (!request.getName().isEmpty() && page.getTasksCount() > 0) {
       String parent = page.getTasks(0).getChildOf();
       page.setDefinition(definition(run, parent.isEmpty() ? request.getName() : parent));
+      ChildTasks.find(run, request.getName())
+          .ifPresent(found -> page.setNode(new ChildDetails(output, run, found).message()));
     }
     return page.build();
   }

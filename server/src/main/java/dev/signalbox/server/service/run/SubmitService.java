@@ -183,12 +183,17 @@ public final class SubmitService {
         || request.getTasksCount() > 0
         || !request.getFromRun().isEmpty()
         || request.getDocument().getText().contains("datasource")
+        || request.getDocument().getText().contains("dbt")
         || request.getSpec().getTasksList().stream()
             .map(task -> task.getSql().getDatasource())
             .anyMatch(source -> !source.isEmpty() && !rules.dataSources().isKnown(source));
   }
 
   private Submission submission(Caller caller, RunRequest request) {
+    return new DbtStates(runs, caller).addTo(requested(caller, request));
+  }
+
+  private Submission requested(Caller caller, RunRequest request) {
     if (!request.getRetry().isEmpty()) {
       Retries retry = new Retries(request, reads, caller, Role.RUNNER);
       return authorized(caller, retry.submission(rules), retry.queue());

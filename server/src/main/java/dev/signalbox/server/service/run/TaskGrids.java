@@ -6,10 +6,14 @@ import dev.signalbox.api.v1.TaskGrid;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskRenames;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.TaskOutcomes;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -113,16 +117,42 @@ final class TaskGrids {
     for (int task = 0; task < run.tasks().size(); task++) {
       String loop = groups.outermostLoop(run.taskSpec(task));
       String row = currentName.apply(loop.isEmpty() ? run.taskSpec(task).name() : loop);
-      rows.putIfAbsent(row, rows.size());
-      int position = rows.getOrDefault(row, 0);
-      if (position >= firstRow && position < firstRow + ROWS_MAX) {
+      if (addRow(row)) {
         tasksByRow.computeIfAbsent(row, _ -> new ArrayList<>()).add(task);
       }
     }
     BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
     Map<String, TaskGrid.Cell> column = new HashMap<>();
     tasksByRow.forEach((row, tasks) -> column.put(row, cell(run, row, tasks, upstreamFailed)));
+    addModels(run, groups, column);
     columns.add(column);
+  }
+
+  /** Returns whether the row is on this page. */
+  private boolean addRow(String row) {
+    int position = rows.computeIfAbsent(row, _ -> rows.size());
+    return position >= firstRow && position < firstRow + ROWS_MAX;
+  }
+
+  /** A model's cell describes the model, or else a test of it that has failed. */
+  private void addModels(Run run, TaskGroups groups, Map<String, TaskGrid.Cell> column) {
+    for (ChildTasks.Found found : ChildTasks.all(run)) {
+      TaskSpec task = run.taskSpec(found.task());
+      ChildTask child = found.child();
+      String row = currentName.apply(task.name()) + "." + child.subject().orElse(child.name());
+      if (groups.outermostLoop(task).isEmpty() && addRow(row)) {
+        TaskGrid.Cell cell =
+            TaskGrid.Cell.newBuilder()
+                .setState(child.state().name())
+                .setUpstreamFailed(child.state() == TaskState.SKIPPED)
+                .setDurationMs(child.durationMs())
+                .setTask(found.name().equals(row) ? "" : found.name())
+                .build();
+        boolean decides = child.state() == TaskState.FAILED || child.subject().isEmpty();
+        column.merge(
+            row, cell, (known, own) -> decides && !known.getState().equals("FAILED") ? own : known);
+      }
+    }
   }
 
   private TaskGrid.Cell cell(Run run, String row, List<Integer> tasks, BitSet upstreamFailed) {

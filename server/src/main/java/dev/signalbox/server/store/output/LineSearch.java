@@ -3,6 +3,7 @@ package dev.signalbox.server.store.output;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.signalbox.api.v1.ReadLogRequest;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.text.Quoting;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ public final class LineSearch {
 
   private final byte[] prefix;
   private final boolean ignoreCase;
+  private final boolean withoutReports;
   private final @Nullable Pattern expression;
 
   /**
@@ -38,6 +40,7 @@ public final class LineSearch {
     }
     prefix = request.getLinePrefixBytes().toByteArray();
     ignoreCase = request.getIgnoreCase();
+    withoutReports = request.getWithoutReports();
     literal = fold(Slice.of(search.getBytes(StandardCharsets.UTF_8)));
     if (request.getRegex() && search.chars().anyMatch(c -> OPERATORS.indexOf(c) >= 0)) {
       expression = compile(search, ignoreCase);
@@ -102,7 +105,8 @@ public final class LineSearch {
     return line.length() >= prefix.length
         && Arrays.equals(
             line.bytes(), line.from(), line.from() + prefix.length, prefix, 0, prefix.length)
-        && contains(line);
+        && contains(line)
+        && !(withoutReports && ChildTask.isInternal(line.text(StandardCharsets.UTF_8)));
   }
 
   private boolean contains(Slice stored) {

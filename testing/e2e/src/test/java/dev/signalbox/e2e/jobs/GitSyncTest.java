@@ -119,6 +119,90 @@ class GitSyncTest {
     assertThat(cli(1, "job", "sync", git.bare.toString())).contains("on the server's disk");
   }
 
+  @Test
+  void filesThatTheCheckoutLacksAreRefused() throws Exception {
+    git.push(
+        """
+        printf 'version https://git-lfs.github.com/spec/v1\\n' >large.bin
+        mkdir vendor; git update-index --add --cacheinfo 160000,$(git rev-parse HEAD),vendor
+        """);
+    sync(0);
+    assertRejected(
+        "{assets: {root: .., paths: [large.bin], archive: true}, script: echo}", "Git LFS");
+    assertRejected(
+        "{assets: {root: .., paths: [.], exclude: [large.bin]}, script: echo}", "submodule");
+    git.push(
+        "mkdir jobs/team; git update-index --add --cacheinfo 160000,$(git rev-parse HEAD),jobs/team");
+    assertRejected("script: echo", "jobs/team is a submodule");
+    assertThat(job("a").getBehind()).isTrue();
+    git.push("rmdir jobs/team; mkdir team; mv jobs/b.yaml team; ln -s ../team jobs/team");
+assertRejected("script: echo", "links to a directory with jobs");
+git.push("mv team/b.yaml team/b.txt");
+    sync(0);
+    assertThat(job("a").getBehind()).isFalse();
+  }
+
+  @Test
+  void aRolledBackJobLeavesWithItsFileAndAnEditedOneIsNamed() throws Exception {
+    sync(0);
+    git.push("echo 'script: echo changed' >jobs/a.yaml");
+    sync(0);
+    cli(0, "job", "rollback", "a");
+    apply("b", "script: echo fix");
+    assertThat(job("a").getVersionsList())
+        .hasSize(3)
+        .allMatch(
+            each -> each.getCommitAuthor().equals("t") && each.getCommitSubject().equals("change"));
+
+    git.push("mv jobs/a.yaml jobs/c.yaml; rm jobs/b.yaml");
+    assertThat(sync(0))
+        .containsPattern("deleted +" + full("a") + "\n")
+        .contains(full("b") + " has left the repository");
+  }
+
+  @Test
+  void httpsDeploysTheCommittedBytesOnAnyConfigurationAndAfterAKill() throws Exception {
+    sync(0);
+    String url = git.startHttps();
+    Path attributes = Files.writeString(git.work.resolveSibling("attributes"), "* ident\n");
+    Path config =
+        Files.writeString(
+            git.work.resolveSibling("gitconfig"),
+            """
+        [http]
+        sslCAInfo = %s
+        [core]
+        autocrlf = true
+        symlinks = false
+        attributesFile = %s
+        [filter "lfs"]
+        smudge = false
+        required = true
+        """
+                .formatted(git.certificate(), attributes));
+    apply(
+        SYNC,
+        job(SYNC).getDocument().getText().replace(git.url(), url)
+            + "      GIT_DEFAULT_HASH: sha256\n      GIT_CONFIG_SYSTEM: "
+            + config);
+    git.push(
+        "cd jobs; echo '* filter=lfs' >.gitattributes; echo '$Id$' >.gitignore; ln -s .gitignore link; echo '{assets: {paths: [link]}, script: echo}' >a.yaml; cd ..");
+
+    // The task keeps its URL among its arguments, and so do the git processes that it starts.
+    git.beforeFetch(
+        () ->
+            ProcessHandle.allProcesses()
+                .filter(each -> each.info().commandLine().orElse("").contains(url))
+                .forEach(ProcessHandle::destroyForcibly));
+    assertThat(runSync().getState()).isEqualTo("FAILED");
+    assertThat(job("a").getVersion()).isEqualTo(1);
+
+    git.beforeFetch(() -> {});
+    Run run = runSync();
+    assertThat(run.getState()).as(run.getMessage()).isEqualTo("SUCCEEDED");
+    assertThat(job("a").getDocument().getAssetsOrThrow("link").toStringUtf8()).isEqualTo("$Id$\n");
+  }
+
   private void assertRejected(String document, String why) throws Exception {
     String commit = git.push("echo '" + document + "' >jobs/c.yaml");
     Run run = runSync();

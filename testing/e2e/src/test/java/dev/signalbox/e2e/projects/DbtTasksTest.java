@@ -162,6 +162,7 @@ class DbtTasksTest {
     Run failed = project.awaitEnd("shop");
     assertThat(executed(failed)).hasSize(8).containsEntry("after", "SKIPPED");
     assertAgreesWithDbt(failed);
+    ManifestEdges.assertEqual(project, "shop", "m", temp.resolve("target/manifest.json"));
     assertThat(failed.getMessage()).contains("SB-EXEC-042", "and 1 more failed");
     assertThat(task(failed, "m.warns").getMessage()).startsWith("warning: ");
     String log = project.cli().succeeds("logs", "shop", "m.broken");
@@ -171,6 +172,9 @@ class DbtTasksTest {
     assertThat(log.lines()).allMatch(line -> line.startsWith("[broken] "));
 
     assertThat(executed(retry())).containsOnlyKeys("broken", "after", "positive");
+fixAndContinue(); }
+
+private void fixAndContinue() throws Exception {
 
     project.write("dbt/models/orders/broken.sql", "select id from {{ ref('orders') }}");
     project.write("dbt/macros/price.sql", "{% macro price() %} 1 {% endmacro %}");
@@ -205,6 +209,9 @@ class DbtTasksTest {
     assertThat(project.cli().succeeds("lineage", "shop"))
         .contains("warehouse.raw.rates_v2")
         .doesNotContain("inlined", "positive", "unused");
+    assertThat(project.cli().succeeds("lineage", "warehouse.after", "--tables", "--upstream"))
+        .containsSubsequence("warehouse.broken", "warehouse.orders", "warehouse.raw")
+        .doesNotContain("rates");
   }
 
   /** The states of the dataset's checks, the newest first. */

@@ -20,9 +20,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /** A project's directory, whose job runs on a server. */
-record Project(Path directory, TestServer server) {
+public record Project(Path directory, TestServer server) {
   /** The environment with dbt and uv; its {@code wheels} stand in for a package index. */
-  static Path dbtEnvironment() throws Exception {
+  public static Path dbtEnvironment() throws Exception {
     Path environment = Launcher.root().resolve("testing/e2e/target/dbt");
     Process make =
         new ProcessBuilder(

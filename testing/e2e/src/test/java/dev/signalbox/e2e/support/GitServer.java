@@ -3,12 +3,20 @@ package dev.signalbox.e2e.support;
 import com.sun.net.httpserver.BasicAuthenticator;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** A bare repository with the branch main, which real git serves over loopback HTTP to a token. */
 public final class GitServer implements AutoCloseable {
@@ -17,13 +25,53 @@ public final class GitServer implements AutoCloseable {
   public final Path work;
   public final Path bare;
   private final HttpServer http;
+  private final List<HttpServer> servers = new ArrayList<>();
+  private volatile Runnable beforeFetch = () -> {};
 
   public GitServer(Path directory) throws Exception {
     work = Files.createDirectories(directory.resolve("work"));
     bare = directory.resolve("shop.git");
     shell("git init -q -b main . && git init -q --bare -b main ../shop.git");
     http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    http.createContext("/shop.git", this::serve)
+    start(http);
+  }
+
+  /** Also serves it over HTTPS, with {@link #certificate}. Returns that URL. */
+  public String startHttps() throws Exception {
+    String keytool =
+        "'"
+            + System.getProperty("java.home")
+            + "/bin/keytool' -keystore ../keys.p12 -storepass password ";
+    shell(
+        keytool
+            + "-genkeypair -keyalg EC -dname CN=git -ext san=ip:127.0.0.1; "
+            + keytool
+            + "-exportcert -rfc >../ca.pem");
+    char[] password = "password".toCharArray();
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(KeyStore.getInstance(work.resolveSibling("keys.p12").toFile(), password), password);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    HttpsServer https =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    https.setHttpsConfigurator(new HttpsConfigurator(tls));
+    start(https);
+    return "https://127.0.0.1:" + https.getAddress().getPort() + "/shop.git";
+  }
+
+  public Path certificate() {
+    return work.resolveSibling("ca.pem");
+  }
+
+  /** The action runs while a client waits for the objects of a commit. */
+  public void beforeFetch(Runnable action) {
+    beforeFetch = action;
+  }
+
+  private void start(HttpServer server) {
+    servers.add(server);
+    server
+        .createContext("/shop.git", this::serve)
         .setAuthenticator(
             new BasicAuthenticator("git") {
               @Override
@@ -31,7 +79,7 @@ public final class GitServer implements AutoCloseable {
                 return password.equals(TOKEN);
               }
             });
-    http.start();
+    server.start();
   }
 
   public String url() {
@@ -47,7 +95,8 @@ public final class GitServer implements AutoCloseable {
 
   private String shell(String script) throws Exception {
     return Shell.run(
-            "set -e; export GIT_CONFIG_GLOBAL=/dev/null HOME=\"$0\"; cd \"$0\"; " + script,
+            "set -e; export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1 HOME=\"$0\"; cd \"$0\"; "
+                + script,
             work.toString())
         .orThrow()
         .strip();
@@ -66,7 +115,11 @@ public final class GitServer implements AutoCloseable {
       builder.environment().put("GIT_PROTOCOL", "version=2");
       Process git = builder.start();
       try (OutputStream input = git.getOutputStream()) {
-        exchange.getRequestBody().transferTo(input);
+        byte[] request = exchange.getRequestBody().readAllBytes();
+        if (new String(request, StandardCharsets.UTF_8).contains("command=fetch")) {
+          beforeFetch.run();
+        }
+        input.write(request);
       }
       exchange
           .getResponseHeaders()
@@ -80,6 +133,6 @@ public final class GitServer implements AutoCloseable {
 
   @Override
   public void close() {
-    http.stop(0);
+    servers.forEach(server -> server.stop(0));
   }
 }

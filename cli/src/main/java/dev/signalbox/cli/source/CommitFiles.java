@@ -1,0 +1,108 @@
+package dev.signalbox.cli.source;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a fresh checkout holds. Compiling its Python jobs may add other files, such as caches. */
+public final class CommitFiles {
+  private static final int HEAD_BYTES = 64;
+
+  private final Path top;
+  private final Set<Path> paths;
+  private final Set<Path> submodules;
+
+  private CommitFiles(Path top, Set<Path> paths) {
+    this.top = top;
+    this.paths = paths;
+    // Git creates an empty directory only for a submodule.
+    submodules =
+        paths.stream()
+            .filter(
+                path ->
+                    Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                        && !path.endsWith(GitIgnore.GIT))
+            .collect(Collectors.toCollection(HashSet::new));
+    paths.forEach(path -> submodules.remove(path.getParent()));
+  }
+
+  public static CommitFiles in(Path checkout) throws IOException {
+    Path top = checkout.toRealPath();
+    try (Stream<Path> all = Files.walk(top)) {
+      return new CommitFiles(top, all.collect(Collectors.toSet()));
+    }
+  }
+
+  /** Whether the file was created in the checkout, and is not a part of the commit. */
+  boolean isAdded(Path path) throws IOException {
+    return Files.exists(path)
+        && path.toRealPath().startsWith(top)
+        && !paths.contains(path.toRealPath());
+  }
+
+  /** Refuses a directory of job files that in which a submodule or a link would hide jobs. */
+  void checkSearch(Path directory) throws IOException {
+    for (Path submodule : submodules) {
+      if (isSearched(directory, submodule)) {
+        throw new IOException(
+            top.relativize(submodule)
+                + " is a submodule, which a sync does not fetch, and may have jobs; set --path to a directory without it");
+      }
+    }
+    for (Path path : paths) {
+      if (isSearched(directory, path) && Files.isSymbolicLink(path) && Files.isDirectory(path)) {
+        checkLink(directory, path);
+      }
+    }
+  }
+
+  private static boolean isSearched(Path directory, Path path) {
+    return path.startsWith(directory) && !("/" + directory.relativize(path)).contains("/.");
+  }
+
+  /** A search follows no link to a directory, which is right for one with data. */
+  private void checkLink(Path directory, Path link) throws IOException {
+    Path target = link.toRealPath();
+    for (Path file : paths) {
+      if (isSearched(target, file) && !isSearched(directory, file) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        String name = String.valueOf(file.getFileName());
+        if (name.endsWith(".py") ? PythonJobs.definesJobs(file) : (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB)) {
+          throw new IOException(top.relativize(link) + " links to a directory with jobs, which a sync does not follow; move them below --path");
+        }
+      }
+    }
+  }
+
+  /** Refuses a path in the checkout at which a developer sees something else. */
+  void check(Path path) throws IOException {
+    Path real = Files.exists(path) ? path.toRealPath() : path.normalize();
+    String head = "";
+    if (paths.contains(real) && Files.isRegularFile(real)) {
+      try (InputStream in = Files.newInputStream(real)) {
+        head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
+      }
+    }
+    if (submodules.stream().anyMatch(real::startsWith)) {
+      throw missing(real, "in a submodule, which a sync does not fetch");
+    } else if (head.startsWith("version https://git-lfs.github.com/spec/")) {
+      throw missing(real, "in Git LFS, which a sync does not fetch");
+    } else if (head.startsWith("\0GITCRYPT")) {
+      throw missing(real, "encrypted by git-crypt");
+    }
+  }
+
+  private IOException missing(Path path, String why) {
+    return new IOException(
+        top.relativize(path)
+            + " is "
+            + why
+            + "; commit its content, or exclude it from the assets");
+  }
+}

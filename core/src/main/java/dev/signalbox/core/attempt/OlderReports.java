@@ -1,0 +1,26 @@
+package dev.signalbox.core.attempt;
+
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.Command;
+import java.util.List;
+
+/** Adapts a worker's reports to a cluster that has not finished its upgrade. */
+public final class OlderReports {
+  private OlderReports() {}
+
+  /** The report without the optional details that the level cannot store. */
+  public static Command at(FeatureLevel level, Command report) {
+    return switch (report) {
+      case AttemptCommand.ReportEnded end when !level.has(Feature.CHECKS) -> {
+        var plain = end.with(end.outcome(), end.datasets().with(List.of()));
+        yield level.has(Feature.QUOTAS) ? plain : plain.withoutOutputBytes();
+      }
+      case AttemptCommand.ReportChildren(var key, var children)
+          when !level.has(Feature.DBT_GRAPH) ->
+          new AttemptCommand.ReportChildren(
+              key, children.stream().map(child -> child.with(List.of(), List.of())).toList());
+      default -> report;
+    };
+  }
+}

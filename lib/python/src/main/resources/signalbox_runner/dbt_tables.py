@@ -1,0 +1,102 @@
+"""Lists what a dbt invocation has done to tables. The worker makes datasets of them."""
+
+from __future__ import annotations
+
+import collections
+import itertools
+import json
+import textwrap
+from collections.abc import Iterable
+from typing import Any
+
+from . import one_line
+from .dbt_nodes import NAME_CHARS_MAX, Nodes
+
+_TABLES_PER_LINE = 10
+_COLUMNS_PER_LINE = 20
+_MESSAGE_CHARS_MAX = 200
+_DESCRIPTION_CHARS_MAX = 450
+
+
+class Tables:
+    def __init__(self, manifest: Any, graph: Nodes) -> None:
+        self._graph = graph
+        self._nodes = {**manifest.sources, **manifest.nodes}
+        self._own = {
+            key
+            for key, node in manifest.nodes.items()
+            if node.resource_type in ("model", "seed", "snapshot") and not node.is_ephemeral
+        }
+        self._all = self._own.union(manifest.sources)
+        # A SQL task names a database only if it is not that of its connection.
+        databases = sorted(str(self._nodes[key].database) for key in self._own or self._all)
+        self._usual = dict(collections.Counter(databases).most_common(1))
+
+    def name(self, key: str) -> str:
+        """Empty for a node that is not a table or a view."""
+        if key not in self._all:
+            return ""
+        node = self._nodes[key]
+        database = None if node.database in self._usual else node.database
+        return ".".join(filter(None, (database, node.schema, node.identifier)))
+
+    def print_use(self, succeeded: set[str], sources: Iterable[str]) -> None:
+        """Lists the tables that these nodes have built and read."""
+        nodes = self._nodes
+        used, pending = set(succeeded), list(succeeded & nodes.keys())
+        while pending:
+            parents = (nodes.keys() & nodes[pending.pop()].depends_on_nodes) - used
+            used |= parents
+            pending += parents - self._all
+        built, read = succeeded & self._own, (used & self._all).union(sources) - succeeded
+        for verb, keys in (("read", read), ("built", built)):
+            names = sorted(map(self.name, keys))
+            for at in range(0, len(names), _TABLES_PER_LINE):
+                _print(verb, *names[at : at + _TABLES_PER_LINE])
+        print(f"[dbt.tables] total: {len(read)} read, {len(built)} built")
+
+    def print_test(self, key: str, status: str, message: object) -> None:
+        """Lists a test's result for its own table, or else for each table that it reads."""
+        test = self._nodes.get(key)
+        if test and test.resource_type == "test" and status != "skipped":
+            attached = getattr(test, "attached_node", None)
+            text = "" if status == "pass" else one_line(message or "")[:_MESSAGE_CHARS_MAX]
+            for table in sorted(self._all & ({attached} if attached else {*test.depends_on_nodes})):
+                _print("test", self.name(table), test.name[:NAME_CHARS_MAX], status, text)
+
+    def print_freshness(self, key: str, result: Any, message: str) -> None:
+        _print(
+            "test", self.name(key), "freshness", str(result.status), message[:_MESSAGE_CHARS_MAX]
+        )
+        loaded = getattr(result, "max_loaded_at", None)
+        if loaded and loaded.year >= 1970:
+            _print("loaded", self.name(key), str(round(loaded.timestamp() * 1000)))
+
+    def print_build(self, key: str, result: Any, rows: int | None) -> None:
+        """`rows` are those of the whole table, if they were counted."""
+        if key in self._own:
+            written = result.adapter_response.get("rows_affected")
+            written = written if isinstance(written, int) else -1
+            if rows is None:
+                rows = written if self._nodes[key].config.materialized in ("table", "seed") else -1
+            took = round(result.execution_time * 1000)
+            _print("rows", self.name(key), str(written), str(rows), str(took))
+
+    def print_details(self, key: str) -> None:
+        """Lists the inputs, the description and the documented columns of a built table."""
+        if key not in self._own:
+            return
+        node, name = self._nodes[key], self.name(key)
+        inputs = list(filter(None, map(self.name, self._graph.parents(key))))
+        for at in range(0, len(inputs), _TABLES_PER_LINE):
+            _print("inputs", name, *inputs[at : at + _TABLES_PER_LINE])
+        if node.description:
+            text = " ".join(node.description.split())
+            _print("about", name, textwrap.shorten(text, _DESCRIPTION_CHARS_MAX))
+        columns = [(each.name, each.data_type or "") for each in node.columns.values()]
+        for at in range(0, len(columns), _COLUMNS_PER_LINE):
+            _print("columns", name, *itertools.chain(*columns[at : at + _COLUMNS_PER_LINE]))
+
+
+def _print(verb: str, *items: str) -> None:
+    print(f"[dbt.tables] {verb} {json.dumps(items)}")

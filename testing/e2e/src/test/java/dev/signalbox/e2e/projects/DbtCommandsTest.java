@@ -1,0 +1,183 @@
+package dev.signalbox.e2e.projects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Task;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.TestServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Single nodes, windows, state, freshness and operations with a real dbt. */
+@Tag("slow")
+@Tag("dbt")
+@Timeout(900)
+class DbtCommandsTest {
+  @TempDir Path temp;
+  private Project project;
+
+  @BeforeEach
+  void createProject() throws Exception {
+    project = new Project(temp.resolve("project"), TestServer.embedded(temp.resolve("data")));
+    project.write(
+        "dbt/dbt_project.yml", "name: shop\nprofile: shop\nmodels: {+materialized: table}\n");
+    project.write(
+        "dbt/models/a.sql",
+        "{{ config(event_time='ts') }} select * from {{ source('main', 'raw') }}");
+    project.write("dbt/models/b.sql", "select * from {{ ref('a') }}");
+    project.write("dbt/models/c.sql", "select * from {{ ref('b') }}");
+    project.write(
+        "dbt/models/all.yml",
+        """
+        sources: [{name: main, tables: [{name: raw, loaded_at_field: ts, freshness: {warn_after: {count: 1, period: day}}}]}]
+        models: [{name: b, columns: [{name: n, data_tests: [not_null]}]}]
+        """);
+    project.cli().succeeds("datasource", "set", "w", "duckdb:" + temp.resolve("w.duckdb"));
+    sql(
+        "create table raw as select range::timestamptz as ts, 1 as n from range(timestamp '2025-01-01 12:00', timestamp '2025-01-04', interval 1 day)");
+  }
+
+  @AfterEach
+  void stop() {
+    project.server().close();
+  }
+
+  @Test
+  void oneModelRunsAgainWithOrWithoutWhatFollowsIt() throws Exception {
+    apply("shop", "", "", "");
+    for (String command : List.of("run shop", "logs shop", "logs shop m --tail 999")) {
+      assertThat(project.cli().succeeds(command.split(" ", -1)))
+          .contains("OK created")
+          .doesNotContain("] :: ", "[dbt.");
+    }
+
+    project.cli().succeeds("retry", "shop", "--task", "m.b");
+    assertThat(executed("shop")).containsExactly("m.b", "m.not_null_b_n");
+    assertThat(Project.task(project.latest("shop"), "m.c").getMessage()).contains("out of date");
+    project.cli().succeeds("retry", "shop", "--task", "m.b", "--downstream");
+    assertThat(executed("shop")).containsExactly("m.b", "m.not_null_b_n", "m.c");
+
+    assertThat(Stream.of("w.a", "w.b", "w.c").map(name -> project.dataset(name).getUpdatesCount()))
+        .containsExactly(1, 3, 2);
+    assertThat(project.dataset("w.b").getObservationsList())
+        .hasSize(3)
+        .allMatch(each -> each.getRows() == 3 && each.hasDurationMs());
+  }
+
+  @Test
+  void aChangedModelIsBuiltOnTheTablesOfProduction() throws Exception {
+    apply("prod", "", "artifacts: dbt/target/manifest.json", "");
+    project.write("dbt/models/c.sql", "select n + 1 as n from {{ ref('b') }}");
+    apply("ci", "schema: ci, state: prod, defer: true, select: 'state:modified+'", "", "");
+    assertThat(project.cli().fails("run", "ci")).contains("prod needs a successful run");
+
+    project.cli().succeeds("run", "prod");
+    project.cli().succeeds("run", "ci");
+
+    assertThat(executed("ci")).containsExactly("m.c");
+    assertThat(sql("select sum(n) from ci.c")).endsWith("\n6\n");
+  }
+
+  @Test
+  void anEarlierWindowBuildsItsOwnBatchOnceTheFileIsFree() throws Exception {
+    project.write(
+        "dbt/models/b.sql",
+        "{{ config(materialized='incremental', incremental_strategy='microbatch', event_time='ts', batch_size='day', begin='2025-01-01') }} select * from {{ ref('a') }}");
+    apply("shop", "args: [--exclude-resource-type, test]", "", "schedule: '0 3 1 1 *'\nwindow: 1d");
+    Process holder =
+        new ProcessBuilder(
+                Project.dbtEnvironment() + "/bin/python",
+                "-uc",
+                "import duckdb, sys; held = duckdb.connect(sys.argv[1]); print(); sys.stdin.read()",
+                temp + "/w.duckdb")
+            .start();
+    try (var _ = holder.getOutputStream()) {
+      assertThat(holder.getInputStream().read()).isPositive();
+      project.cli().succeeds("submit", "shop", "-p", "tick=2025-01-03T03:00:00Z");
+      Await.until(
+          "dbt waits",
+          Duration.ofMinutes(4),
+          () ->
+              project.latest("shop").hasEndTime()
+                  || project
+                      .cli()
+                      .succeeds("logs", "shop")
+                      .contains("Waiting for the DuckDB file"));
+    }
+
+    assertThat(project.awaitEnd("shop").getState())
+        .as(project.cli().succeeds("logs", "shop"))
+        .isEqualTo("SUCCEEDED");
+    assertThat(executed("shop")).containsExactly("m.a", "m.b", "m.c");
+    assertThat(sql("select day(ts) as d from b")).isEqualTo("d\n2\n");
+  }
+
+  @Test
+  void aFullRefreshByTheEnvironmentBuildsMoreThanTheWindow() throws Exception {
+    project.write("dbt/models/b.sql", "{{ config(materialized='incremental', incremental_strategy='microbatch', event_time='ts', batch_size='year', begin='2025-01-01') }} select * from {{ ref('a') }}");
+    apply("shop", "event-time: window", "", "schedule: '0 3 1 1 *'\nwindow: 1d\nenv: {DBT_FULL_REFRESH: 1}");
+    project.cli().succeeds("run", "shop", "-p", "tick=2026-01-03T03:00:00Z");
+    assertThat(sql("select count(*) from b")).endsWith("\n3\n");
+  }
+
+  @Test
+  void aRetryNoticesTheFilesAndVariablesThatModelsRead() throws Exception {
+    project.write("dbt/models/filed.sql", "select n from read_csv('n.csv')");
+    project.write("dbt/models/coded.py", "import os\ndef model(dbt, session):\n  return session.sql('select ' + os.environ['N'] + ' as n')");
+    project.write("dbt/tests/two.sql", "select 1 where {{ env_var('N') }} < 2");
+    for (int n = 1; n <= 2; n++) {
+      project.write("dbt/n.csv", "n\n" + n);
+      apply("shop", "", "", "env: {N: " + n + "}");
+      var _ = project.cli().run((n == 1 ? "run shop" : "retry shop --failed --latest").split(" ", -1));
+    }
+    assertThat(executed("shop")).containsExactlyInAnyOrder("m.filed", "m.coded", "m.two");
+  }
+
+  @Test
+  void aSourceIsAsFreshAsItsNewestRow() throws Exception {
+    project.write(
+        "dbt/macros/add.sql",
+        "{% macro add(n) %}{% do run_query('insert into raw values (now(), ' ~ n ~ ')') %}{% endmacro %}");
+    apply("fresh", "command: source freshness", "", "freshness: {w.raw: 1d}");
+    apply("add", "command: run-operation, macro: add", "params: {n: 7, other: 1}", "");
+
+    project.cli().succeeds("run", "fresh");
+    Await.until("the source is stale", () -> project.dataset("w.raw").getState().equals("STALE"));
+    project.cli().succeeds("run", "add");
+    project.cli().succeeds("run", "fresh");
+
+    assertThat(project.dataset("w.raw").getState()).isEqualTo("FRESH");
+    assertThat(sql("select max(n) from raw")).endsWith("\n7\n");
+  }
+
+  private void apply(String name, String dbtKeys, String taskKeys, String jobKeys)
+      throws Exception {
+    project.write(
+        name + ".yaml",
+        "assets: {paths: [dbt/]}\ntasks: {m: {dbt: {project: dbt, %s}, datasource: w, env: {PATH: '%s/bin:/usr/bin'}, %s}}\n%s"
+            .formatted(dbtKeys, Project.dbtEnvironment(), taskKeys, jobKeys));
+    project.cli().succeeds("job", "apply", name + ".yaml");
+  }
+
+  private List<String> executed(String job) {
+    return project.latest(job).getTasksList().stream()
+        .filter(task -> task.getChildOf().equals("m") && !task.getBypassed())
+        .map(Task::getName)
+        .toList();
+  }
+
+  private String sql(String text) throws Exception {
+    return project
+        .cli()
+        .succeeds("sql", "--datasource", "w", "-o", "csv", "-e", text)
+        .replace("\r", "");
+  }
+}
