@@ -1,4 +1,4 @@
-"""copies.py ADDRESS DATA_DIR: a million rows into a new table, with Signalbox and without.
+"""copies.py ADDRESS DATA_DIR time|memory: a million rows into a new table, with Signalbox and without.
 
 It starts the installed PostgreSQL and MariaDB. The peer is one database's export to a file, and
 then the other's import. Each line of output has a name, and the best times of both in ms.
@@ -162,13 +162,14 @@ class Bench:
     def memory(self, data_dir: str) -> None:
         """The peak of the SQL process after ten times the rows, and before."""
         peaks = []
-        for rows in (ROWS, 10 * ROWS):
-            self.psql("drop table source, target", f"create table source as {SELECT.format(rows)}")
-            duckdb = f"duckdb:{self.home}/{rows}.duckdb"
+        # The first round compiles the code, which takes memory too.
+        for rows in (ROWS, ROWS, 10 * ROWS):
+            self.psql("drop table if exists source, target", f"create table source as {SELECT.format(rows)}")
+            duckdb = f"duckdb:{self.home}/{len(peaks)}.duckdb"
             self.copy({"datasource": self.url, "sql": "table source"}, duckdb, rows)
             self.copy({"datasource": duckdb, "sql": "from target"}, self.url, rows)
             peaks.append(peak_mb(data_dir))
-        print("copy_ten_million_rows_memory", *reversed(peaks), flush=True)
+        print("copy_ten_million_rows_memory", peaks[2], peaks[1], flush=True)
 
 
 def peak_mb(data_dir: str) -> float:
@@ -186,19 +187,20 @@ def peak_mb(data_dir: str) -> float:
     return peak / 1000
 
 
-def main(address: str, data_dir: str) -> None:
+def main(address: str, data_dir: str, part: str) -> None:
     with tempfile.TemporaryDirectory() as name:
         home = Path(name)
         home.chmod(0o755)
         with importlib.import_module("signalbox").Client(address) as client, postgres(home) as url:
             bench = Bench(client, home, url)
             bench.psql(f"create table source as {SELECT.format(ROWS)}", "vacuum source")
+            if part == "memory":
+                return bench.memory(data_dir)
             bench.postgres_to_duckdb()
             bench.duckdb_to_postgres()
             with mariadb(home) as (source, own_client):
                 bench.mariadb_to_postgres(source, own_client)
             bench.csv_to_postgres()
-            bench.memory(data_dir)
 
 
 if __name__ == "__main__":

@@ -62,7 +62,7 @@ def test_tables_pass_between_libraries_and_sql(project):
             return pd.DataFrame({
                 "shop": pd.Categorical([shop]), "n": pd.array([2**60 + 1], "Int64"),
                 "at": pd.to_datetime(["2026-01-31 10:00"]).tz_localize("Asia/Kolkata"),
-                "day": [date(2026, 1, 31)], "price": [Decimal("0.10")]})
+                "low": [-2**63], "day": [date(2026, 1, 31)], "price": [Decimal("0.10")]})
         @task
         def extract(shop: str) -> pd.DataFrame:
             return original(shop)

@@ -28,7 +28,7 @@ const DRAWN_NODES_MAX = 1200;
 const TEXT_ZOOM_MIN = 0.3;
 
 /** Fits the second line of a dbt node. */
-const MODEL_WIDTH_MIN = 184;
+const MODEL_WIDTH_MIN = 196;
 
 /** @param {string} label */
 const widthOf = (label, widthMin = 128) => Math.max(widthMin, 46 + Math.ceil(label.length * CHAR_WIDTH));
@@ -111,7 +111,8 @@ function notableOf(nodes, group) {
   const among = candidates.length ? candidates : nodes;
   /** @param {string} state */
   const find = (state) =>
-    among.find(({ task, size }) => task.state === state && (task.attempts || task.childOf || size > 1));
+    among.find(({ task }) => task.state === state && task.childOf) ??
+    among.find(({ task, size }) => task.state === state && (task.attempts || size > 1));
   return nodes.indexOf(find('FAILED') ?? find('RUNNING') ?? among[0]);
 }
 
@@ -244,7 +245,8 @@ export function Graph({ tasks, taskHref }) {
   const actions = expanded.length
     ? html`<${Button} onClick=${() => setParams({ expand: null })}>Collapse groups<//>`
     : closed.length > 0 && html`<${Button} onClick=${() => setParams({ expand: closed })}>Expand groups<//>`;
-  const finder = tasks.some(({ childOf }) => childOf) && html`<${Filter} name="model" label="Find a model" />`;
+  const finder =
+    tasks.some(({ childOf }) => childOf) && html`<div><${Filter} name="model" label="Find a model" /></div>`;
   const notable = search ? nodes.findIndex(({ name }) => name === part.first) : notableOf(nodes, expanded.at(-1));
   return html`<${Canvas} title=${title} actions=${[finder, !search && actions]} label="Tasks and their dependencies" layout=${layout}
     subject="${failed} ${expanded} ${search}" notable=${notable} draw=${draw} />`;

@@ -8,7 +8,7 @@ import { api } from '../core/api.js';
 import { count } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRun, useQuery } from '../core/query.js';
-import { labelsOf, ownName } from '../graph/labels.js';
+import { ownName } from '../graph/labels.js';
 
 /**
  * The API lists child tasks last.
@@ -71,14 +71,12 @@ export function TaskList({ id, selected, states, search, taskHref }) {
     html`<${Button} disabled=${!token} onClick=${() => setTurned({ selected, token })}>${label}<//>`;
   return loaded(query, ({ tasks = [], offset = 0, total = 0, previousPageToken, nextPageToken }) => {
     const tabStop = [focused, selected].find((name) => tasks.some((task) => task.name === name)) ?? tasks[0]?.name;
-    const ordered = withChildrenInPlace(tasks);
-    const labels = labelsOf(ordered.map(ownName));
-    /** @type {(task: Api.Task, at: number) => unknown} */
-    function draw({ name, attempts, ...task }, at) {
+    /** @param {Api.Task} task */
+    function draw({ name, attempts, ...task }) {
       const last = attempts?.at(-1);
       return html`<a key=${name} href=${taskHref(name)} aria-current=${name === selected ? 'page' : undefined}
         class=${task.childOf && 'child'} title=${name} tabindex=${name === tabStop ? 0 : -1} onFocus=${() => setFocused(name)}>
-        <${StateIcon} state=${stateOf(task)} labelled /><span>${task.childOf ? labels[at] : name}</span>
+        <${StateIcon} state=${stateOf(task)} labelled /><span>${ownName({ ...task, name })}</span>
         ${last?.startTime && html`<small><${Elapsed} span=${last} /></small>`}
       </a>`;
     }
@@ -88,7 +86,7 @@ export function TaskList({ id, selected, states, search, taskHref }) {
       ${turn('Next', nextPageToken)}
     </div>`;
     return html`<nav class="task-list" aria-label="Tasks" ref=${list} onKeyDown=${moveFocus}>
-        ${ordered.map(draw)}
+        ${withChildrenInPlace(tasks).map(draw)}
         ${!tasks.length && html`<p class="padded muted">No task matches.</p>`}
       </nav>
       <${Button} kind="link skip-to-output" onClick=${focusOutput}>Go to the task's output<//>

@@ -270,6 +270,18 @@ def _to_pandas(pandas: Any, table: Any) -> Any:
     return frame
 
 
+def _encodings(frame: Any) -> dict[str, Any]:
+    """Ids and times fill no dictionary well. As differences, they are smaller and faster."""
+    kinds = {name: str(kind) for name, kind in frame.dtypes.items() if is_output_name(name)}
+    deltas = [name for name, kind in kinds.items() if kind.startswith(("int64", "datetime64"))]
+    if "pyarrow" not in sys.modules or not deltas:
+        return {}
+    return {
+        "use_dictionary": [str(name) for name in frame.columns if name not in deltas],
+        "column_encoding": dict.fromkeys(deltas, "DELTA_BINARY_PACKED"),
+    }
+
+
 def _warn(text: str) -> None:
     print("WARNING signalbox: " + text, file=sys.stderr)
 
@@ -432,7 +444,7 @@ class Writer:
         path = self._path(f"{library}.parquet" if library else "bin")
         target = os.path.join(self.home, path)
         if library == "pandas":
-            value.to_parquet(target)
+            value.to_parquet(target, **_encodings(value))
         elif library == "polars":
             value.lazy().collect().write_parquet(target)
         elif library:

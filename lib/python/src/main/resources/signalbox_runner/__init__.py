@@ -6,6 +6,7 @@ are imported where they are used.
 
 from __future__ import annotations
 
+import gc
 import os
 import sys
 
@@ -37,13 +38,16 @@ def main(
     from . import process
 
     process.supply(sdk)
+    if kind == "python":
+        from . import call
+    # The runner's objects live until the end, so no collection needs to visit them.
+    gc.freeze()
+    gc.enable()
     if kind == "dbt":
         from . import dbt_task
 
         dbt_task.run(options, params, set(items))
     elif kind == "python":
-        from . import call
-
         call.run(options, params)
     elif kind in ("command", "script"):
         process.replace(items, kind == "script")

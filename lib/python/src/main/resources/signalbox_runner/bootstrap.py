@@ -1,7 +1,8 @@
-"""The start of an attempt's script. The worker appends a call of `start`."""
+"""The start of an attempt's script. The worker appends the modules, and a call of `start`."""
 
 from __future__ import annotations
 
+import gc
 import marshal
 import os
 import sys
@@ -56,10 +57,24 @@ class SourceImporter:
         exec(compiled(name, self.sources[name]), vars(module))  # noqa: S102
 
 
-def start(sources: dict[str, str], arguments: list[object]) -> None:
+def embedded() -> dict[str, dict[str, str]]:
+    """By group and name, the files in this script's comments. Form feeds separate their lines."""
+    groups: dict[str, dict[str, str]] = {"module": {}, "sdk": {}}
+    with open(__file__, "rb") as script:
+        for line in script:
+            if line.startswith(b"#:"):
+                group, name, text = line[2:-1].replace(b"\f", b"\n").decode().split(" ", 2)
+                groups[group][name] = text
+    return groups
+
+
+def start(arguments: list[object]) -> None:
     # The multiprocessing module imports this script in its child processes.
     if __name__ == "__main__":
+        # Nothing is garbage before the task's own code runs.
+        gc.disable()
         if sys.path[0] == os.path.dirname(os.path.realpath(__file__)):
             del sys.path[0]
-        sys.meta_path.insert(0, SourceImporter(sources))
-        __import__("signalbox_runner").main(*arguments)
+        files = embedded()
+        sys.meta_path.insert(0, SourceImporter(files["module"]))
+        __import__("signalbox_runner").main(files["sdk"], *arguments)

@@ -144,9 +144,11 @@ final class CommandTree {
     return commands;
   }
 
-  private static CommandLine job(ProcessContext context) { return new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context)); }
+  private static CommandLine job(ProcessContext context) {
+    return new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context));
+  }
 
-private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {
+  private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {
     commands.put("server", _ -> new ServerCommand());
     commands.put("worker", _ -> new WorkerCommand());
     commands.put("cluster", ClusterCommand::new);

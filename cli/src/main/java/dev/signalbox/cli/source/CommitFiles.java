@@ -71,10 +71,16 @@ public final class CommitFiles {
   private void checkLink(Path directory, Path link) throws IOException {
     Path target = link.toRealPath();
     for (Path file : paths) {
-      if (isSearched(target, file) && !isSearched(directory, file) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+      if (isSearched(target, file)
+          && !isSearched(directory, file)
+          && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
         String name = String.valueOf(file.getFileName());
-        if (name.endsWith(".py") ? PythonJobs.definesJobs(file) : (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB)) {
-          throw new IOException(top.relativize(link) + " links to a directory with jobs, which a sync does not follow; move them below --path");
+        if (name.endsWith(".py")
+            ? PythonJobs.definesJobs(file)
+            : (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB)) {
+          throw new IOException(
+              top.relativize(link)
+                  + " links to a directory with jobs, which a sync does not follow; move them below --path");
         }
       }
     }

@@ -77,10 +77,12 @@ public final class JobFiles {
     }
   }
 
-  /** The directory of the job files, and the files that count. Without those, .gitignore decides. */
-public record Checkout(String path, @Nullable CommitFiles commit) {}
+  /**
+   * The directory of the job files, and the files that count. Without those, .gitignore decides.
+   */
+  public record Checkout(String path, @Nullable CommitFiles commit) {}
 
-/**
+  /**
    * Reads the jobs of an untrusted checkout, which is the context's directory. Nothing outside it,
    * or in .git, is read.
    *
@@ -93,7 +95,11 @@ public record Checkout(String path, @Nullable CommitFiles commit) {}
       Archiver archiver,
       Consumer<String> notices) {
     List<InputFile> files =
-        read(context, List.of(checkout.path()), new SourceTree(context.directory(), checkout.commit()), notices);
+        read(
+            context,
+            List.of(checkout.path()),
+            new SourceTree(context.directory(), checkout.commit()),
+            notices);
     Map<InputFile, AssetFiles> assets = new LinkedHashMap<>();
     List<String> problems =
         problems(

@@ -1,6 +1,5 @@
 package dev.signalbox.files;
 
-import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.util.HexFormat;
 public final class Download extends InputStream {
   private final BlobPort port;
   private final Blob blob;
-  private final MessageDigest digest = Hashes.sha256();
+  private final MessageDigest digest;
   private byte[] chunk = {};
   private int consumed;
   private long fetched;
@@ -20,6 +19,7 @@ public final class Download extends InputStream {
   public Download(BlobPort port, Blob blob) {
     this.port = port;
     this.blob = blob;
+    digest = BlobDigest.of(blob.bytes());
   }
 
   @Override

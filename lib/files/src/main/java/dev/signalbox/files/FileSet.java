@@ -1,6 +1,5 @@
 package dev.signalbox.files;
 
-import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -179,7 +178,7 @@ public final class FileSet {
 
   /** Reads all files to compute the archive's hash. */
   public Blob blob() throws IOException {
-    MessageDigest digest = Hashes.sha256();
+    MessageDigest digest = BlobDigest.of(bytes);
     long size =
         write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), "", 0, false);
     if (size > Blob.BYTES_MAX) {

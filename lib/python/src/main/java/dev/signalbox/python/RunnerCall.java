@@ -111,11 +111,23 @@ public record RunnerCall(
         .forEach(name -> sdk.put(name, sdkFile(name)));
     return SHELL_START
         + resource(PACKAGE + "/bootstrap.py").substring(3)
-        + "\nstart("
-        + dictionary(modules, JsonArray::quoted)
-        + ",["
-        + dictionary(sdk, JsonArray::quoted)
-        + ",";
+        + comments("module", modules)
+        + comments("sdk", sdk)
+        + "\nstart([";
+  }
+
+  /** Python skips a comment much faster than it compiles a string. bootstrap.py reads them. */
+  private static String comments(String group, Map<String, String> files) {
+    return files.entrySet().stream()
+        .map(
+            each ->
+                "\n#:"
+                    + group
+                    + " "
+                    + each.getKey()
+                    + " "
+                    + each.getValue().replace("\r", "").replace('\n', '\f'))
+        .collect(Collectors.joining());
   }
 
   private static <T> String dictionary(Map<String, T> entries, Function<T, String> literal) {

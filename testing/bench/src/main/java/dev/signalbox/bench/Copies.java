@@ -7,15 +7,25 @@ final class Copies {
   private Copies() {}
 
   static List<Figure> all() throws Exception {
+    return measure("time");
+  }
+
+  /** DuckDB caches the tables that it reads and writes up to sql.memory, so that is set low. */
+  static List<Figure> memory() throws Exception {
+    return measure("memory", "--sql.memory", "64MiB");
+  }
+
+  private static List<Figure> measure(String part, String... options) throws Exception {
     String python =
         DataFrames.environment("python/testing/make-environment", "testing/e2e/target/pytest")
             + "/bin/python";
-    try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir(), options).afterWarmUp()) {
       return Models.execute(
               python,
               BenchServer.root() + "/testing/bench/copies.py",
               server.address(),
-              server.dataDir().toString())
+              server.dataDir().toString(),
+              part)
           .lines()
           .map(line -> figure(line.split(" ", -1)))
           .toList();

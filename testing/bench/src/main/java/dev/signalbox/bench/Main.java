@@ -102,6 +102,7 @@ public final class Main {
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", LargeResults::all);
     all.put("copies", Copies::all);
+    all.put("copy_memory", Copies::memory);
     all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
     all.put("python", PythonTasks::all);

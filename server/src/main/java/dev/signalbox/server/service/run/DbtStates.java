@@ -1,5 +1,4 @@
 package dev.signalbox.server.service.run;
-import dev.signalbox.core.run.ChildTasks;
 
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.core.auth.Role;
@@ -8,6 +7,7 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
@@ -54,8 +54,9 @@ record DbtStates(RunFinder runs, Caller caller) {
                 run ->
                     run.submission().origin().version() > 0
                         && run.submission().origin().scope() != Origin.Scope.PART)
-            .filter(run -> ChildTasks.all(run).stream().noneMatch(each -> each.child().isOutdated()))
-.findFirst()
+            .filter(
+                run -> ChildTasks.all(run).stream().noneMatch(each -> each.child().isOutdated()))
+            .findFirst()
             .flatMap(run -> artifacts(run, task.name()))
             .orElseThrow(
                 () ->

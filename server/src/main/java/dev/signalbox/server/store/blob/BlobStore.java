@@ -1,8 +1,8 @@
 package dev.signalbox.server.store.blob;
 
-import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.files.BlobDigest;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.server.platform.disk.Disk;
 import java.io.File;
@@ -107,7 +107,7 @@ public final class BlobStore {
     if (touch(blob)) {
       return;
     }
-    MessageDigest digest = Hashes.sha256();
+    MessageDigest digest = BlobDigest.of(blob.bytes());
     try (InputStream in = Files.newInputStream(partial(blob));
         FileChannel file = FileChannel.open(partial(blob), StandardOpenOption.WRITE)) {
       in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));

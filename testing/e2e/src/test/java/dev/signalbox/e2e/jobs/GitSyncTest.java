@@ -136,8 +136,8 @@ class GitSyncTest {
     assertRejected("script: echo", "jobs/team is a submodule");
     assertThat(job("a").getBehind()).isTrue();
     git.push("rmdir jobs/team; mkdir team; mv jobs/b.yaml team; ln -s ../team jobs/team");
-assertRejected("script: echo", "links to a directory with jobs");
-git.push("mv team/b.yaml team/b.txt");
+    assertRejected("script: echo", "links to a directory with jobs");
+    git.push("mv team/b.yaml team/b.txt");
     sync(0);
     assertThat(job("a").getBehind()).isFalse();
   }

@@ -122,8 +122,14 @@ class DbtCommandsTest {
 
   @Test
   void aFullRefreshByTheEnvironmentBuildsMoreThanTheWindow() throws Exception {
-    project.write("dbt/models/b.sql", "{{ config(materialized='incremental', incremental_strategy='microbatch', event_time='ts', batch_size='year', begin='2025-01-01') }} select * from {{ ref('a') }}");
-    apply("shop", "event-time: window", "", "schedule: '0 3 1 1 *'\nwindow: 1d\nenv: {DBT_FULL_REFRESH: 1}");
+    project.write(
+        "dbt/models/b.sql",
+        "{{ config(materialized='incremental', incremental_strategy='microbatch', event_time='ts', batch_size='year', begin='2025-01-01') }} select * from {{ ref('a') }}");
+    apply(
+        "shop",
+        "event-time: window",
+        "",
+        "schedule: '0 3 1 1 *'\nwindow: 1d\nenv: {DBT_FULL_REFRESH: 1}");
     project.cli().succeeds("run", "shop", "-p", "tick=2026-01-03T03:00:00Z");
     assertThat(sql("select count(*) from b")).endsWith("\n3\n");
   }
@@ -131,12 +137,15 @@ class DbtCommandsTest {
   @Test
   void aRetryNoticesTheFilesAndVariablesThatModelsRead() throws Exception {
     project.write("dbt/models/filed.sql", "select n from read_csv('n.csv')");
-    project.write("dbt/models/coded.py", "import os\ndef model(dbt, session):\n  return session.sql('select ' + os.environ['N'] + ' as n')");
+    project.write(
+        "dbt/models/coded.py",
+        "import os\ndef model(dbt, session):\n  return session.sql('select ' + os.environ['N'] + ' as n')");
     project.write("dbt/tests/two.sql", "select 1 where {{ env_var('N') }} < 2");
     for (int n = 1; n <= 2; n++) {
       project.write("dbt/n.csv", "n\n" + n);
       apply("shop", "", "", "env: {N: " + n + "}");
-      var _ = project.cli().run((n == 1 ? "run shop" : "retry shop --failed --latest").split(" ", -1));
+      var _ =
+          project.cli().run((n == 1 ? "run shop" : "retry shop --failed --latest").split(" ", -1));
     }
     assertThat(executed("shop")).containsExactlyInAnyOrder("m.filed", "m.coded", "m.two");
   }

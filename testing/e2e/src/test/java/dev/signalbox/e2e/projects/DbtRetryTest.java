@@ -1,5 +1,4 @@
 package dev.signalbox.e2e.projects;
-import org.junit.jupiter.api.BeforeEach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,11 +43,11 @@ class DbtRetryTest {
   private String job;
   private String url = "";
 
-@BeforeEach
-void createProject() throws Exception {
- project = new Project(Files.createDirectory(temp.resolve("project")), SERVER.get());
- job = SERVER.namespace("dbt") + "/g";
-}
+  @BeforeEach
+  void createProject() throws Exception {
+    project = new Project(Files.createDirectory(temp.resolve("project")), SERVER.get());
+    job = SERVER.namespace("dbt") + "/g";
+  }
 
   static IntStream seeds() {
     int first = Integer.getInteger("signalbox.seed", 0);

@@ -172,9 +172,10 @@ class DbtTasksTest {
     assertThat(log.lines()).allMatch(line -> line.startsWith("[broken] "));
 
     assertThat(executed(retry())).containsOnlyKeys("broken", "after", "positive");
-fixAndContinue(); }
+    fixAndContinue();
+  }
 
-private void fixAndContinue() throws Exception {
+  private void fixAndContinue() throws Exception {
 
     project.write("dbt/models/orders/broken.sql", "select id from {{ ref('orders') }}");
     project.write("dbt/macros/price.sql", "{% macro price() %} 1 {% endmacro %}");
