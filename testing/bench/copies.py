@@ -161,7 +161,7 @@ class Bench:
 
     def memory(self, data_dir: str) -> None:
         """The peak of the SQL process after ten times the rows, and before."""
-        peaks = []
+        peaks: list[float] = []
         # The first round compiles the code, which takes memory too.
         for rows in (ROWS, ROWS, 10 * ROWS):
             self.psql("drop table if exists source, target", f"create table source as {SELECT.format(rows)}")

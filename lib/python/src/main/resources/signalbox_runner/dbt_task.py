@@ -17,7 +17,7 @@ from typing import Any, NoReturn
 from . import Options, Params, call, dbt_profile, one_line
 from .dbt_batches import Batches, window
 from .dbt_log import Log, message_of, ran_token, state_of
-from .dbt_nodes import Nodes, is_source
+from .dbt_nodes import Nodes, digest, is_source
 from .dbt_tables import Tables
 
 _RESOURCE_TYPES = {
@@ -245,7 +245,8 @@ class _Invocation:
             self.vars,
             Path("vars.yml").read_text("utf-8") if os.path.isfile("vars.yml") else "",
             {key: each for key, each in project.items() if key not in (*_OF_NODES, "on-run-end")},
-            {**self.connection, "password": ""} if self.connection else _own_profiles(),
+            # As a digest, so that the database's own file does not count as an input.
+            digest({**self.connection, "password": ""}) if self.connection else _own_profiles(),
             self._flags("target", "full-refresh", "defer", "event-time"),
             self.args,
             window(),

@@ -41,6 +41,7 @@ public record GitSource(
   static GitSource ofRollback(JobRegistry jobs, RegisteredJob job, JobDefinition definition) {
     for (JobVersion version : job.versions().reversed()) {
       if (version.text().equals(definition.text())
+          && version.directory().equals(definition.directory())
           && version.assets().equals(definition.spec().assets())) {
         GitSource old = version.source();
         String owner = job.latest().source().isNone() ? old.sync : job.latest().source().sync;

@@ -65,7 +65,9 @@ public record NodeRetry(Run before, List<ChildTasks.Found> chosen, boolean downs
     // Children are in the order of their dependencies.
     for (ChildTask child : before.task(chosen.getFirst().task()).children()) {
       if (downstream
-          ? (child.state() != TaskState.SUCCEEDED || !Collections.disjoint(names, child.needs()))
+          ? (child.state() != TaskState.SUCCEEDED
+              || child.isOutdated()
+              || !Collections.disjoint(names, child.needs()))
           : child.subject().filter(names::contains).isPresent()) {
         names.add(child.name());
       }

@@ -94,6 +94,19 @@ public record RunnerCall(
         + "])\n";
   }
 
+  /**
+   * The same, to follow other code in a Python file. The modules must stay comments of that file.
+   */
+  public String statements() {
+    Map<Boolean, String> parts =
+        script()
+            .lines()
+            .collect(
+                Collectors.partitioningBy(
+                    line -> line.startsWith("#:"), Collectors.joining("\n", "", "\n")));
+    return "exec(" + JsonArray.quoted(parts.getOrDefault(false, "")) + ")\n" + parts.get(true);
+  }
+
   private static String head(Kind kind) {
     Map<String, String> modules = new TreeMap<>();
     Stream.concat(COMMON.stream(), Pattern.compile(" ").splitAsStream(kind.modules))

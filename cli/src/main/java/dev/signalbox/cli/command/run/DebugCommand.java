@@ -218,7 +218,7 @@ public final class DebugCommand extends SingleRunCommand {
         os.environ.update({%s})
         os.chdir(%s)
         sys.argv[1:] = ["--in-environment"]
-        exec(%s)
+        %s
         """
             .formatted(
                 variables.entrySet().stream()
@@ -229,7 +229,7 @@ public final class DebugCommand extends SingleRunCommand {
                                 + JsonArray.quoted(each.getValue()))
                     .collect(Collectors.joining(", ")),
                 JsonArray.quoted(directory.toString()),
-                JsonArray.quoted(runnerCall(inputs).script()));
+                runnerCall(inputs).statements());
     Path path = context.directory().resolve(file);
     if (Files.exists(path)
         && !Files.readString(path).startsWith(text.lines().findFirst().orElseThrow())) {

@@ -129,7 +129,7 @@ class DbtCommandsTest {
         "shop",
         "event-time: window",
         "",
-        "schedule: '0 3 1 1 *'\nwindow: 1d\nenv: {DBT_FULL_REFRESH: 1}");
+        "schedule: '0 3 1 1 *'\nwindow: 1d\ndefaults: {env: {DBT_FULL_REFRESH: 1}}");
     project.cli().succeeds("run", "shop", "-p", "tick=2026-01-03T03:00:00Z");
     assertThat(sql("select count(*) from b")).endsWith("\n3\n");
   }
@@ -143,7 +143,7 @@ class DbtCommandsTest {
     project.write("dbt/tests/two.sql", "select 1 where {{ env_var('N') }} < 2");
     for (int n = 1; n <= 2; n++) {
       project.write("dbt/n.csv", "n\n" + n);
-      apply("shop", "", "", "env: {N: " + n + "}");
+      apply("shop", "", "", "defaults: {env: {N: " + n + "}}");
       var _ =
           project.cli().run((n == 1 ? "run shop" : "retry shop --failed --latest").split(" ", -1));
     }

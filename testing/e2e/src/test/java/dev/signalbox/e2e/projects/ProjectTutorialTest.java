@@ -40,7 +40,7 @@ class ProjectTutorialTest {
       Machine server = startCluster(machines);
 
       assertThat(follow("project.md", machines))
-          .contains("[monthly_weather] :: FAILED")
+          .containsPattern("\\[monthly_weather] .*ERROR creating")
           .endsWith("In 365 days, the wettest month had 284.5 mm of rain.\n");
 
       Run retry = server.api().get(GetRequest.newBuilder().setRun("prod/daily").build());
