@@ -82,6 +82,7 @@ class FilesTest {
           """
           a.csv => code/1.1/1.10 => ['code VARCHAR'] ['1.1'] ['1.10']
           a.jsonl => {'p':2.5}/{'p':2.50} => ['p DOUBLE'] [2.5] [2.5]
+          a.tsv => k/'Big' deal => ['k VARCHAR'] ['\\'Big\\' deal']
           a.csv => price/0.10/0.20 => ['price DECIMAL(15,2)'] [0.10] [0.20]
           a.csv => k;n;x/a;12.000;1,5/b;950;2 => ['k VARCHAR, n BIGINT, x DOUBLE'] ['a',12000,1.5] ['b',950,2.0]
           a.csv => Stock//k;n/a;3 => ['k VARCHAR, n BIGINT'] ['a',3]

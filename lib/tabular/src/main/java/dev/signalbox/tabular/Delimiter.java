@@ -28,9 +28,16 @@ record Delimiter(char character, boolean quotes, int skip) {
    * @param regular whether all later records have the header's width
    * @param first whether no record precedes the header
    * @param split the number of records with several fields
+   * @param parsed whether its quotes are valid
    */
   private record Fit(
-      Delimiter delimiter, boolean regular, long header, int width, long split, boolean first) {}
+      Delimiter delimiter,
+      boolean regular,
+      long header,
+      int width,
+      long split,
+      boolean first,
+      boolean parsed) {}
 
   /** Chooses the delimiter under which all records of the sample have the width of the header. */
   static Delimiter find(TextFile file, FileFormat format, char usual) throws IOException {
@@ -63,9 +70,14 @@ record Delimiter(char character, boolean quotes, int skip) {
             .filter(Fit::regular)
             .sorted(Comparator.comparingLong(Fit::header).thenComparingInt(fit -> -fit.width))
             .toList();
-    return regular.isEmpty()
-        ? closest(fits, file).orElse(new Delimiter(usual, true, skip))
-        : best(regular, format);
+    if (!regular.isEmpty()) {
+      return best(regular, format);
+    }
+    // A TSV file of one column has no widths that show whether its quotes are text.
+    boolean quotes =
+        usual != '\t'
+            || fits.stream().anyMatch(fit -> fit.delimiter.character == usual && fit.parsed);
+    return closest(fits, file).orElse(new Delimiter(usual, quotes, skip));
   }
 
   /** Text and numbers often have commas, so the wider reading is not always the right one. */
@@ -118,7 +130,7 @@ record Delimiter(char character, boolean quotes, int skip) {
     int width = header < lines.size() ? lines.get(header).width() : 0;
     if (width == 0 && !lines.isEmpty() && lines.stream().allMatch(line -> line.size() > 1)) {
       // One column, and an empty one after it.
-      return new Fit(this, parsed, lines.getFirst().number(), 1, lines.size(), true);
+      return new Fit(this, parsed, lines.getFirst().number(), 1, lines.size(), true, parsed);
     }
     boolean regular =
         parsed
@@ -128,7 +140,7 @@ record Delimiter(char character, boolean quotes, int skip) {
                 .allMatch(line -> line.size() >= width && line.width() <= width);
     long split = lines.stream().filter(line -> line.size() > 1).count();
     long number = header < lines.size() ? lines.get(header).number() : Long.MAX_VALUE;
-    return new Fit(this, regular, number, width, split, header == 0);
+    return new Fit(this, regular, number, width, split, header == 0, parsed);
   }
 
   Lines open(Reader text) throws IOException {

@@ -36,7 +36,7 @@ final class UiDbtTest {
       ui.assertSound(page);
 
       link(page, "Query the rows").click();
-      expect(page.locator(".ace_content")).containsText("n_records");
+      expect(page.locator(".ace_content").first()).containsText("n_records");
       button(page, "Run").click();
       expect(page.locator("tbody")).containsText("twice");
       link(page, "m.orders").click();
