@@ -50,6 +50,7 @@ class Job(TypedDict, total=False):
     retry: Literal["program", "statement"]
     fake: str
     wait: bool
+    separate: bool
     wait_for: WaitFor
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
@@ -57,6 +58,7 @@ class Job(TypedDict, total=False):
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
+    artifacts_always: bool
     retries: int | Retries
     on_timeout: Literal["fail", "skip", "succeed"]
     exit_codes: ExitCodes
@@ -68,6 +70,8 @@ class Job(TypedDict, total=False):
     checks: Mapping[str, Sequence[Check]]
     descriptions: Mapping[str, str]
     sends: str | Sequence[str]
+    reads_vars: str | Sequence[str]
+    sets_vars: str | Sequence[str]
     pool: str | float | Pool
     grace: str | timedelta
     limits: Limits
@@ -153,9 +157,11 @@ class Defaults(TypedDict, total=False):
     secret_files: Sequence[str] | Mapping[str, str]
     workdir: str
     artifacts_from: object
+    artifacts_always: bool
     retries: int | Retries
     timeout: str | timedelta
     exit_codes: ExitCodes
+    reads_vars: str | Sequence[str]
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
@@ -189,6 +195,7 @@ class Hook(TypedDict, total=False):
     job: str | float
     params: Mapping[str, object]
     wait: bool
+    separate: bool
     wait_for: WaitFor
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
@@ -196,6 +203,7 @@ class Hook(TypedDict, total=False):
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
+    artifacts_always: bool
     retries: int | Retries
     timeout: str | timedelta
     on_timeout: Literal["fail", "skip", "succeed"]
@@ -208,6 +216,8 @@ class Hook(TypedDict, total=False):
     checks: Mapping[str, Sequence[Check]]
     descriptions: Mapping[str, str]
     sends: str | Sequence[str]
+    reads_vars: str | Sequence[str]
+    sets_vars: str | Sequence[str]
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
@@ -322,6 +332,7 @@ class Schedule(TypedDict, total=False):
     every: str | timedelta
     timezone: str
     start: str
+    backfill_start: str
     end: str
     catchup: str
     overlap: Literal["queue", "skip", "cancel", "allow"]
@@ -330,7 +341,7 @@ class Schedule(TypedDict, total=False):
     business_day: object | Sequence[object]
     days_after: int
     jitter: str | timedelta
-    dst: Literal["once", "exact"]
+    dst: Literal["once", "exact", "airflow"]
 
 
 class SqlFile(TypedDict, total=False):
@@ -362,6 +373,7 @@ class Task(TypedDict, total=False):
     job: str | float
     params: Mapping[str, object]
     wait: bool
+    separate: bool
     wait_for: WaitFor
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
@@ -369,6 +381,7 @@ class Task(TypedDict, total=False):
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
+    artifacts_always: bool
     retries: int | Retries
     timeout: str | timedelta
     on_timeout: Literal["fail", "skip", "succeed"]
@@ -382,6 +395,8 @@ class Task(TypedDict, total=False):
     checks: Mapping[str, Sequence[Check]]
     descriptions: Mapping[str, str]
     sends: str | Sequence[str]
+    reads_vars: str | Sequence[str]
+    sets_vars: str | Sequence[str]
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
@@ -399,6 +414,7 @@ class WaitFor(TypedDict, total=False):
     time: str
     delay: str | timedelta
     dataset: str | float
+    at: str
     approval: str
     by: str | Sequence[str]
     inputs: Mapping[str, object | Parameter]
@@ -430,12 +446,14 @@ class FunctionKeys(TypedDict, total=False):
     item_of: str | float
     requirements: str
     datasource: str
+    separate: bool
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
+    artifacts_always: bool
     retries: int | Retries
     timeout: str | timedelta
     on_timeout: Literal["fail", "skip", "succeed"]
@@ -449,6 +467,8 @@ class FunctionKeys(TypedDict, total=False):
     checks: Mapping[str, Sequence[Check]]
     descriptions: Mapping[str, str]
     sends: str | Sequence[str]
+    reads_vars: str | Sequence[str]
+    sets_vars: str | Sequence[str]
     pool: str | float | Pool
     priority: int
     grace: str | timedelta

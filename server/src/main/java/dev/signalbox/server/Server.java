@@ -181,6 +181,7 @@ public final class Server implements AutoCloseable {
     raft = openRaft(id, channels);
     var others = new OtherServers(id, raft.log().group(), channels);
     cluster = new Cluster(context, raft, others, listeners::grpcAddress, this::uiUrl);
+    raft.replica().workers().linkTo(this::uiUrl);
     store = new Store(context, cluster, archive, output);
     rules = rules(stores);
     var backend = Services.Backend.of(cluster, store, context.blocking());

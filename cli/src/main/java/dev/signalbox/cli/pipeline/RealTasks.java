@@ -87,7 +87,7 @@ final class RealTasks {
           .forEach(matched::add);
       if (task.action() instanceof Action.JobCall call) {
         JobSpec other = jobs.get(call.name());
-        if (other != null && task.startsRun()) {
+        if (other != null && call.isSeparate()) {
           visitStarted(name, other, !stubs.isEmpty());
         } else if (other != null && depth < Action.NestedJob.DEPTH_MAX) {
           visit(other, name + ".", lineage, depth + 1);

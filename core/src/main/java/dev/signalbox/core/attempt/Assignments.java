@@ -16,7 +16,7 @@ import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.submission.DetachedJobs;
+import dev.signalbox.core.submission.SeparateRuns;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import java.util.Comparator;
 import java.util.List;
@@ -104,7 +104,8 @@ final class Assignments {
     step.emit(
         new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
     switch (run.taskSpec(task).action()) {
-      case Action.DetachedJob call -> DetachedJobs.start(step, run, task, call);
+      case Action.DetachedJob call -> SeparateRuns.start(step, run, task, call);
+      case Action.AwaitedJob call -> SeparateRuns.await(step, run, task, call);
       case Action.Approval approval when run.task(task).attempts().isEmpty() ->
           ApprovalDecisions.opened(step, run, task, approval);
       case Action.DatasetWait _ -> step.checkWait(new TaskRef(run.id().value(), task));

@@ -1,5 +1,6 @@
 package dev.signalbox.core.attempt;
 
+import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Effect;
@@ -107,6 +108,7 @@ public final class AttemptReports {
     }
     Run run = step.state().run(key.run()).orElseThrow();
     Outcome checked = TaskStateDecisions.checked(step.state(), run, task, report.outcome());
+    checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
     // The runs of the events may have changed this one, such as by replacing it.
     step.rulesOf(key.run())

@@ -1,14 +1,20 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.text.Times;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +32,26 @@ public final class DatasetWaits {
         .map(name -> TaskDatasets.fullName(run, task, name));
   }
 
+  /** The second from the wait's {@code at}, or else the window of its run. */
+  static Optional<DataWindow> window(DatasetView state, Run run, int task) {
+    if (!(run.taskSpec(task).action() instanceof Action.DatasetWait wait) || wait.at().isEmpty()) {
+      return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
+    }
+    // A run has the values of its variables.
+    var context = new RunContext(state.jobs(), _ -> Optional.empty(), state.level());
+    try {
+      return Times.parse(context.resolver(run, task).text(wait.at()), ZoneOffset.UTC).stream()
+          .mapToObj(ms -> new DataWindow(new Tick(ms + 1_000, ms, 0)))
+          .findFirst();
+    } catch (ExpressionException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean hasTime(Run run, int task) {
+    return run.taskSpec(task).action() instanceof Action.DatasetWait wait && !wait.at().isEmpty();
+  }
+
   /**
    * Ends the wait if its dataset is ready. The fields of the latest update for the run's window
    * become the task outputs.
@@ -35,6 +61,13 @@ public final class DatasetWaits {
     Run run = state.run(new RunId(ref.run())).orElse(null);
     String name = run == null ? null : awaited(run, ref.task()).orElse(null);
     if (run == null || name == null) {
+      return;
+    }
+    if (hasTime(run, ref.task()) && window(state, run, ref.task()).isEmpty()) {
+      Outcome invalid =
+          Outcome.failed(
+              ErrorCode.TASK_WAIT_INVALID, "its \"at\" is not a time such as 2026-01-31T09:00Z");
+      step.rulesOf(run.id()).attemptEnded(ref.task(), invalid.silently(), 0);
       return;
     }
     Optional<Blocker> blocker = Readiness.ofTask(state, run, ref.task(), name);
@@ -51,8 +84,7 @@ public final class DatasetWaits {
   /** Ends a task's wait, with a note if its dataset is not ready. */
   static void end(Step<? extends DatasetView> step, Run run, int task, String note) {
     DatasetView state = step.state();
-    DataWindow window =
-        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    DataWindow window = window(state, run, task).orElse(null);
     Map<String, String> fields =
         awaited(run, task).flatMap(state.datasets()::get).stream()
             .flatMap(dataset -> dataset.updates().reversed().stream())

@@ -7,7 +7,6 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
-import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.schedule.Dependency;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
@@ -89,8 +88,7 @@ public final class Readiness {
 
   /** What a {@code wait-for} task waits for. */
   static Optional<Blocker> ofTask(DatasetView state, Run run, int task, String dataset) {
-    DataWindow window =
-        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+    DataWindow window = DatasetWaits.window(state, run, task).orElse(null);
     String job = run.submission().origin().version() > 0 ? run.spec().name() : "";
     return new Readiness(state, job, run.id().value(), List.of())
         .of(dataset, window, has(state, dataset, window, RunMetadata.firstCreatedMs(run)));

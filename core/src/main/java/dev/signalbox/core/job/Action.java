@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * What a task does. Each kind of task is a record here, and {@link ActionCodec} stores it. Code
@@ -41,7 +40,12 @@ public sealed interface Action {
 
   /** Whether an attempt takes one of a worker's slots. */
   default boolean takesSlot() {
-    return !(this instanceof Wait || this instanceof DetachedJob);
+    return !(onlyWaits() || this instanceof DetachedJob);
+  }
+
+  /** Whether an attempt does no work, and so continues on another worker if its own is lost. */
+  default boolean onlyWaits() {
+    return this instanceof Wait || this instanceof AwaitedJob;
   }
 
   /** Runs as a process or in a container. */
@@ -91,6 +95,10 @@ public sealed interface Action {
     String name();
 
     Map<String, String> params();
+
+    default boolean isSeparate() {
+      return !(this instanceof NestedJob);
+    }
 
     @Override
     default String kind() {
@@ -355,6 +363,18 @@ public sealed interface Action {
     }
   }
 
+  /** Starts a job as a separate run, and ends as that run does. */
+  record AwaitedJob(String name, Map<String, String> params) implements JobCall {
+    public AwaitedJob {
+      params = Bounds.copy(params);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new AwaitedJob(name, TreeMaps.mapValues(params, change));
+    }
+  }
+
   /** Waits until a person answers a question. */
   record Approval(String question, ApprovalForm form) implements Wait {
     @Override
@@ -404,21 +424,6 @@ public sealed interface Action {
    * @param contains a text that the response must contain; empty for any response
    */
   record Probe(String file, String url, String contains, long everyMs) implements Wait {
-    public static final long EVERY_MS_DEFAULT = 30_000;
-    public static final long EVERY_MS_MIN = 1_000;
-
-    private static final Pattern URL = Pattern.compile("(https?://[^/@\\s]+(/\\S*)?|\\$\\{\\S+)");
-
-    /** Whether the text may be its URL. Logs and messages show it, so it has no password. */
-    public static boolean isUrl(String text) {
-      return URL.matcher(text).matches();
-    }
-
-    /** Whether the path is absolute, or may be once its references are replaced. */
-    public static boolean isAbsolute(String path) {
-      return path.startsWith("/") || path.startsWith("${");
-    }
-
     @Override
     public String subject() {
       return Bounds.message(url.isEmpty() ? file : url.replaceFirst("[?#].*", ""));
@@ -432,8 +437,8 @@ public sealed interface Action {
     }
   }
 
-  /** Waits until a dataset is updated for the run's window. */
-  record DatasetWait(String dataset) implements Wait {
+  /** Waits until a dataset is updated for an ISO time or, if that is empty, the run's window. */
+  record DatasetWait(String dataset, String at) implements Wait {
     @Override
     public String subject() {
       return dataset;
@@ -441,7 +446,7 @@ public sealed interface Action {
 
     @Override
     public Action map(UnaryOperator<String> change) {
-      return this;
+      return at.isEmpty() ? this : new DatasetWait(dataset, change.apply(at));
     }
   }
 

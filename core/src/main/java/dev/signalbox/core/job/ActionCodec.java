@@ -34,6 +34,8 @@ public final class ActionCodec {
   private static final int TIMER_OR_APPROVAL = 10;
   private static final int DATASET_WAIT = 11;
   private static final int CHECKS = 12;
+  private static final int AWAITED_JOB = 13;
+  private static final int DATASET_WAIT_AT = 14;
 
   private static final List<TaskOption<?>> KIND_OPTIONS =
       List.of(TaskOption.DETACHED, TaskOption.APPROVAL, TaskOption.PYTHON, TaskOption.COPY);
@@ -75,8 +77,12 @@ public final class ActionCodec {
               .string(probe.url())
               .string(probe.contains())
               .varint(probe.everyMs());
-      case Action.DatasetWait(String dataset) ->
+      case Action.AwaitedJob job ->
+          out.uses(Feature.SEPARATE_RUNS).u8(AWAITED_JOB).string(job.name()).map(job.params());
+      case Action.DatasetWait(String dataset, String at) when at.isEmpty() ->
           out.uses(Feature.DATASETS).u8(DATASET_WAIT).string(dataset);
+      case Action.DatasetWait(String dataset, String at) ->
+          out.uses(Feature.DATASET_WAIT_TIMES).u8(DATASET_WAIT_AT).string(dataset).string(at);
     }
   }
 
@@ -166,7 +172,9 @@ public final class ActionCodec {
             : job;
       }
       case TIMER_OR_APPROVAL -> readTimer(in.string(), in.varint(), in.string(), options);
-      case DATASET_WAIT -> new Action.DatasetWait(in.string());
+      case DATASET_WAIT -> new Action.DatasetWait(in.string(), "");
+      case DATASET_WAIT_AT -> new Action.DatasetWait(in.string(), in.string());
+      case AWAITED_JOB -> new Action.AwaitedJob(in.word(), in.map());
       case PROBE -> new Action.Probe(in.string(), in.string(), in.string(), in.varint());
       default -> throw new ByteReader.MalformedException("an action of kind " + tag);
     };
@@ -255,6 +263,9 @@ public final class ActionCodec {
     if (!(wait instanceof Action.Probe)) {
       fields.put("time", wait instanceof Action.Until(String time) ? time : "");
       fields.put("question", wait instanceof Action.Approval approval ? approval.question() : "");
+    }
+    if (wait instanceof Action.DatasetWait own && !own.at().isEmpty()) {
+      fields.put("at", own.at());
     }
     return fields;
   }

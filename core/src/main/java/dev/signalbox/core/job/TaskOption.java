@@ -140,6 +140,15 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> REQUIREMENTS =
       of(31, Feature.REQUIREMENTS, "", ByteReader::string, (file, out) -> out.string(file));
 
+  /** The variables that each attempt gets with their current values. */
+  public static final TaskOption<List<String>> READS_VARS = texts(32, Feature.TASK_VARIABLES);
+
+  /** The variables that it may set. */
+  public static final TaskOption<List<String>> SETS_VARS = texts(33, Feature.TASK_VARIABLES);
+
+  /** Later tasks also get the artifacts of its last attempt if that has exited with an error. */
+  public static final TaskOption<Boolean> ARTIFACTS_ALWAYS = flag(34, Feature.FAILURE_ARTIFACTS);
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

@@ -105,7 +105,12 @@ public enum Feature {
   FILE_FORMATS(FeatureLevel.L5, "the keys of load"),
   REQUIREMENTS(FeatureLevel.L5, "requirements of commands and scripts"),
   DBT_GRAPH(FeatureLevel.L5, "dbt's graph, and its further commands and keys"),
-  COMMIT_DETAILS(FeatureLevel.L5, "the authors of commits, and rollbacks that stay synced");
+  COMMIT_DETAILS(FeatureLevel.L5, "the authors of commits, and rollbacks that stay synced"),
+  SEPARATE_RUNS(FeatureLevel.L5, "tasks that wait for a separate run"),
+  DATASET_WAIT_TIMES(FeatureLevel.L5, "waiting for a dataset at a given time"),
+  TASK_VARIABLES(FeatureLevel.L5, "reads-vars and sets-vars"),
+  FAILURE_ARTIFACTS(FeatureLevel.L5, "artifacts-always"),
+  AIRFLOW_SCHEDULES(FeatureLevel.L5, "backfill-start, and dst: airflow");
 
   private final FeatureLevel since;
   private final String description;

@@ -19,6 +19,7 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillDecisions;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.SeparateRuns;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import java.util.ArrayList;
@@ -264,6 +265,15 @@ public final class Reasons {
   private void running(int task) {
     TaskSpec spec = run.taskSpec(task);
     String worker = "worker " + run.liveAttempt(task).worker();
+    Optional<Run> awaited =
+        spec.action() instanceof Action.AwaitedJob
+            ? SeparateRuns.awaited(state, run, task)
+            : Optional.empty();
+    if (awaited.isPresent()) {
+      RunId other = awaited.get().id();
+      add(spec.name(), "waits for the run %s; see: signalbox why %s".formatted(other, other));
+      return;
+    }
     if (!(spec.action() instanceof Action.Wait)) {
       String why = run.liveAttempt(task).message();
       if (why.isEmpty()) {

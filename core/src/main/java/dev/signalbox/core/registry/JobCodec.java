@@ -49,6 +49,8 @@ public final class JobCodec {
 
   private static final Extensions.Field DATASETS = DEFINITION_FIELDS.field(3, Feature.DATASETS);
   private static final Extensions.Field WEBHOOK = DEFINITION_FIELDS.field(4, Feature.WEBHOOKS);
+  private static final Extensions.Field BACKFILL_START =
+      DEFINITION_FIELDS.field(5, Feature.AIRFLOW_SCHEDULES);
 
   private static final Extensions.Schema SOURCE_FIELDS = new Extensions.Schema();
 
@@ -74,6 +76,9 @@ public final class JobCodec {
       if (webhook != null) {
         fields.put(WEBHOOK, value -> webhook.write(value.string(schedule.on().condition())));
       }
+      if (schedule.backfillStartMs() >= 0) {
+        fields.put(BACKFILL_START, value -> value.varint(schedule.backfillStartMs()));
+      }
       fields.write(out);
       writeAlerts(alerts, out);
       writeSchedule(schedule, out);
@@ -83,7 +88,9 @@ public final class JobCodec {
       Extensions fields = Extensions.read(in, DEFINITION_FIELDS);
       int kind = in.u8();
       JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
-      Schedule plain = readSchedule(in, kind == ALERTS ? in.u8() : kind);
+      Schedule plain =
+          readSchedule(in, kind == ALERTS ? in.u8() : kind)
+              .withBackfillStart(fields.get(BACKFILL_START).map(ByteReader::varint).orElse(-1L));
       Schedule times =
           fields
               .get(WEBHOOK)
@@ -257,6 +264,9 @@ public final class JobCodec {
   }
 
   private static void writeSchedule(Schedule schedule, ByteWriter out) {
+    if (schedule.dst() == Schedule.Dst.AIRFLOW) {
+      out.uses(Feature.AIRFLOW_SCHEDULES);
+    }
     if (schedule.dst() != Schedule.Dst.ONCE) {
       out.u8(DST).u8(schedule.dst().ordinal());
     }

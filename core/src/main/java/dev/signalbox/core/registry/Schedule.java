@@ -22,6 +22,7 @@ import java.util.List;
  * @param on an event that starts it as well, or instead
  * @param dst what rules mean on days when clocks are changed
  * @param calendar limits the ticks to business days
+ * @param backfillStartMs from when backfills may run, if that is before the start; otherwise -1
  */
 public record Schedule(
     List<String> cron,
@@ -39,7 +40,8 @@ public record Schedule(
     OnEvent on,
     Dst dst,
     BusinessCalendar calendar,
-    JobDatasets datasets) {
+    JobDatasets datasets,
+    long backfillStartMs) {
   /** Of {@code except}. */
   public static final int EXCEPT_MAX = 1_000;
 
@@ -79,7 +81,9 @@ public record Schedule(
      */
     ONCE,
     /** Whenever the clock shows the time: not at all, or twice. */
-    EXACT
+    EXACT,
+    /** As Apache Airflow does from version 2.8 on. */
+    AIRFLOW
   }
 
   public Schedule {
@@ -113,7 +117,8 @@ public record Schedule(
         OnEvent.NONE,
         Dst.ONCE,
         BusinessCalendar.NONE,
-        JobDatasets.NONE);
+        JobDatasets.NONE,
+        -1);
   }
 
   public Schedule about(Window otherWindow, After otherAfter) {
@@ -133,7 +138,8 @@ public record Schedule(
         on,
         dst,
         calendar,
-        datasets);
+        datasets,
+        backfillStartMs);
   }
 
   /** The same but for these days, and with this jitter. */
@@ -154,14 +160,30 @@ public record Schedule(
         on,
         dst,
         calendar,
-        datasets);
+        datasets,
+        backfillStartMs);
   }
 
   /** The same with an event that starts the job. */
   public Schedule startedBy(OnEvent event) {
     return new Schedule(
-        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, event, dst, calendar, datasets);
+        cron,
+        everyMs,
+        timezone,
+        startMs,
+        endMs,
+        catchUp,
+        catchUpMs,
+        overlap,
+        window,
+        after,
+        except,
+        jitterMs,
+        event,
+        dst,
+        calendar,
+        datasets,
+        backfillStartMs);
   }
 
   /** As if it had always been there. A fixed span keeps its start, from which it counts. */
@@ -169,8 +191,57 @@ public record Schedule(
     return everyMs > 0
         ? this
         : new Schedule(
-            cron, everyMs, timezone, 0, endMs, catchUp, catchUpMs, overlap, window, after, except,
-            jitterMs, on, dst, calendar, datasets);
+            cron,
+            everyMs,
+            timezone,
+            0,
+            endMs,
+            catchUp,
+            catchUpMs,
+            overlap,
+            window,
+            after,
+            except,
+            jitterMs,
+            on,
+            dst,
+            calendar,
+            datasets,
+            backfillStartMs);
+  }
+
+  public Schedule withBackfillStart(long timeMs) {
+    return new Schedule(
+        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
+        jitterMs, on, dst, calendar, datasets, timeMs);
+  }
+
+  /** The same with the times that only backfills and manual runs have. */
+  public Schedule withPast() {
+    if (backfillStartMs < 0 || backfillStartMs >= startMs) {
+      return this;
+    }
+    // A fixed span counts from its start, so that moves by whole spans.
+    long firstMs =
+        everyMs > 0 ? backfillStartMs + (startMs - backfillStartMs) % everyMs : backfillStartMs;
+    return new Schedule(
+        cron,
+        everyMs,
+        timezone,
+        firstMs,
+        endMs,
+        catchUp,
+        catchUpMs,
+        overlap,
+        window,
+        after,
+        except,
+        jitterMs,
+        on,
+        dst,
+        calendar,
+        datasets,
+        backfillStartMs);
   }
 
   public boolean hasRulesOf(Schedule other) {
@@ -179,20 +250,65 @@ public record Schedule(
 
   public Schedule withDst(Dst other) {
     return new Schedule(
-        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, on, other, calendar, datasets);
+        cron,
+        everyMs,
+        timezone,
+        startMs,
+        endMs,
+        catchUp,
+        catchUpMs,
+        overlap,
+        window,
+        after,
+        except,
+        jitterMs,
+        on,
+        other,
+        calendar,
+        datasets,
+        backfillStartMs);
   }
 
   public Schedule withCalendar(BusinessCalendar other) {
     return new Schedule(
-        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, on, dst, other, datasets);
+        cron,
+        everyMs,
+        timezone,
+        startMs,
+        endMs,
+        catchUp,
+        catchUpMs,
+        overlap,
+        window,
+        after,
+        except,
+        jitterMs,
+        on,
+        dst,
+        other,
+        datasets,
+        backfillStartMs);
   }
 
   public Schedule withDatasets(JobDatasets other) {
     return new Schedule(
-        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, on, dst, calendar, other);
+        cron,
+        everyMs,
+        timezone,
+        startMs,
+        endMs,
+        catchUp,
+        catchUpMs,
+        overlap,
+        window,
+        after,
+        except,
+        jitterMs,
+        on,
+        dst,
+        calendar,
+        other,
+        backfillStartMs);
   }
 
   /** For people: {@code 0 3 * * * Europe/Berlin} or {@code every 10m}. */

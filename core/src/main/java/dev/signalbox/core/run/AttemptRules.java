@@ -107,9 +107,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     // A task that only waits has lost nothing with its worker, and continues on another one.
     if (retries
-        || (outcome.state() == AttemptState.LOST
-            && spec.action() instanceof Action.Wait
-            && hasRoom())) {
+        || (outcome.state() == AttemptState.LOST && spec.action().onlyWaits() && hasRoom())) {
       return new Next.Again(
           codes.retryAfterMs().getOrDefault(exitCode, spec.retry().delayMs(tries, random)));
     }

@@ -121,11 +121,13 @@ public record Run(
         .orElse(Values.NONE);
   }
 
-  /** The artifacts that a task passes on, from its own success or from an earlier run. */
+  /** The artifacts that a task passes on, from its own end or from an earlier run. */
   public Optional<Blob> artifacts(int task) {
+    boolean always =
+        task(task).state().terminal() && taskSpec(task).get(TaskOption.ARTIFACTS_ALWAYS);
     return task(task)
         .last()
-        .filter(attempt -> attempt.state() == AttemptState.SUCCEEDED)
+        .filter(attempt -> always || attempt.state() == AttemptState.SUCCEEDED)
         .map(Attempt::artifacts)
         .or(() -> Reuse.successOf(this, task).map(Reuse.Result::artifacts));
   }

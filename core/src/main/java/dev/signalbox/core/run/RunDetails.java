@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param startsDownstream for a backfill, whether its dataset updates start other jobs
  * @param afterBackfill whether the updates of a backfill have triggered it
  * @param appends by task, identifies an append that may have committed; see {@link CopyIds}
+ * @param awaitedBy the task that has started the run, and ends when the run does
  */
 public record RunDetails(
     @Nullable RunKind kind,
@@ -32,6 +33,7 @@ public record RunDetails(
     boolean startsDownstream,
     boolean afterBackfill,
     @Nullable Delegated delegated,
+    @Nullable TaskRef awaitedBy,
     Map<String, String> appends,
     @Nullable TimeZoneRules zone,
     Carryover carryover) {
@@ -39,6 +41,8 @@ public record RunDetails(
 
   private static final String APPEND = "copy:";
   private static final String DELEGATED_PARAM = "dataset.param:";
+  private static final String AWAITING_RUN = "awaiting.run";
+  private static final String AWAITING_TASK = "awaiting.task";
 
   /**
    * The dataset updates that started a run.
@@ -72,6 +76,7 @@ public record RunDetails(
     copy.startsDownstream = startsDownstream;
     copy.afterBackfill = afterBackfill;
     copy.delegated = delegated;
+    copy.awaitedBy = awaitedBy;
     copy.appends = appends;
     copy.zone = zone;
     copy.carryover = carryover;
@@ -104,6 +109,10 @@ public record RunDetails(
       map.put("dataset.produces", String.join(" ", delegated.datasets()));
       delegated.params().forEach((name, value) -> map.put(DELEGATED_PARAM + name, value));
     }
+    if (awaitedBy != null) {
+      map.put(AWAITING_RUN, Long.toString(awaitedBy.run()));
+      map.put(AWAITING_TASK, Integer.toString(awaitedBy.task()));
+    }
     appends.forEach((task, run) -> map.put(APPEND + task, run));
     return map;
   }
@@ -131,6 +140,11 @@ public record RunDetails(
         produces == null
             ? null
             : new Delegated(List.of(produces.split(" ", -1)), withPrefix(DELEGATED_PARAM, map)),
+        map.containsKey(AWAITING_RUN)
+            ? new TaskRef(
+                Long.parseLong(map.get(AWAITING_RUN)),
+                Integer.parseInt(map.getOrDefault(AWAITING_TASK, "")))
+            : null,
         withPrefix(APPEND, map),
         zone,
         Carryover.NONE);
@@ -161,6 +175,7 @@ public record RunDetails(
     boolean startsDownstream;
     boolean afterBackfill;
     @Nullable Delegated delegated;
+    @Nullable TaskRef awaitedBy;
     Map<String, String> appends = Map.of();
     @Nullable TimeZoneRules zone;
     Carryover carryover = Carryover.NONE;
@@ -176,6 +191,7 @@ public record RunDetails(
           startsDownstream,
           afterBackfill,
           delegated,
+          awaitedBy,
           appends,
           zone,
           carryover);

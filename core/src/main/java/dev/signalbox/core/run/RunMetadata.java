@@ -75,6 +75,10 @@ public final class RunMetadata {
     return with(run, details -> details.delegated = new RunDetails.Delegated(datasets, window));
   }
 
+  public static Submission awaitedBy(TaskRef task, Submission run) {
+    return with(run, details -> details.awaitedBy = task);
+  }
+
   /** A run that a task starts inherits the metadata of the task's run, as a nested job does. */
   public static Submission startedBy(Run parent, Submission run, FeatureLevel level) {
     return with(
@@ -91,6 +95,7 @@ public final class RunMetadata {
     return with(
         retry,
         details -> {
+          details.awaitedBy = null;
           details.updates = of(earlier).updates();
           details.startsDownstream = of(earlier).startsDownstream();
           details.afterBackfill = of(earlier).afterBackfill();

@@ -19,9 +19,12 @@ public record BackfillRange(long fromMs, long toMs) {
     if (toMs > nowMs) {
       return Optional.of(text(toMs) + " is in the future; the schedule will start those runs");
     }
-    if (fromMs < schedule.startMs()) {
-      return Optional.of(
-          text(fromMs) + " is before the schedule's start, " + text(schedule.startMs()));
+    long startMs =
+        schedule.backfillStartMs() < 0
+            ? schedule.startMs()
+            : Math.min(schedule.startMs(), schedule.backfillStartMs());
+    if (fromMs < startMs) {
+      return Optional.of(text(fromMs) + " is before the schedule's start, " + text(startMs));
     }
     if (toMs > schedule.endMs()) {
       return Optional.of(text(toMs) + " is after the schedule's end, " + text(schedule.endMs()));

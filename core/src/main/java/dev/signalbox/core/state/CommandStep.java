@@ -35,6 +35,7 @@ import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.submission.SeparateRuns;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.taskstate.WorkingCopies;
@@ -213,12 +214,25 @@ final class CommandStep implements Step<State> {
 
   /** Adds the consequences of the command to its decision, which shares this step's lists. */
   Decision settle(Decision decision) {
+    int settled = endAwaitingTasks(0);
     // A scheduled run that waits for a quota gets the freed capacity before any submission can.
     if (!ended.isEmpty() && ended.stream().anyMatch(state.lines().quotas()::limitsRunsOf)) {
       ScheduleDecisions.passTicks(this);
     }
     wakeups.settle();
+    while (settled < ended.size() && state.level().has(Feature.SEPARATE_RUNS)) {
+      settled = endAwaitingTasks(settled);
+      wakeups.settle();
+    }
     return decision;
+  }
+
+  /** Ending a task can end its run, which another task may await. Returns the next index. */
+  private int endAwaitingTasks(int from) {
+    for (int i = from; i < ended.size(); i++) {
+      SeparateRuns.ended(this, ended.get(i));
+    }
+    return ended.size();
   }
 
   @Override

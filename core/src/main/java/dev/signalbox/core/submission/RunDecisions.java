@@ -2,7 +2,6 @@ package dev.signalbox.core.submission;
 
 import dev.signalbox.core.approval.Approvals;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
@@ -162,6 +161,6 @@ public final class RunDecisions {
     TaskSpec spec = run.taskSpec(task);
     return !now.state().terminal()
         && !spec.standsForOthers()
-        && (now.live().isEmpty() || (whileWaiting && spec.action() instanceof Action.Wait));
+        && (now.live().isEmpty() || (whileWaiting && spec.action().onlyWaits()));
   }
 }

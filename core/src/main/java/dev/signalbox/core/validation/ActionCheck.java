@@ -4,6 +4,7 @@ import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Probes;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.text.Quoting;
@@ -24,7 +25,8 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
       case Action.Probe probe -> probe(probe);
       case Action.Until(String time) -> waitWithText(time);
       case Action.Approval approval -> waitWithText(approval.question());
-      case Action.Delay _, Action.DatasetWait _ -> waitWithText("");
+      case Action.DatasetWait wait -> waitWithText(wait.at());
+      case Action.Delay _ -> waitWithText("");
     }
   }
 
@@ -69,8 +71,12 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
           check.count(name);
           check.text(".params", text, Bounds.VALUE_BYTES_MAX);
         });
+    TaskSpec plain = task.withoutSettings();
     check.require(
-        task.equals(task.withoutSettings()),
+        task.equals(
+            call instanceof Action.AwaitedJob
+                ? plain.withTimeoutMs(task.timeoutMs()).withRetry(task.retry())
+                : plain),
         "",
         "a nested job accepts only params, needs and conditions; set other keys in its tasks");
     check.require(
@@ -86,11 +92,11 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
     check.require(
         probe.file().isEmpty() != probe.url().isEmpty(), ".waitFor", "set either file or url");
     check.require(
-        probe.file().isEmpty() || Action.Probe.isAbsolute(probe.file()),
+        probe.file().isEmpty() || Probes.isAbsolute(probe.file()),
         ".waitFor.file",
         () -> Quoting.quote(probe.file()) + " is not an absolute path");
     check.require(
-        probe.url().isEmpty() || Action.Probe.isUrl(probe.url()),
+        probe.url().isEmpty() || Probes.isUrl(probe.url()),
         ".waitFor.url",
         "write it as https://host/path, without a user or a password");
     check.require(
@@ -98,8 +104,7 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
         ".waitFor.contains",
         "contains applies only to a url");
     check.duration(".waitFor.every", probe.everyMs());
-    check.require(
-        probe.everyMs() >= Action.Probe.EVERY_MS_MIN, ".waitFor.every", "must be at least 1s");
+    check.require(probe.everyMs() >= Probes.EVERY_MS_MIN, ".waitFor.every", "must be at least 1s");
     waitSettings();
   }
 

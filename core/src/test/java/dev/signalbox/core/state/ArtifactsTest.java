@@ -10,6 +10,7 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
@@ -62,6 +63,17 @@ class ArtifactsTest {
 
   private List<String> received(RunId run, String task) {
     return plan(run, task).inputs().stream().map(each -> each.task() + "@" + each.depth()).toList();
+  }
+
+  @Test
+  void aFailedTaskPassesOnItsArtifactsOnlyIfItSaysSo() {
+    RunId run =
+        story.submit(
+            producer("usual"),
+            producer("always").with(TaskOption.ARTIFACTS_ALWAYS, true),
+            task("report", "usual", "always").withWhen(TriggerRule.ALL_DONE));
+    end(run, 1, "usual", "always");
+    assertThat(received(run, "report")).containsExactly("always@1");
   }
 
   @Test

@@ -78,6 +78,9 @@ public final class JobSchema {
     } else if (kind == TaskKind.DETACHED_JOB) {
       selector.put("required", List.of(kind.action(), TaskKeys.WAIT.name()));
       selector.put("properties", Map.of(TaskKeys.WAIT.name(), Map.of("const", false)));
+    } else if (kind == TaskKind.AWAITED_JOB) {
+      selector.put("required", List.of(kind.action(), TaskKeys.SEPARATE.name()));
+      selector.put("properties", Map.of(TaskKeys.SEPARATE.name(), Map.of("const", true)));
     }
     List<String> others =
         table.keys().stream()

@@ -145,6 +145,26 @@ class DatasetUpdatesTest {
   }
 
   @Test
+  void aWaitWithATimeEndsWithTheWindowThatIncludesIt() {
+    Submission wait =
+        Submission.of(
+            JobDriver.parse(
+                "tasks: {w: {wait-for: {dataset: a, at: '${params.window_start | add -1s}'}}}"));
+    driver.submit(wait.withParams(DatasetDriver.day(3).params()));
+    data.update("a", 1);
+    data.update("a", 3);
+    assertThat(driver.run().state()).isEqualTo(RunState.RUNNING);
+    data.update("a", 2);
+    assertThat(driver.run().state()).isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
+  void aWaitFailsIfItsTimeIsNone() {
+    driver.submit("{params: {t: soon}, tasks: {w: {wait-for: {dataset: a, at: '${params.t}'}}}}");
+    assertThat(driver.run().message()).contains("is not a time");
+  }
+
+  @Test
   void aStaleDatasetAlertsOnceAndRecovers() {
     driver.apply(
         new AlertCommand.ConfigureAlerts(

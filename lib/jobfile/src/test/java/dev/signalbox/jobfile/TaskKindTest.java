@@ -36,6 +36,7 @@ class TaskKindTest {
           "retry: statement",
           "params: {p: q}",
           "wait: false",
+          "separate: true",
           "into: {table: u, mode: append}",
           "env: {A: b}",
           "secrets: [s]",
@@ -43,6 +44,7 @@ class TaskKindTest {
           "workdir: /w",
           "artifacts: [f]",
           "artifacts-from: []",
+          "artifacts-always: true",
           "retries: 1",
           "timeout: 1m",
           "on-timeout: skip",
@@ -56,6 +58,8 @@ class TaskKindTest {
           "checks: {u: [{unique: id}]}",
           "descriptions: {d: text}",
           "sends: e",
+          "reads-vars: v",
+          "sets-vars: v",
           "pool: p",
           "priority: 1",
           "grace: 1s",
@@ -73,6 +77,7 @@ class TaskKindTest {
       case LOAD -> "load: a.csv, into: {table: t, mode: replace}";
       case CHECKS -> "checks: {u: [{rows: {min: 1}}]}";
       case FAKE -> "fake: succeed";
+      case AWAITED_JOB -> "job: j, separate: true";
       case DETACHED_JOB -> "job: j, wait: false";
       case NESTED_JOB -> "job: j";
       case QUERY -> "wait-for: {sql: select 1}";

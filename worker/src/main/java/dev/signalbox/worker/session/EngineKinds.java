@@ -38,6 +38,7 @@ public final class EngineKinds {
           Action.Probe _,
           Action.DatasetWait _ ->
           task.action().kind();
+      case Action.AwaitedJob _ -> Action.Wait.KIND;
       // The state machine runs these, so no engine has their kind.
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };

@@ -6,6 +6,7 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileFormat;
@@ -19,7 +20,9 @@ import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.session.WorkerPort.Held;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +46,12 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   /** Why the attempt cannot start. */
   Optional<String> problem() {
+    if (attempt.environment().values().stream().mapToLong(Bounds::bytes).sum()
+        > TaskSecrets.BYTES_MAX) {
+      return Optional.of(
+          ErrorCode.PARAMETER_MISSING.message(
+              "the variables in \"reads-vars\" exceed 512 KiB; name fewer of them"));
+    }
     SourceLogin source = secrets.source();
     if (!source.problem().isEmpty()) {
       return Optional.of(source.problem());
@@ -116,8 +125,11 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
         .toList();
   }
 
-  AttemptOrder applyTo(AttemptOrder order) {
-    TaskSpec task = order.task();
+  AttemptOrder applyTo(AttemptOrder resolved) {
+    Map<String, String> env = new TreeMap<>(resolved.task().env());
+    env.putAll(attempt.environment());
+    TaskSpec task = resolved.task().withEnv(env);
+    AttemptOrder order = resolved.withTask(task);
     AttemptOrder runnable =
         (!task.container().isNone() && task.action().equals(RunStage.IMAGE_COMMAND))
             ? order.withTask(task.withAction(new Action.Command(List.of())))

@@ -69,7 +69,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   // Which engine an attempt went to; only touched in orders.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
 
-  /** The attempts whose outputs are reported even if they fail, for their next attempt. */
+  /** The attempts whose outputs are reported even if they fail. */
   private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
 
   // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
@@ -202,7 +202,8 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void assign(Held attempt, Engine place) {
     places.put(attempt.key(), place);
     reports.watch(attempt);
-    if (attempt.run().taskSpec(attempt.task()).get(TaskOption.EXPRESSIONS)) {
+    TaskSpec task = attempt.run().taskSpec(attempt.task());
+    if (task.get(TaskOption.EXPRESSIONS) || !task.get(TaskOption.SETS_VARS).isEmpty()) {
       resumable.add(attempt.key());
     }
     Adoption.of(attempt.run().task(attempt.task()))

@@ -9,11 +9,16 @@ import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** What the leader tells a worker. Each call returns at once; each may be repeated. */
 public interface WorkerPort {
-  /** An attempt that the state says the worker holds, with the secrets that its task names. */
+  /**
+   * An attempt that the state says the worker holds, with the secrets that its task names.
+   *
+   * @param environment variables that only a server knows, in which no reference is replaced
+   */
   record Held(
       AttemptKey key,
       Run run,
@@ -21,7 +26,8 @@ public interface WorkerPort {
       TaskSecrets secrets,
       FilePlan files,
       NamespacePolicy policy,
-      boolean logTimes) {}
+      boolean logTimes,
+      Map<String, String> environment) {}
 
   /**
    * The worker begins: it finds what it had started before, and reports. Called once before others.

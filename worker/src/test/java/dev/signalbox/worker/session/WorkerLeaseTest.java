@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ final class WorkerLeaseTest {
     AttemptKey key = new AttemptKey(run.id(), "task", 1, id);
     worker.start(
         new WorkerPort.Held(
-            key, run, 0, TaskSecrets.NONE, FilePlan.NONE, NamespacePolicy.OPEN, false));
+            key, run, 0, TaskSecrets.NONE, FilePlan.NONE, NamespacePolicy.OPEN, false, Map.of()));
   }
 
   private List<Boolean> leasesAreOver() {

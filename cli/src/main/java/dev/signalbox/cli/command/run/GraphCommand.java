@@ -132,6 +132,7 @@ public final class GraphCommand extends ClientCommand {
     switch (task.action()) {
       case Action.NestedJob job -> facts.add("runs " + job.name());
       case Action.DetachedJob job -> facts.add("starts " + job.name());
+      case Action.AwaitedJob job -> facts.add("starts " + job.name() + " and waits for it");
       case Action.DatasetWait wait -> facts.add("waits for dataset " + wait.dataset());
       case Action.Delay delay -> facts.add("waits for " + delay.subject());
       case Action.Until until -> facts.add("waits until " + until.subject());

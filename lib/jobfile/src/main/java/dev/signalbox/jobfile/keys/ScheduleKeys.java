@@ -59,6 +59,8 @@ public final class ScheduleKeys {
           "The time zone, such as `Europe/Berlin`. Default: `UTC`.");
   private static final Key<Void, String> START =
       TABLE.key("start", TIME, "No runs are scheduled before this time.");
+  private static final Key<Void, String> BACKFILL_START =
+      TABLE.key("backfill-start", TIME, "Backfills may begin at this time, before `start`.");
   private static final Key<Void, String> END =
       TABLE.key("end", TIME, "No runs are scheduled after this time.");
   private static final Key<Void, String> CATCHUP =
@@ -112,7 +114,7 @@ public final class ScheduleKeys {
           .key(
               "dst",
               Type.oneOf(List.of(Dst.values())),
-              "Whether a time that daylight saving skips or repeats runs once, or as often as the clock shows it.")
+              "Whether a time that daylight saving skips or repeats runs once, as often as the clock shows it, or as in Airflow.")
           .byDefault(Dst.ONCE);
 
   private ScheduleKeys() {}
@@ -159,7 +161,14 @@ public final class ScheduleKeys {
             withinMs.orElse(0),
             OVERLAP.get(map));
     return withCalendar(
-        schedule.but(except(map), JITTER.get(map)).withDst(DST.get(map)),
+        schedule
+            .but(except(map), JITTER.get(map))
+            .withDst(DST.get(map))
+            .withBackfillStart(
+                BACKFILL_START
+                    .find(map)
+                    .map(text -> Math.max(0, Times.parse(text, zone).orElseThrow()))
+                    .orElse(-1L)),
         map,
         new CalendarKeys.Files(files, hints));
   }

@@ -230,13 +230,7 @@ public final class TaskKeys {
               "A scripted outcome for tests. A server rejects it unless its configuration allows it.")
           .alwaysWritten()
           .from(action(Action.Fake.class, Action.Fake::script));
-  public static final Key<TaskSpec, String> JOB =
-      TABLE
-          .key(
-              "job",
-              Type.FULL_NAME,
-              "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
-          .from(action(Action.JobCall.class, Action.JobCall::name));
+  public static final Key<TaskSpec, String> JOB = CallKeys.job(TABLE);
   public static final Key<TaskSpec, Object> PARAMS =
       TABLE
           .key(
@@ -244,14 +238,8 @@ public final class TaskKeys {
               Type.VALUE.map(),
               "The parameters for `job`, the arguments for `python`, or the variables for `dbt`.")
           .from(TaskKeys::writeParams);
-  public static final Key<TaskSpec, Boolean> WAIT =
-      TABLE
-          .key(
-              "wait",
-              BOOLEAN,
-              "If `false`, `job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends at once.")
-          .byDefault(true)
-          .from(task -> !task.startsRun());
+  public static final Key<TaskSpec, Boolean> WAIT = CallKeys.waits(TABLE);
+  public static final Key<TaskSpec, Boolean> SEPARATE = CallKeys.separate(TABLE);
   public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key(
@@ -306,6 +294,12 @@ public final class TaskKeys {
               "The upstream tasks whose artifacts this task receives, or `[]` for none. Default: all.")
           .alwaysWritten()
           .from(task -> task.files().sources());
+  static final Key<TaskSpec, Boolean> ARTIFACTS_ALWAYS =
+      option(
+          "artifacts-always",
+          BOOLEAN,
+          TaskOption.ARTIFACTS_ALWAYS,
+          "If `true`, later tasks also get the artifacts when the task exits with an error.");
   static final Key<TaskSpec, RetryPolicy> RETRIES =
       TABLE
           .key("retries", RetryKeys.TYPE, "The number of [retries](#retries).")
@@ -357,6 +351,8 @@ public final class TaskKeys {
   public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS =
       DatasetKeys.descriptions(TABLE);
   public static final Key<TaskSpec, List<String>> SENDS = DatasetKeys.sends(TABLE);
+  static final Key<TaskSpec, List<String>> READS_VARS = VariableKeys.reads(TABLE);
+  static final Key<TaskSpec, List<String>> SETS_VARS = VariableKeys.sets(TABLE);
   static final Key<TaskSpec, PoolUse> POOL =
       option(
           "pool",
@@ -418,12 +414,14 @@ public final class TaskKeys {
                           OPTIONAL,
                           PARAMS,
                           WAIT,
+                          SEPARATE,
                           INTO,
                           PRODUCES,
                           READS,
                           CHECKS,
                           DESCRIPTIONS,
                           SENDS,
+                          SETS_VARS,
                           ARTIFACTS,
                           ON_TIMEOUT,
                           REPEAT,

@@ -9,6 +9,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -20,7 +21,13 @@ public enum TaskKind {
   COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "requirements", "datasource requirements"),
   SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements", "datasource requirements"),
   DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "", ""),
-  NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "repeat on-timeout", ""),
+  AWAITED_JOB(
+      TaskKeys.JOB,
+      "separate: true",
+      Group.CALL,
+      "separate retries timeout on-timeout",
+      "retries timeout"),
+  NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "separate repeat on-timeout", ""),
   PYTHON(TaskKeys.PYTHON, "", Group.PROGRAM, "requirements params", ""),
   DBT(TaskKeys.DBT, "", Group.PROGRAM, "requirements params", ""),
   SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container"),
@@ -56,7 +63,7 @@ public enum TaskKind {
 
   /** The keys that several kinds share, and the error for any other. */
   private enum Group {
-    PROGRAM(Group.PROCESS + " repeat checks sends", ""),
+    PROGRAM(Group.PROCESS + " repeat checks sends reads-vars sets-vars", ""),
     CHECKS(
         "datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container",
         "\"checks\" alone"),
@@ -66,7 +73,7 @@ public enum TaskKind {
     DELAY("tears-down runs-on", "a delay");
 
     private static final String PROCESS =
-        "tears-down datasource env secrets secret-files workdir artifacts artifacts-from retries"
+        "tears-down datasource env secrets secret-files workdir artifacts artifacts-from artifacts-always retries"
             + " timeout on-timeout exit-codes state state-key pool priority grace limits runs-on container";
 
     private final String keys;
@@ -109,6 +116,12 @@ public enum TaskKind {
                     || task.node("wait")
                         .filter(node -> node.text().equalsIgnoreCase("false"))
                         .isPresent())
+        .filter(
+            kind ->
+                kind != AWAITED_JOB
+                    || task.node("separate")
+                        .filter(node -> node.text().matches("(?i)true|yes|y|on"))
+                        .isPresent())
         // A wait without a target is read as one for a file, which then reports it.
         .filter(
             kind -> kind.target().isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target()))
@@ -127,6 +140,7 @@ public enum TaskKind {
       case Action.Copy copy -> copy.loadsFile() ? LOAD : SQL;
       case Action.Fake _ -> FAKE;
       case Action.DetachedJob _ -> DETACHED_JOB;
+      case Action.AwaitedJob _ -> AWAITED_JOB;
       case Action.NestedJob _ -> NESTED_JOB;
       case Action.Delay _ -> DELAY;
       case Action.Until _ -> TIME;
@@ -147,7 +161,7 @@ public enum TaskKind {
           CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
       case LOAD -> CopySpec.LOAD;
       case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
-      case NESTED_JOB, DETACHED_JOB -> call(fields, namespace);
+      case NESTED_JOB, DETACHED_JOB, AWAITED_JOB -> call(fields, namespace);
       case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
     };
   }
@@ -178,9 +192,12 @@ public enum TaskKind {
           "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
     }
     String name = FullName.in(namespace, TaskKeys.JOB.get(fields));
-    return TaskKeys.WAIT.get(fields)
-        ? new Action.NestedJob(name, TaskKeys.params(fields))
-        : new Action.DetachedJob(name, TaskKeys.params(fields));
+    Map<String, String> params = TaskKeys.params(fields);
+    boolean separate = TaskKeys.SEPARATE.get(fields);
+    if (!TaskKeys.WAIT.get(fields)) {
+      return new Action.DetachedJob(name, params);
+    }
+    return separate ? new Action.AwaitedJob(name, params) : new Action.NestedJob(name, params);
   }
 
   /** The key that holds its action. */

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.Probes;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -37,7 +38,7 @@ public final class WaitForKeys {
               "url",
               Type.text(
                   "text",
-                  Action.Probe::isUrl,
+                  Probes::isUrl,
                   "a URL such as https://host/path, without a user or a password"),
               "A URL that must respond with a 2xx status.")
           .from(TaskKeys.action(Action.Probe.class, Action.Probe::url));
@@ -54,7 +55,7 @@ public final class WaitForKeys {
   private static final Key<TaskSpec, Long> EVERY =
       TABLE
           .key("every", Type.DURATION, "The interval between checks, at least 1s.")
-          .byDefault(Action.Probe.EVERY_MS_DEFAULT)
+          .byDefault(Probes.EVERY_MS_DEFAULT)
           .from(TaskKeys.action(Action.Probe.class, Action.Probe::everyMs));
 
   private static final Key<TaskSpec, String> TIME =
@@ -78,6 +79,16 @@ public final class WaitForKeys {
               Type.FULL_NAME,
               "A [dataset](../guides/datasets.md#waiting-for-a-dataset) that must be updated for the run's window.")
           .from(TaskKeys.action(Action.DatasetWait.class, Action.DatasetWait::dataset));
+  private static final Key<TaskSpec, String> AT =
+      TABLE
+          .key(
+              "at",
+              Type.text(
+                  "text",
+                  text -> isTime(text) && !text.matches(WaitForKeys.TIME_OF_DAY),
+                  "a time such as 2026-01-31T09:00Z, or a reference to one"),
+              "With `dataset`: waits for the window that includes this ISO time, instead of the run's window.")
+          .from(TaskKeys.action(Action.DatasetWait.class, Action.DatasetWait::at));
   private static final Key<TaskSpec, String> APPROVAL =
       TABLE
           .key(
@@ -139,10 +150,11 @@ public final class WaitForKeys {
           "must have one of file, url, sql, time, delay, dataset and approval");
     }
     require(map, CONTAINS, URL);
+    require(map, AT, DATASET);
     require(map, BY, APPROVAL);
     require(map, INPUTS, APPROVAL);
     long everyMs = EVERY.get(map);
-    if (everyMs < Action.Probe.EVERY_MS_MIN) {
+    if (everyMs < Probes.EVERY_MS_MIN) {
       EVERY.reject(map, "must be at least 1s");
     }
     if (task.action() instanceof Action.Sql sql) {
@@ -175,7 +187,7 @@ public final class WaitForKeys {
       return new Action.Delay(Math.max(1, DELAY.get(map)));
     }
     if (DATASET.isIn(map)) {
-      return new Action.DatasetWait(DATASET.get(map));
+      return new Action.DatasetWait(DATASET.get(map), AT.get(map));
     }
     return APPROVAL.isIn(map)
         ? new Action.Approval(APPROVAL.get(map), form(map, task))
@@ -206,7 +218,7 @@ public final class WaitForKeys {
 
   private static String file(Fields map, String directory) {
     String path = FILE.get(map);
-    if (path.isEmpty() || Action.Probe.isAbsolute(path)) {
+    if (path.isEmpty() || Probes.isAbsolute(path)) {
       return path;
     }
     if (directory.isEmpty()) {

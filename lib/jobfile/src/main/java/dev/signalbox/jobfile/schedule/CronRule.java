@@ -47,6 +47,7 @@ public final class CronRule {
   private final long months;
   private final CronDays days;
   private final boolean exact;
+  private final boolean asAirflow;
 
   private CronRule(String[] fields, Dst dst) {
     int minute = fields.length - 5;
@@ -56,6 +57,7 @@ public final class CronRule {
     days = CronDays.read(fields[minute + 2], fields[minute + 4]);
     months = CronField.MONTH.read(fields[minute + 3]);
     exact = dst == Dst.EXACT || hours == ALL_HOURS;
+    asAirflow = dst == Dst.AIRFLOW;
   }
 
   /**
@@ -81,7 +83,13 @@ public final class CronRule {
 
   /** The first time after another. */
   public Optional<Instant> after(Instant time, ZoneId zone) {
-    ZoneRules rules = zone.getRules();
+    return asAirflow
+        ? new AirflowTimes(this, zone.getRules()).after(time)
+        : after(time, zone.getRules());
+  }
+
+  /** The same without Airflow's rule for clock changes. */
+  Optional<Instant> after(Instant time, ZoneRules rules) {
     return exact
         ? asItPasses(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), rules, 1)
         : nearest(wall(time, rules).plusSeconds(1), 1).map(wall -> instant(wall, rules));
@@ -89,11 +97,26 @@ public final class CronRule {
 
   /** The last time before another. */
   Optional<Instant> before(Instant time, ZoneId zone) {
-    ZoneRules rules = zone.getRules();
+    return asAirflow
+        ? new AirflowTimes(this, zone.getRules()).before(time)
+        : before(time, zone.getRules());
+  }
+
+  /** The same without Airflow's rule for clock changes. */
+  Optional<Instant> before(Instant time, ZoneRules rules) {
     Instant last = time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
     return exact
         ? asItPasses(last, rules, -1)
         : nearest(wall(last, rules), -1).map(wall -> instant(wall, rules));
+  }
+
+  /** The next time on a clock that is never changed. */
+  Optional<LocalDateTime> after(LocalDateTime wall) {
+    return nearest(wall.plusSeconds(1), 1);
+  }
+
+  boolean hasEveryHour() {
+    return hours == ALL_HOURS;
   }
 
   /** Up to where the hours of a time's day have been due: none is when it comes again. */

@@ -237,7 +237,7 @@ public final class ScheduleTimes {
    */
   public Tick at(long timeMs) {
     Tick named = tick(Instant.ofEpochMilli(timeMs));
-    List<Tick> next = after(timeMs - 1, 1).ticks();
+    List<Tick> next = new ScheduleTimes(schedule.withPast()).after(timeMs - 1, 1).ticks();
     return schedule.window().model() != Window.Model.TICKS || next.isEmpty()
         ? named
         : tick(timeMs, next.getFirst().fromMs(), next.getFirst().toMs());

@@ -45,7 +45,7 @@ public record Stubs(Map<String, List<End>> given) {
     Map<String, Map<String, String>> missing = new TreeMap<>();
     for (JobDefinition job : jobs) {
       for (TaskSpec task : job.spec().tasks()) {
-        if (task.action() instanceof Action.DetachedJob call) {
+        if (task.action() instanceof Action.JobCall call && call.isSeparate()) {
           Map<String, String> params = missing.computeIfAbsent(call.name(), _ -> new TreeMap<>());
           call.params().keySet().forEach(name -> params.put(name, ""));
         }
@@ -158,7 +158,9 @@ public record Stubs(Map<String, List<End>> given) {
 
   private static End byDefault(Run run, int task, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
-    if (spec.action() instanceof Action.DatasetWait || spec.action() instanceof Action.Delay) {
+    if (spec.action() instanceof Action.DatasetWait
+        || spec.action() instanceof Action.Delay
+        || spec.action() instanceof Action.AwaitedJob) {
       // The state machine ends these.
       return End.NEVER;
     }

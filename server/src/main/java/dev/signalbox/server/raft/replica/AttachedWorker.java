@@ -1,8 +1,11 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.AttemptKey;
@@ -18,10 +21,13 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.ListedAssets;
 import dev.signalbox.worker.session.WorkerPort;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +39,7 @@ public final class AttachedWorker {
   private final WorkerPort port;
   private final LongSupplier nanos;
   private final Consumer<WorkerPort.Held> handedOver;
+  private final Supplier<String> uiUrl;
   private final ListedAssets listedAssets = new ListedAssets();
   private boolean begun;
 
@@ -43,7 +50,12 @@ public final class AttachedWorker {
   private @Nullable Long leaseEndNs;
 
   AttachedWorker(
-      WorkerId id, WorkerPort port, LongSupplier nanos, Consumer<WorkerPort.Held> handedOver) {
+      WorkerId id,
+      WorkerPort port,
+      LongSupplier nanos,
+      Consumer<WorkerPort.Held> handedOver,
+      Supplier<String> uiUrl) {
+    this.uiUrl = uiUrl;
     this.handedOver = handedOver;
     this.id = id;
     this.port = port;
@@ -143,7 +155,23 @@ public final class AttachedWorker {
         TaskSecrets.of(given, task, state.values()).at(state.level()),
         files,
         policy,
-        state.level().has(Feature.LOG_TIMES));
+        state.level().has(Feature.LOG_TIMES),
+        environment(run, task, state));
+  }
+
+  private Map<String, String> environment(Run run, int task, State state) {
+    Map<String, String> environment =
+        new TreeMap<>(TaskVariables.current(run, task, state.values()));
+    TaskSpec spec = run.taskSpec(task);
+    boolean isProcess =
+        spec.action() instanceof Action.Program
+            && !(spec.action() instanceof Action.Database)
+            && spec.container().isNone();
+    String ui = isProcess ? uiUrl.get() : "";
+    if (!ui.isEmpty()) {
+      environment.put("SIGNALBOX_RUN_URL", ui + "runs/" + run.id());
+    }
+    return environment;
   }
 
   /**

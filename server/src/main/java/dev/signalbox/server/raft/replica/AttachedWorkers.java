@@ -26,6 +26,7 @@ public final class AttachedWorkers {
   private final Map<WorkerId, AttachedWorker> attached = new ConcurrentHashMap<>();
   private final AttachedWorker own;
   private volatile BiConsumer<WorkerId, WorkerPort.Held> observer = (_, _) -> {};
+  private volatile Supplier<String> uiUrl = () -> "";
 
   /**
    * @param state read only while the lock is held
@@ -40,7 +41,12 @@ public final class AttachedWorkers {
   /** The worker gets effects from its first lease on. */
   public AttachedWorker attach(WorkerId id, WorkerPort port) {
     AttachedWorker worker =
-        new AttachedWorker(id, port, clock::leaseNanos, attempt -> observer.accept(id, attempt));
+        new AttachedWorker(
+            id,
+            port,
+            clock::leaseNanos,
+            attempt -> observer.accept(id, attempt),
+            () -> uiUrl.get());
     attached.put(id, worker);
     return worker;
   }
@@ -51,6 +57,11 @@ public final class AttachedWorkers {
    */
   public void observe(BiConsumer<WorkerId, WorkerPort.Held> handedOver) {
     observer = handedOver;
+  }
+
+  /** Gives tasks a link to their run. The address ends with a slash, and is read under the lock. */
+  public void linkTo(Supplier<String> webUi) {
+    uiUrl = webUi;
   }
 
   public void detach(AttachedWorker worker) {

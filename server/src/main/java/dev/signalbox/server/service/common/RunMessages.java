@@ -219,7 +219,7 @@ public final class RunMessages {
     if (!(run.taskSpec(index).action() instanceof Action.JobCall job)) {
       return "";
     }
-    return (job instanceof Action.DetachedJob ? "starts " : "runs ")
+    return (job.isSeparate() ? "starts " : "runs ")
         + job.name()
         + (job instanceof Action.NestedJob nested && nested.begun()
             ? " version " + nested.version()

@@ -266,7 +266,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
   }
 
   private List<Tick> ticks(RegisteredJob job, BackfillRequest request) {
-    Schedule schedule = request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule();
+    Schedule past = job.schedule().withPast();
+    Schedule schedule = request.getBeforeStart() ? past.withoutStart() : past;
     boolean triggered = TriggerWindows.applyTo(schedule);
     if (triggered && !replica.levels().latest().has(Feature.READINESS)) {
       throw ApiErrors.rejected(Entry.rejection(replica.levels().latest(), Feature.READINESS));

@@ -105,7 +105,8 @@ final class Downstream {
 
   /** The past times of the schedule that need any of the upstream times, which are sorted. */
   private List<Tick> touched(Schedule schedule, List<Tick> upstream, boolean byDataset) {
-    ScheduleTimes times = new ScheduleTimes(beforeStart ? schedule.withoutStart() : schedule);
+    Schedule past = schedule.withPast();
+    ScheduleTimes times = new ScheduleTimes(beforeStart ? past.withoutStart() : past);
     List<Tick> touched = new ArrayList<>();
     Deque<Tick> open = new ArrayDeque<>(upstream);
     long afterMs = Math.min(upstream.getFirst().timeMs(), upstream.getFirst().fromMs()) - 1;

@@ -165,7 +165,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
       }
       String rest = name.substring(task.name().length() + 1);
       if (task.action() instanceof Action.JobCall nested) {
-        if (!task.startsRun() && (!loop || rest.contains("."))) {
+        if (!nested.isSeparate() && (!loop || rest.contains("."))) {
           initial.putAll(
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
         }

@@ -13,6 +13,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.Probes;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
@@ -260,7 +261,7 @@ final class SpecConversion {
         wait.getFile(),
         wait.getUrl(),
         wait.getContains(),
-        wait.hasEvery() ? everyMs : Action.Probe.EVERY_MS_DEFAULT);
+        wait.hasEvery() ? everyMs : Probes.EVERY_MS_DEFAULT);
   }
 
   private dev.signalbox.core.job.RetryPolicy retry(String path, RetryPolicy retry) {

@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -235,6 +236,11 @@ public final class SubmitService {
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
     if (submission.origin().version() == 0 && !Roles.seesAll(caller)) {
       Roles.requireDatasets(caller, DatasetEdge.of(job));
+    }
+    if (submission.origin().version() == 0
+        && job.tasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
+      // Setting variables takes this role, which whoever registered a job had.
+      Roles.require(caller, Role.EDITOR, job.name());
     }
     PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
     Submission started = submission.withStartedBy(Roles.author(caller, ""));

@@ -97,7 +97,8 @@ final class ConnectedWorker implements WorkerPort {
             opening.apply(held.secrets()),
             held.files(),
             held.policy(),
-            held.logTimes()));
+            held.logTimes(),
+            held.environment()));
   }
 
   @Override

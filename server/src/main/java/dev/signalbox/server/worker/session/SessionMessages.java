@@ -49,6 +49,7 @@ final class SessionMessages {
         .setNamespace(held.secrets().namespace())
         .setFiles(UnsafeByteOperations.unsafeWrap(held.files().toBytes()))
         .setLogTimes(held.logTimes())
+        .putAllEnvironment(held.environment())
         .putAllSecrets(held.secrets().values())
         .setSource(UnsafeByteOperations.unsafeWrap(held.secrets().source().toBytes()))
         .build();
@@ -68,7 +69,8 @@ final class SessionMessages {
         held.getPolicy().isEmpty()
             ? NamespacePolicy.OPEN
             : NamespacePolicy.read(new ByteReader(held.getPolicy().toByteArray())),
-        held.getLogTimes());
+        held.getLogTimes(),
+        held.getEnvironmentMap());
   }
 
   static Input input(AttemptKey key, InputPart part) {

@@ -174,6 +174,22 @@ class NamespaceRolesTest {
   }
 
   @Test
+  void onlyAnEditorsJobCanSetVariables() throws Exception {
+    String text =
+        """
+        tasks:
+          set: {sets-vars: mark, script: 'echo signalbox_vars={\\"mark\\":7} >>"$SIGNALBOX_VALUES"'}
+          read: {needs: set, reads-vars: mark, script: 'test "$SIGNALBOX_VAR_mark" = 7'}
+        """;
+    ApiUser runner = user("setter", "runner:etl");
+    assertNeeds("editor in etl", () -> runner.run(adHoc("etl/marks", text)));
+
+    etl.apply("etl/marks", text);
+
+    assertThat(etl.get(runner.finished(job("etl/marks"))).getState()).isEqualTo("SUCCEEDED");
+  }
+
+  @Test
   void aRetryCannotMoveARunIntoAnotherNamespace() throws Exception {
     String own = etl.finished(adHoc("etl/once", "script: 'true'"));
     String foreign = admin.finished(adHoc("finance/once", "script: 'true'"));

@@ -3,6 +3,7 @@ package dev.signalbox.worker.engine.probe;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Probes;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.Quoting;
@@ -64,8 +65,9 @@ public final class ProbeEngine implements Engine {
 
   @Override
   public void start(AttemptOrder order) {
-    if (!(order.task().action() instanceof Action.Wait wait)) {
-      throw new IllegalArgumentException("no wait: " + order.task().action().kind());
+    Action wait = order.task().action();
+    if (!wait.onlyWaits()) {
+      throw new IllegalArgumentException("no wait: " + wait.kind());
     }
     if (wait instanceof Action.Probe target && !reserve(order.key(), target)) {
       Outcome outcome =
@@ -85,7 +87,7 @@ public final class ProbeEngine implements Engine {
         if (wait instanceof Action.Probe target) {
           looks.execute(() -> round(probe, target.everyMs()));
         } else if (wait instanceof Action.Until) {
-          looks.execute(() -> round(probe, Action.Probe.EVERY_MS_MIN));
+          looks.execute(() -> round(probe, Probes.EVERY_MS_MIN));
         }
       }
     } catch (IOException e) {
@@ -133,9 +135,9 @@ public final class ProbeEngine implements Engine {
         : Look.Seen.there(time + " has passed", Map.of());
   }
 
-  private Look lookFor(Action.Wait action, NamespacePolicy policy) {
+  private Look lookFor(Action action, NamespacePolicy policy) {
     if (!(action instanceof Action.Probe wait)) {
-      return () -> checkTime(action.subject());
+      return () -> checkTime(action instanceof Action.Until(String time) ? time : "");
     }
     try {
       if (!wait.url().isEmpty()) {
