@@ -70,7 +70,7 @@ link_python_environments() {
   python=$(python3 -c 'import sys; print(sys.executable, sys.version)')
   python_clients=$(link_to_cache testing/e2e/target/python "$python" testing/e2e/python/make-{clients,arrow-reader,reference})
   python_pytest=$(link_to_cache testing/e2e/target/pytest "$python" python/testing/{make-environment,requirements.txt})
-  python_airflow=$(link_to_cache testing/e2e/target/airflow "$python" testing/e2e/python/make-armada-operators python/airflow-provider/make-environment)
+  python_airflow=$(link_to_cache testing/e2e/target/airflow "$python" testing/e2e/python/make-armada-operators python/airflow-provider/make-{environment,airflow-2})
   python_dbt=$(link_to_cache testing/e2e/target/dbt "$python" testing/e2e/python/make-dbt)
 }
 
@@ -138,6 +138,11 @@ install_part_integrations() {
 
 install_part_airflow() {
   retry python/airflow-provider/make-environment "$python_airflow/3"
+  local version
+  for version in 2.7.3 2.9.3 2.11.2 2.11.2-cosmos; do
+    retry python/airflow-provider/make-airflow-2 "$python_airflow/$version" "$version"
+  done
+  retry testing/e2e/python/make-dbt "$python_dbt"
   retry testing/e2e/python/make-armada-operators "$python_airflow"
 }
 

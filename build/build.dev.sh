@@ -122,7 +122,7 @@ build_with_tests() { # PHASE [MAVEN ARGS...]
 
 # target/built has the time at which the last complete build started. Deleting a source file changes the time of its directory.
 build_is_current() {
-  [[ -f target/built && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {lib,testing}/*/{pom.xml,src} python/signalbox/src/signalbox/*.py* .mvn build -newer target/built -print -quit) ]]
+  [[ -f target/built && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {lib,testing}/*/{pom.xml,src} python/signalbox/src/signalbox/*.py* python/airflow-provider/src/signalbox_airflow/{,*/}*.py .mvn build -newer target/built -print -quit) ]]
 }
 
 project_version() { sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml; }

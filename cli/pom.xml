@@ -48,6 +48,12 @@
         <targetPath>python-project</targetPath>
         <excludes><exclude>.env</exclude><exclude>.venv/</exclude><exclude>.signalbox/</exclude></excludes>
       </resource>
+      <!-- The importer of Airflow DAGs, and the shim that it gives their jobs. -->
+      <resource>
+        <directory>../python/airflow-provider/src/signalbox_airflow</directory>
+        <targetPath>airflow/signalbox_airflow</targetPath>
+        <includes><include>importer/*.py</include><include>shim/*.py</include><include>__init__.py</include><include>_airflow.py</include><include>_database.py</include><include>_imported.py</include><include>_timetables.py</include></includes>
+      </resource>
     </resources>
     <plugins>
       <!-- What runs: this jar and all it needs, in target/dist. -->

@@ -1,5 +1,6 @@
 """Imports DAGs with the CLI, and compares their runs with those of dag.test()."""
 
+import functools
 import json
 import os
 import re
@@ -26,16 +27,40 @@ START = pendulum.datetime(2020, 1, 1)
 """
 
 
-def write_dag(directory, source):
+PRELUDE_2 = """
+from datetime import timedelta
+import pendulum
+from airflow import DAG, Dataset
+from airflow.decorators import task
+from airflow.models import BaseOperator, Variable
+from airflow.operators.bash import BashOperator
+from airflow.operators.python import PythonOperator
+START = pendulum.datetime(2020, 1, 1)
+"""
+AIRFLOW_2 = ("2.7.3", "2.9.3", "2.11.2")
+
+
+@functools.cache
+def python_of(version):
+    """The Python of an environment with that Airflow. Those of Airflow 2 lack this project."""
+    if version == "3":
+        return sys.executable
+    directory = TESTS.parents[2] / "testing/e2e/target/airflow" / version
+    subprocess.run([TESTS.parent / "make-airflow-2", directory, version], check=True)
+    return str(directory.resolve() / "bin/python")
+
+
+def write_dag(directory, source, version="3"):
     """Creates a DAG folder with one file."""
-    (directory / "dags").mkdir()
-    (directory / "dags/dag.py").write_text(PRELUDE + textwrap.dedent(source))
+    (directory / "dags").mkdir(exist_ok=True)
+    prelude = PRELUDE if version == "3" else PRELUDE_2
+    (directory / "dags/dag.py").write_text(prelude + textwrap.dedent(source))
     return directory / "dags"
 
 
-def import_dags(dags, *options, env=None):
+def import_dags(dags, *options, env=None, version="3"):
     """Writes the jobs beside `dags`, and returns the report with the exit code."""
-    command = [LAUNCHER, "import", "airflow", dags, "--python", sys.executable, "--json"]
+    command = [LAUNCHER, "import", "airflow", dags, "--python", python_of(version), "--json"]
     process = subprocess.run(
         [*command, "--to", dags.parent / "jobs", *options],
         env=os.environ | {"PYTHONPATH": ""} | (env or {}),
@@ -55,11 +80,11 @@ def offline():
     return env | {k.upper(): v for k, v in env.items()} | {"PIP_NO_INDEX": "1", "UV_OFFLINE": "1"}
 
 
-def reference(dags, env):
+def reference(dags, env, version="3"):
     """By DAG, the result in Airflow."""
     out = dags.parent / "reference"
     process = subprocess.run(
-        [sys.executable, TESTS / "reference_runs.py", dags, out, TIME],
+        [python_of(version), TESTS / "reference_runs.py", dags, out, TIME],
         env=os.environ | offline() | env,
         capture_output=True,
         text=True,
@@ -99,12 +124,13 @@ def xcoms(dag_id, run, tasks):
     for artifact in run.artifacts():
         with_files.add(artifact.task)
         _, dag, task, file = artifact.path.split("/")
-        content = run.read_artifact(artifact.path, task=artifact.task).decode()
+        content = run.read_artifact(artifact.path, task=artifact.task).decode(errors="replace")
         if dag == dag_id and file == "line":
             values[f"{task}[-1].return_value"] = content.rstrip()
-        elif dag == dag_id and file != "count":
-            index = file.removesuffix(".json").replace("value", "-1")
-            values |= {f"{task}[{index}].{k}": v for k, v in json.loads(content).items()}
+        elif dag == dag_id and file.endswith((".json", ".ended")):
+            index, own = file.split(".")[0].replace("value", "-1"), json.loads(content)
+            own = own["values"] if file.endswith(".ended") else own
+            values |= {f"{task}[{index}].{key}": value for key, value in own.items()}
     for task in tasks:
         if task.name not in with_files and "return_value" in task.outputs:
             values[f"{task.name}[-1].return_value"] = task.outputs["return_value"]

@@ -1,7 +1,7 @@
 """Gives Airflow and Signalbox the same updates, and compares the runs that they start.
 
 Each run must start at the same step, with the same updates. SIGNALBOX_AIRFLOW_SEEDS sets the number
-of sequences. The known differences are in docs/guides/migrating.md.
+of sequences. The known differences are in docs/reference/airflow-import.md.
 """
 
 import itertools

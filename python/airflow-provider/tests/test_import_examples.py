@@ -1,13 +1,12 @@
-"""Imports the example DAGs of the installed Airflow, and runs them there and on Signalbox."""
+"""Imports the example DAGs of Airflow 2 and 3, and runs them there and on Signalbox."""
 
 import re
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import airflow.example_dags
-import airflow.providers.standard.example_dags
-from importing import TIME, TIMEOUT_S, differences, import_dags, offline, reference
+import pytest
+from importing import TIME, TIMEOUT_S, differences, import_dags, offline, python_of, reference
 
 import signalbox
 from signalbox_testing import SecuredCluster, cli
@@ -29,16 +28,17 @@ class SeedingPlugin(AirflowPlugin):
 """
 
 
-def prepare(directory):
+def prepare(directory, version):
     """Copies the examples to `dags`, and returns the environment that they need."""
     ignore = shutil.ignore_patterns("__pycache__", "plugins")
-    packages = {"core": airflow.example_dags, "standard": airflow.providers.standard.example_dags}
-    for name, package in packages.items():
-        shutil.copytree(package.__path__[0], directory / "dags" / name, ignore=ignore)
+    [airflow] = Path(python_of(version)).parents[1].glob("lib/*/site-packages/airflow")
+    for name, package in {"core": airflow, "standard": airflow / "providers/standard"}.items():
+        if name == "core" or version == "3":
+            shutil.copytree(package / "example_dags", directory / "dags" / name, ignore=ignore)
     (directory / "plugins").mkdir()
     (directory / "plugins/seeding.py").write_text(PLUGIN)
     # Airflow loads these only together with its own copy of the examples.
-    for file in Path(airflow.example_dags.__path__[0], "plugins").glob("*.py"):
+    for file in (airflow / "example_dags/plugins").glob("*.py"):
         if "listener" not in file.name:
             text = f"from airflow.example_dags.plugins.{file.stem} import *"
             (directory / "plugins" / f"use_{file.name}").write_text(text)
@@ -55,13 +55,16 @@ def compare(jobs, passing, client):
         return {k: v for k, v in zip(passing, pool.map(run_one, passing), strict=True) if v}
 
 
-def test_the_examples_end_as_in_airflow_or_are_reported(tmp_path):
-    env = prepare(tmp_path)
-    results = reference(tmp_path / "dags", env)
+@pytest.mark.parametrize(("version", "at_least"), [("2.11.2", 60), ("3", 85)])
+def test_the_examples_end_as_in_airflow_or_are_reported(version, at_least, tmp_path):
+    env = prepare(tmp_path, version)
+    results = reference(tmp_path / "dags", env, version)
     passing = {dag: result for dag, result in results.items() if result["state"] == "success"}
-    assert len(passing) >= 85
+    assert len(passing) >= at_least
 
-    report = import_dags(tmp_path / "dags", env=env | offline())
+    (tmp_path / "none.json").write_text("{}")
+    options = ["--airflow-version", version[0], "--connections", tmp_path / "none.json"]
+    report = import_dags(tmp_path / "dags", *options, env=env | offline(), version=version)
     cluster = SecuredCluster(tmp_path, size=1)
     labels = set(re.findall(r"queue=[\w.-]+", str(report["notes"])))
     cluster.servers[0].arguments += ["--worker.labels", ",".join(labels)] if labels else []
@@ -71,11 +74,8 @@ def test_the_examples_end_as_in_airflow_or_are_reported(tmp_path):
 
     print(f"{len(passing) - len(different)} of {len(passing)} DAGs end as in Airflow", different)
     reported = {problem["dag"] for problem in report["problems"]}
-    # Only these two kinds of note announce another XCom value.
-    notes = [
-        e for e in report["notes"] if re.search("XCom trigger_run_id|AIRFLOW_HOME", e["message"])
-    ]
-    reported |= {note["dag"] for note in notes}
+    # Only this kind of note announces another XCom value.
+    reported |= {note["dag"] for note in report["notes"] if "AIRFLOW_HOME" in note["message"]}
     assert {dag: found for dag, found in different.items() if dag not in reported} == {}
     assert len(different) <= 0.1 * len(passing), different
     assert report["exit"] == 1

@@ -138,7 +138,7 @@ def test_each_loss_is_reported_and_stops_no_other_dag(tmp_path):
         """
     dags = write_dag(tmp_path, source)
     (dags / "helpers.py").write_text(
-        "from airflow.sdk import Variable\ndef advance():\n  Variable.set('x', Variable.get('api_key'))"
+        "from airflow.sdk import Variable\ndef advance():\n  Variable.set('api_key', Variable.get('api_key'))"
     )
     (dags / "broken.py").write_text("from airflow.sdk import DAG\nraise OSError('cause\\nadvice')")
     (dags / "crashes.py").write_text("from airflow.sdk import DAG\nimport os\nos._exit(3)")
@@ -149,7 +149,7 @@ def test_each_loss_is_reported_and_stops_no_other_dag(tmp_path):
     assert sorted((each["dag"], each["task"]) for each in report["problems"]) == [
         ("broken.py", ""),
         ("crashes.py", ""),
-        *(("lossy", task) for task in ("", "sudo", "unknown", "watermark", "yesterday")),
+        *(("lossy", task) for task in ("", "", "sudo", "unknown")),
     ]
     assert "failed to load: OSError: cause" in [each["message"] for each in report["problems"]]
     assert {(each["kind"], each["name"]) for each in report["needs"]} == {

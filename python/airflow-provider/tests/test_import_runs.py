@@ -9,10 +9,21 @@ import textwrap
 from pathlib import Path
 
 import pytest
-from importing import TESTS, TIME, TIMEOUT_S, differences, import_dags, reference, write_dag
+from importing import (
+    AIRFLOW_2,
+    TESTS,
+    TIME,
+    TIMEOUT_S,
+    differences,
+    import_dags,
+    reference,
+    write_dag,
+)
 
 import signalbox
 from signalbox_testing import cli, reserve_port, wait_until
+
+REFERENCES = {}
 
 
 @pytest.fixture(scope="module")
@@ -25,10 +36,11 @@ def admin(cluster):
 def deploy(cluster, tmp_path):
     """Imports one file, and registers and resumes its jobs."""
 
-    def run(source, *options):
-        report = import_dags(write_dag(tmp_path, source), "--store", *options, env=cluster.env)
+    def run(source, *options, version="3"):
+        dags = write_dag(tmp_path, source, version)
+        report = import_dags(dags, "--store", *options, env=cluster.env, version=version)
         cli("job", "apply", tmp_path / "jobs", env=cluster.env)
-        names = [file.stem for file in (tmp_path / "jobs").iterdir()]
+        names = [file.stem for file in (tmp_path / "jobs").glob("*.yaml")]
         cli("job", "resume", *names, "--skip-missed", env=cluster.env)
         return report
 
@@ -45,25 +57,31 @@ def results(run):
     return {task: values.get("return_value") for task, values in run.outputs().items()}
 
 
-@pytest.fixture(scope="module")
-def features(tmp_path_factory, cluster):
+@pytest.fixture(scope="module", params=["3", *AIRFLOW_2])
+def features(request, tmp_path_factory, cluster):
+    version = request.param
     directory = tmp_path_factory.mktemp("features")
     dags = shutil.copytree(TESTS / "imported_dags", directory / "dags")
     (directory / "variables.json").write_text('{"region": "north"}')
-    report = import_dags(
-        dags, "--variables", directory / "variables.json", "--store", env=cluster.env
-    )
+    options = ["--variables", directory / "variables.json", "--airflow-version", version[0]]
+    report = import_dags(dags, *options, "--store", env=cluster.env, version=version)
     assert report["problems"] == []
     cli("job", "apply", directory / "jobs", env=cluster.env)
-    return directory / "jobs", reference(dags, {"AIRFLOW_VAR_REGION": "north"})
+    # Older versions of dag.test() neither retry nor defer, so the newest one is the reference.
+    known = AIRFLOW_2[-1] if version in AIRFLOW_2 else version
+    if known not in REFERENCES:
+        REFERENCES[known] = reference(dags, {"AIRFLOW_VAR_REGION": "north"}, known)
+    assert set(REFERENCES[known]) == {job["dag"] for job in report["jobs"]}
+    return directory / "jobs", REFERENCES[known]
 
 
-@pytest.mark.parametrize("dag", ["mapping", "groups", "branches", "values", "attempts"])
-def test_a_dag_ends_as_in_airflow(dag, features, admin):
+def test_the_dags_end_as_in_airflow(features, admin):
     jobs, expected = features
-    run = admin.submit_job(jobs / f"{dag}.yaml", params={"tick": TIME})
-    run.wait(TIMEOUT_S, check=False)
-    assert differences(dag, expected[dag], run) == []
+    runs = {dag: admin.submit_job(jobs / f"{dag}.yaml", params={"tick": TIME}) for dag in expected}
+    for run in runs.values():
+        run.wait(TIMEOUT_S, check=False)
+    found = {dag: differences(dag, expected[dag], run) for dag, run in runs.items()}
+    assert found == {dag: [] for dag in expected}
 
 
 @pytest.fixture
@@ -293,6 +311,82 @@ def test_tasks_get_the_environment_variables_that_they_read(deploy, admin, tmp_p
     assert "value of" not in (tmp_path / "jobs/environment.yaml").read_text()
 
 
+@pytest.mark.parametrize("version", ["3", "2.7.3", "2.11.2"])
+def test_a_dataset_starts_a_dag_with_its_event(version, deploy, admin):
+    asset, events = ("Asset", "asset") if version == "3" else ("Dataset", "dataset")
+    suffix = version.replace(".", "_")
+    source = f"""
+        rows = {asset}("s3://shop/rows{suffix}")
+        with DAG("writes{suffix}", schedule="@yearly", start_date=START, catchup=False):
+            BashOperator(task_id="write", bash_command="true", outlets=[rows])
+        with DAG("reads{suffix}", schedule=[rows], start_date=START):
+            @task
+            def read(triggering_{events}_events=None, run_id=None, **context):
+                [[event]] = triggering_{events}_events.values()
+                return f"{{run_id[:5]}} {{event.source_task_id}} {{context.get('data_interval_start')}}"
+            read()
+        """
+    assert deploy(source, version=version)["problems"] == []
+
+    admin.run_job(f"writes{suffix}", params={"tick": "2026-01-01"})
+
+    [run] = wait_until("it starts", lambda: admin.list_runs(f"reads{suffix}"), TIMEOUT_S)
+    expected = "asset write None" if version == "3" else "datas write 2025-01-01"
+    assert results(admin.attach(run.id))["read"].startswith(expected)
+
+
+@pytest.mark.parametrize("version", ["3", "2.11.2"])
+def test_variables_keep_their_case_and_their_changes(version, deploy, admin, tmp_path):
+    names = {f"Stage{version[0]}": "upper", f"stage{version[0]}": "lower", f"n {version}": "5"}
+    (tmp_path / "variables.json").write_text(json.dumps(names))
+    source = f"""
+        COUNT = "n {version}"
+        with DAG("counts", schedule=None, start_date=START):
+            @task
+            def bump():
+                Variable.set(COUNT, int(Variable.get(COUNT)) + 1, serialize_json=True)
+            @task
+            def read():
+                return " ".join([Variable.get(COUNT), Variable.get("Stage{version[0]}"), Variable.get("stage{version[0]}")])
+            bump() >> read()
+        """
+    assert (
+        deploy(source, "--variables", tmp_path / "variables.json", version=version)["problems"]
+        == []
+    )
+
+    assert [results(admin.run_job("counts"))["read"] for _ in "12"] == [
+        "6 upper lower",
+        "7 upper lower",
+    ]
+
+
+@pytest.mark.parametrize("version", ["3", "2.7.3", "2.11.2"])
+def test_a_run_knows_the_last_success_and_its_tasks_own_values(version, deploy, admin):
+    name = "incremental" + version.replace(".", "_")
+    source = f"""
+        from airflow.timetables.interval import CronDataIntervalTimetable as Intervals
+        with DAG("{name}", schedule=Intervals("@daily", "UTC"), start_date=START, catchup=True):
+            @task
+            def load(ds=None, ti=None, prev_data_interval_end_success=None):
+                assert ds != "2026-01-02"
+                mark = ti.xcom_pull(task_ids="load", key="mark", include_prior_dates=True)
+                ti.xcom_push("mark", ds)
+                since = prev_data_interval_end_success
+                return f"{{since.date() if since else None}} {{mark}}"
+            load()
+        """
+    assert deploy(source, version=version)["problems"] == []
+
+    runs = []
+    for day in (2, 3, 4):
+        runs.append(admin.run_job(name, params={"tick": f"2026-01-0{day}"}))
+        runs[-1].wait(TIMEOUT_S, check=False)
+
+    assert [results(runs[n])["load"] for n in (0, 2)] == ["None None", "2026-01-02 2026-01-01"]
+    assert "Airflow's are not imported" in log(runs[0])
+
+
 def test_a_retry_does_not_keep_the_count_of_a_list_that_has_changed(
     deploy, admin, cluster, tmp_path
 ):
@@ -307,6 +401,7 @@ def test_a_retry_does_not_keep_the_count_of_a_list_that_has_changed(
     first.wait(TIMEOUT_S, check=False)
     file = tmp_path / "dags/dag.py"
     file.write_text(file.read_text().replace("[1, 0]", "[1, 2, 4]"))
+    import_dags(tmp_path / "dags")
     cli("job", "apply", tmp_path / "jobs", env=cluster.env)
 
     second = first.retry(failed=True, latest=True)

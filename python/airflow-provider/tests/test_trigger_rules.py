@@ -1,7 +1,7 @@
 """Runs the same graphs with Airflow and with Signalbox, and compares the state of every task.
 
 SIGNALBOX_AIRFLOW_SEEDS sets the number of random graphs. The mapping and the differences are those
-of docs/guides/migrating.md.
+of docs/reference/airflow-import.md.
 """
 
 import dataclasses

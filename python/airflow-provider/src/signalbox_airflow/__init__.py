@@ -1,4 +1,9 @@
 """The Signalbox provider for Apache Airflow.
 
-Airflow imports this module whenever it discovers providers, so it imports nothing.
+Airflow imports this module whenever it discovers providers, so it imports nothing slow.
 """
+
+import pkgutil
+
+# The CLI and imported jobs carry a part of this package, which must not hide an installed provider.
+__path__ = pkgutil.extend_path(__path__, __name__)

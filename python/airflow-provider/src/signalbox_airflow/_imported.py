@@ -4,9 +4,11 @@ import hashlib
 import json
 import os
 import re
+import sys
 import tempfile
+from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any
+from typing import Any, Protocol
 
 SKIPPED = 99
 """The shim's exit code for a skipped task."""
@@ -16,25 +18,52 @@ UNDEFINED = "(undefined)"
 """The value of a connection or variable that does not exist in Airflow either."""
 HOME_PREFIX = "signalbox-airflow-"
 XCOM_DIRECTORY = "_xcom"
-RESERVED_PARAMS = {"conf", "map_index", "tick", "window_start", "window_end", "window_date"}
+SHIM = "airflow-shim.pyz"
+SHIM_VARIABLES = "variables.json"
+"""In the shim: the variables that DAG files have set while they were imported."""
+RESERVED_PARAMS = {
+    *("conf", "dag_run", "map_index"),
+    *("tick", "window_start", "window_end", "window_date"),
+}
+ISOLATING_SETTINGS = {
+    "AIRFLOW__DATABASE__SQL_ALCHEMY_CONN": "sqlite:////dev/null/no-airflow-database",
+    "AIRFLOW__CORE__LOAD_EXAMPLES": "false",
+    "AIRFLOW__CORE__FERNET_KEY": "",
+    "AIRFLOW__LOGGING__REMOTE_LOGGING": "false",
+    "AIRFLOW__LOGGING__COLORED_CONSOLE_LOG": "false",
+    # Airflow 2 refuses most executors beside SQLite.
+    "_AIRFLOW__SKIP_DATABASE_EXECUTOR_COMPATIBILITY_CHECK": "1",
+}
 
 
-def isolate_airflow(keep_home: bool) -> None:
+class Lookups(Protocol):
+    """Answers the requests of DAG code for connections and variables."""
+
+    def connection(self, conn_id: str) -> str | None: ...
+    def variable(self, key: str) -> str | None: ...
+    def set_variable(self, key: str, value: str | None) -> None: ...
+
+
+class Unsupported(Exception):
+    """The task uses something that an imported DAG does not have."""
+
+
+class Refused(BaseException):
+    """The same, but not an Exception, which the DAG could catch in order to use a default."""
+
+
+def isolate_airflow() -> None:
     """Keeps Airflow away from its database and remote logs. Call it before Airflow is imported."""
-    if not keep_home and "AIRFLOW_HOME" not in os.environ:
-        home = Path(tempfile.gettempdir(), f"{HOME_PREFIX}{os.getuid()}")
+    if "AIRFLOW_HOME" not in os.environ:
+        home = Path(tempfile.gettempdir(), f"{HOME_PREFIX}{os.getuid()}-{_digest(sys.prefix)}")
         home.mkdir(mode=0o700, exist_ok=True)
         # Airflow runs the plugins that it finds there.
         owned = home.lstat().st_uid == os.getuid()
         os.environ["AIRFLOW_HOME"] = str(home) if owned else tempfile.mkdtemp(prefix=home.name)
     os.environ.setdefault("AIRFLOW__LOGGING__LOG_FORMAT", "%(levelname)s %(message)s")
+    os.environ.setdefault("AIRFLOW__METRICS__TIMER_UNIT_CONSISTENCY", "true")
     os.environ.setdefault("AIRFLOW__LOGGING__NAMESPACE_LEVELS", "airflow.dag_processing=WARNING")
-    os.environ |= {
-        "AIRFLOW__DATABASE__SQL_ALCHEMY_CONN": "sqlite:////dev/null/no-airflow-database",
-        "AIRFLOW__CORE__LOAD_EXAMPLES": "false",
-        "AIRFLOW__LOGGING__REMOTE_LOGGING": "false",
-        "AIRFLOW__LOGGING__COLORED_CONSOLE_LOG": "false",
-    }
+    os.environ |= ISOLATING_SETTINGS
 
 
 def name(text: str) -> str:
@@ -53,12 +82,10 @@ def identifier(text: str) -> str:
     return re.sub(r"\W+|^(?=\d)", "_", text, flags=re.ASCII)[:90] + "_" + _digest(text)
 
 
-def connection_variable(conn_id: str) -> str:
-    return "AIRFLOW_CONN_" + identifier(conn_id).upper()
-
-
-def variable_variable(key: str) -> str:
-    return "AIRFLOW_VAR_" + identifier(key).upper()
+def lookup_variable(kind: str, key: str, exact: bool = False) -> str:
+    """The environment variable of a connection or a variable. Airflow's own form ignores case."""
+    prefix = "AIRFLOW_CONN_" if kind == "connection" else "AIRFLOW_VAR_"
+    return f"SIGNALBOX_{prefix}{identifier(key)}" if exact else prefix + identifier(key).upper()
 
 
 def alias_dataset(alias: str) -> str:
@@ -74,7 +101,7 @@ def graph_hash(dag: Any) -> str:
     return _digest(
         json.dumps(
             sorted(
-                (task.task_id, task.is_mapped, task.trigger_rule, sorted(task.upstream_task_ids))
+                (task.task_id, is_mapped(task), task.trigger_rule, sorted(task.upstream_task_ids))
                 for task in dag.tasks
             )
         )
@@ -83,19 +110,35 @@ def graph_hash(dag: Any) -> str:
 
 def skip_targets(task: Any) -> set[str]:
     """The tasks that need a condition because this one may skip them. Trigger rules skip the rest."""
-    bases = {base.__name__ for base in operator_class(task).__mro__}
-    if "SkipMixin" not in bases:
+    bases = base_names(task)
+    if "SkipMixin" not in bases or "BaseSensorOperator" in bases:
         return set()
     targets = set(task.downstream_task_ids)
-    if "BranchMixIn" not in bases and getattr(task, "ignore_downstream_trigger_rules", True):
+    branches = bases & {"BranchMixIn", "BaseBranchOperator", "BranchPythonOperator"}
+    if not branches and getattr(task, "ignore_downstream_trigger_rules", True):
         later = task.get_flat_relatives(upstream=False)
         targets |= {each.task_id for each in later if each.trigger_rule != "all_success"}
     return targets
 
 
+def is_mapped(task: Any) -> bool:
+    return hasattr(task, "partial_kwargs")
+
+
+def trigger_rule(task: Any) -> str:
+    rule = str(getattr(task.trigger_rule, "value", task.trigger_rule))
+    return {"dummy": "always", "none_failed_or_skipped": "none_failed_min_one_success"}.get(
+        rule, rule
+    )
+
+
 def operator_class(task: Any) -> type:
-    found: type = task.operator_class if task.is_mapped else type(task)
+    found: type = task.operator_class if is_mapped(task) else type(task)
     return found
+
+
+def base_names(task: Any) -> set[str]:
+    return {base.__name__ for base in operator_class(task).__mro__}
 
 
 def param_type(param: Any) -> str:
@@ -111,3 +154,8 @@ def param_type(param: Any) -> str:
 
 def _digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:8]
+
+
+def in_utc(time: datetime) -> datetime:
+    """A plain datetime. Pendulum's `astimezone` returns one that loses its zone in a sum."""
+    return datetime.fromtimestamp(time.timestamp(), timezone.utc)

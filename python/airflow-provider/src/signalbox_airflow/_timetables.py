@@ -1,20 +1,26 @@
 """Asks a DAG's timetable for its runs."""
 
+import contextlib
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
 
 import pendulum
-from airflow import sdk
-from airflow.serialization.encoders import coerce_to_core_timetable
-from airflow.timetables.base import TimeRestriction
+from airflow.timetables.base import DataInterval, TimeRestriction
 from airflow.timetables.events import EventsTimetable
+
+from signalbox_airflow._airflow import V2
 
 
 def of(dag: Any) -> Any:
     """The scheduler's form of the timetable, without the asset condition of a combined one."""
-    combined = type(dag.timetable).__name__ == "AssetOrTimeSchedule"
+    combined = type(dag.timetable).__name__ in ("AssetOrTimeSchedule", "DatasetOrTimeSchedule")
     timetable = dag.timetable.timetable if combined else dag.timetable
+    if V2:
+        return timetable
+    from airflow import sdk
+    from airflow.serialization.encoders import coerce_to_core_timetable
+
     if type(timetable) is sdk.EventsTimetable:
         # Airflow 3.3's own conversion of this one fails.
         return EventsTimetable(
@@ -36,8 +42,11 @@ def runs(timetable: Any, earliest: datetime) -> Iterator[Any]:
         last = info.data_interval
 
 
-def interval(timetable: Any, time: datetime) -> Any:
-    """The data interval of the run that is scheduled at this time, or else of a manual run."""
+def interval(timetable: Any, time: datetime, previous: datetime | None = None) -> Any:
+    """The data interval of the run that is scheduled at this time, or else of a manual run.
+
+    `previous` is the job's scheduled time before `time`, if that is a scheduled time.
+    """
     if not type(timetable).__module__.startswith("airflow.timetables."):
         # Only Airflow's own timetables are known to give both kinds of run the same interval.
         for days in (1, 8, 64, 800):
@@ -46,4 +55,16 @@ def interval(timetable: Any, time: datetime) -> Any:
             )
             if (info := next(later, None)) and info.run_after == time:
                 return info.data_interval
+    elif previous and type(timetable).__name__ == "CronDataIntervalTimetable":
+        # Around a clock change, Airflow infers other intervals than its scheduler gives.
+        start = pendulum.instance(previous)
+        restriction = TimeRestriction(None, None, catchup=True)
+        # Airflow 3 raises this where it cannot advance.
+        with contextlib.suppress(ValueError):
+            last = DataInterval(start.subtract(seconds=1), start)
+            info = timetable.next_dagrun_info(
+                last_automated_data_interval=last, restriction=restriction
+            )
+            start = info.data_interval.start if info.run_after == time else start
+        return start, pendulum.instance(time)
     return timetable.infer_manual_data_interval(run_after=pendulum.instance(time))

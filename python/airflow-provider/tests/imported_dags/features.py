@@ -1,16 +1,33 @@
 """Each DAG must end with the same task states and XCom values in Airflow and on Signalbox."""
 
+import functools
 from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 
-from airflow.providers.standard.operators.bash import BashOperator
-from airflow.providers.standard.operators.empty import EmptyOperator
-from airflow.providers.standard.sensors.time_delta import TimeDeltaSensor
-from airflow.sdk import DAG, Param, PokeReturnValue, Variable, task, task_group
-from airflow.sdk.exceptions import AirflowFailException, AirflowSkipException
+from airflow import __version__
+
+V2 = __version__.startswith("2.")
+if V2:
+    from airflow.decorators import task, task_group
+    from airflow.exceptions import AirflowFailException, AirflowSkipException
+    from airflow.models import DAG, Param, Variable
+    from airflow.operators.bash import BashOperator
+    from airflow.operators.empty import EmptyOperator
+    from airflow.sensors.base import PokeReturnValue
+    from airflow.sensors.time_delta import TimeDeltaSensorAsync as DeferredSensor
+else:
+    from airflow.providers.standard.operators.bash import BashOperator
+    from airflow.providers.standard.operators.empty import EmptyOperator
+    from airflow.providers.standard.sensors.time_delta import TimeDeltaSensor
+    from airflow.sdk import DAG, Param, PokeReturnValue, Variable, task, task_group
+    from airflow.sdk.exceptions import AirflowFailException, AirflowSkipException
+
+    DeferredSensor = functools.partial(TimeDeltaSensor, deferrable=True)
 
 START = datetime(2025, 1, 1, tzinfo=timezone.utc)
 NOW = timedelta(0)
+POKES = []
+MANUAL = {"schedule": None, "start_date": START}
 
 
 @task
@@ -32,7 +49,7 @@ def pair(a, b):
     return [a, b]
 
 
-with DAG("mapping"):
+with DAG("mapping", **MANUAL):
     letters = same(["a", "b,c", ""])
     collect(pair.expand(a=letters, b={"x": 1, "y": None}))
     collect(
@@ -46,7 +63,7 @@ with DAG("mapping"):
     collect(same.expand(value=same("fail")))
     BashOperator.partial(task_id="shell").expand(bash_command=["echo 1", "exit 99"])
 
-with DAG("groups", params={"size": 2}):
+with DAG("groups", **MANUAL, params={"size": 2}):
     outside = same("outside")
 
     @task_group
@@ -56,7 +73,7 @@ with DAG("groups", params={"size": 2}):
     collect(steps.expand(item=same([1, 2])))
     collect(steps.override(group_id="partly").expand(item=["skip", 3]))
 
-with DAG("branches"):
+with DAG("branches", **MANUAL):
 
     @task.branch
     def choose():
@@ -78,6 +95,19 @@ with DAG("branches"):
     create = same("cluster")
     create >> same("fail") >> same(create).as_teardown(setups=create)
 
+with DAG("failures", **MANUAL):
+
+    @task
+    def check(ti=None):
+        ti.xcom_push("bad_rows", 7)
+        raise ValueError("the check has failed")
+
+    @task(trigger_rule="all_done")
+    def notify(ti=None):
+        return ti.xcom_pull(task_ids="check", key="bad_rows")
+
+    check() >> notify()
+
 with DAG("values", schedule="@daily", start_date=START, params={"n": Param(3, type="integer")}):
 
     @task(multiple_outputs=True)
@@ -90,22 +120,23 @@ with DAG("values", schedule="@daily", start_date=START, params={"n": Param(3, ty
 
     @task
     def settings():
-        return [Variable.get("region"), Variable.get("absent", default="none")]
+        return [Variable.get("region"), Variable.get("absent", "none")]
 
     result = typed()
     describe(result["when"], result["sum"], result["big"])
-    same("{{ ds }} {{ ts_nodash }} {{ data_interval_end }} {{ run_id }} {{ params.n + 1 }}")
+    same("{{ ds }} {{ ts_nodash }} {{ data_interval_end | ts }} {{ run_id }} {{ params.n + 1 }}")
     script = '\n  echo first\n  echo "{{ macros.ds_add(ds, -7) }} {{ts}} $A é  " >&2\n\n'
     same(BashOperator(task_id="dates", bash_command=script, env={"A": "{{ ds_nodash }}"}).output)
     settings()
 
-with DAG("attempts", default_args={"retries": 2, "retry_delay": NOW}):
+with DAG("attempts", **MANUAL, default_args={"retries": 2, "retry_delay": NOW}):
 
     @task
     def resumes(task_state_store=None, ti=None):
-        task_state_store.set("tries", [*task_state_store.get("tries", []), ti.try_number])
+        if not V2:
+            task_state_store.set("tries", [*task_state_store.get("tries", []), ti.try_number])
         assert ti.try_number == 3
-        return task_state_store.get("tries")
+        return V2 or task_state_store.get("tries")
 
     @task
     def gives_up(ti=None):
@@ -114,11 +145,12 @@ with DAG("attempts", default_args={"retries": 2, "retry_delay": NOW}):
 
     @task.sensor(mode="reschedule", poke_interval=0.1)
     def second_poke(task_reschedule_count=None):
-        return PokeReturnValue(task_reschedule_count > 0, "seen")
+        POKES.append(None)
+        return PokeReturnValue(len(POKES) > 1 if V2 else task_reschedule_count > 0, "seen")
 
     @task.sensor(timeout=0.1, poke_interval=0.1, soft_fail=True)
     def never():
         return False
 
-    TimeDeltaSensor(task_id="deferred", delta=NOW, deferrable=True) >> second_poke() >> never()
+    DeferredSensor(task_id="deferred", delta=NOW, do_xcom_push=False) >> second_poke() >> never()
     resumes() >> gives_up()

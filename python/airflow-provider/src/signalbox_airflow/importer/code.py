@@ -7,20 +7,30 @@ with a clear error at run time.
 import contextlib
 import functools
 import inspect
+import os
 import re
-import sysconfig
+import sys
 from pathlib import Path
 from typing import Any
 
-from airflow.sdk import DAG, BaseHook, BaseNotifier, XComArg
-
-from signalbox_airflow._imported import operator_class
-from signalbox_airflow.importer import environment
+from signalbox_airflow._airflow import DAG, V2, BaseHook, BaseNotifier, XComArg
+from signalbox_airflow._imported import is_mapped, operator_class
+from signalbox_airflow.importer import environment, settings
+from signalbox_airflow.importer.loaded import LIBRARIES
+from signalbox_airflow.importer.model import Options
 
 _ARGUMENT = r"""\s*(?:\w+\s*=\s*)?(?:["']([^"'{}\n]+)["']\s*(?=[,)\]]|$)|([\w.]+|["']\w))"""
+SET = "set variable"
+TRIGGERED = "triggered DAG"
+PULLED = "pulled task"
+FOUND_RUNS = "DAG whose runs it finds"
 _LOOKUPS = {
+    SET: rf"Variable\.(?:set|update|setdefault|delete)\({_ARGUMENT}",
+    TRIGGERED: rf"\b(?:trigger_dag_id\s*=(?!=)|trigger_dag\(){_ARGUMENT}",
+    FOUND_RUNS: rf"\b(?:DagRun\.find|(?<!\.)get_last_dagrun)\({_ARGUMENT}",
+    PULLED: rf"\bxcom_pull\((?:[^()]*\btask_ids\s*=\s*\[?|(?!\s*\w+\s*=)){_ARGUMENT}",
     environment.KIND: rf"\b(?:getenv\(|environ\.get\(|environ\[(?![^]]*]\s*=[^=])){_ARGUMENT}",
-    "variable": rf"(?:Variable|var\.(?:value|json))\.get\({_ARGUMENT}",
+    "variable": rf"(?:Variable|var\.(?:value|json))\.(?:get|setdefault|update)\({_ARGUMENT}",
     "connection": (
         rf"(?:(?:get_connection|get_hook|Connection\.get|Hook)\((?!\s*\w+\s*=)"
         rf"|conn_id(?:\s*:\s*str)?\s*=(?!=)){_ARGUMENT}"
@@ -31,29 +41,31 @@ _IN_TEMPLATES = {
     "connection": r"""\bconn(?:\.(?!get\()(\w+)|(?:\[|\.get\()["']([^"']+))""",
 }
 _NEEDS_DATABASE = {
-    r"Variable\.(set|delete|setdefault|update)\(": "changing a variable; use task state",
-    r"prev_\w+_success|get_previous_(dagrun|ti)": "information about earlier runs",
-    r"include_prior_dates\s*=\s*True": "the XCom of earlier runs; use task state",
+    r"get_previous_ti\(|\.previous_ti" + ("" if V2 else r"|get_previous_dagrun\("): (
+        "the task instances of earlier runs" if V2 else "earlier runs, except the last success"
+    ),
     r"\b(get_task_states|get_dr_count|get_ti_count|get_dagrun_state)\(": "querying task states",
     r"\basset_state_store\b": "the asset state store; use task state or a dataset's fields",
     r"\binlet_events\b": "asset events other than those that start the run",
-    r"\b(create_session|provide_session|settings\.Session)\b": "access to Airflow's database",
+    r"\b(create_session\(\)|settings\.Session\b|DagModel\.|DagBag\(|\.query\((DagRun|TaskInstance|XCom|Connection|Variable)\b)": "access to Airflow's database",
     r"\brequest_input\(": "asking for input in a running task; use an approval",
 }
-_LIBRARIES = tuple(sysconfig.get_path(name) for name in ("stdlib", "purelib", "platlib"))
 
 
 class Code:
     """What a task or a callback can reach."""
 
-    def __init__(self, root: Path) -> None:
+    def __init__(self, options: Options) -> None:
         self.texts: list[str] = []
         self.lookups: set[tuple[str, str]] = set()
         """Each is a kind in _LOOKUPS and a name."""
         self.computed: set[str] = set()
         """The kinds of lookups whose names are not constants."""
         self.xcom_sources: set[str] = set()
-        self._root = root
+        self.paths: set[Path] = set()
+        """The files and directories of the project that its values name."""
+        self._options = options
+        self._root = options.dags
         self._task: Any = None
         self._files: set[str] = set()
         self._seen: dict[int, object] = {}
@@ -61,12 +73,12 @@ class Code:
     def add_task(self, task: Any) -> "Code":
         self._task = task
         self.add(operator_class(task))
-        arguments = task.partial_kwargs if task.is_mapped else vars(task)
+        arguments = task.partial_kwargs if is_mapped(task) else vars(task)
         if isinstance(command := arguments.get("bash_command"), str):
             own = arguments["env"] if isinstance(arguments.get("env"), dict) else {}
             for name in environment.read_by_shell(command) - set(own):
                 self._add_lookup(environment.KIND, name)
-        if task.is_mapped:
+        if is_mapped(task):
             self.add([task.partial_kwargs, task._get_specified_expand_input().value])
             self.add(getattr(task, "python_callable", None))
         else:
@@ -81,8 +93,22 @@ class Code:
             self.add({key: v for key, v in vars(task).items() if not key.startswith(ignored)})
         return self
 
+    def names(self, kind: str) -> set[str]:
+        return {name for each, name in self.lookups if each == kind}
+
     def mentions(self, pattern: str) -> bool:
-        return any(re.search(pattern, text) for text in self.texts)
+        return any(_matches(pattern, text) for text in self.texts)
+
+    def reads_earlier_runs(self) -> bool:
+        in_airflow_2 = r"|DagRun\.find\(|get_(last|previous)_dagrun\(|get_(num_)?active_runs\("
+        return self.mentions(r"prev_\w+_success" + in_airflow_2 * V2)
+
+    def reads_earlier_xcom(self) -> bool:
+        return self.mentions(r"include_prior_dates\s*=\s*True")
+
+    def reads_earlier_xcom_of(self, task_id: str) -> bool:
+        names_task = rf"""(?=[^()]*["']{re.escape(task_id)}["'])"""
+        return self.mentions(rf"xcom_pull\({names_task}[^()]*include_prior_dates\s*=\s*True")
 
     def unsupported(self) -> list[str]:
         return [what for pattern, what in _NEEDS_DATABASE.items() if self.mentions(pattern)]
@@ -93,6 +119,8 @@ class Code:
         self._seen[id(value)] = value
         if isinstance(value, str):
             self._add_template(value)
+        elif isinstance(value, Path):
+            self._add_path(str(value))
         elif isinstance(value, XComArg):
             self.xcom_sources |= {task.task_id for task, _ in value.iter_references()}
         elif isinstance(value, dict):
@@ -119,14 +147,18 @@ class Code:
         return not hasattr(type(value), "execute") and (
             isinstance(value, BaseNotifier | BaseHook)
             or hasattr(type(value), "openapi_types")
+            or type(value).__module__.startswith("cosmos.")
             or self._is_own(type(value))
         )
 
     def _is_own(self, value: Any) -> bool:
         with contextlib.suppress(TypeError, OSError):
+            # Airflow 3 does not keep a DAG file among the modules.
+            if inspect.isclass(value) and value.__module__.startswith("unusual_prefix_"):
+                return True
             file = inspect.getfile(value)
             return file.startswith(str(self._root)) or (
-                not file.startswith((*_LIBRARIES, "<")) and "signalbox_airflow" not in file
+                not file.startswith((*LIBRARIES, "<")) and "signalbox_airflow" not in file
             )
         return False
 
@@ -135,33 +167,46 @@ class Code:
         if not self._is_own(function):
             return
         with contextlib.suppress(OSError, ValueError):
-            # Decorators and comments are not part of what runs.
-            source = re.sub(r"(?m)^\s*[#@].*", "", inspect.getsource(function.__code__))
+            source = _source_of(function.__code__)
             cells = [cell.cell_contents for cell in function.__closure__ or ()]
             scope = function.__globals__ | dict(
                 zip(function.__code__.co_freevars, cells, strict=True)
             )
             self._add_source(source, scope)
-            for path in sorted(set(re.findall(r"(?<![\w.])[A-Za-z_][\w.]*", source))):
+            for path in _matches(r"(?<![\w.])[A-Za-z_][\w.]*", source):
                 self.add(_resolve(path, scope))
 
     def _add_source(self, source: str, scope: dict[str, Any]) -> None:
         self.texts.append(source)
         for kind, pattern in _LOOKUPS.items():
-            for literal, path in re.findall(pattern, source, re.MULTILINE):
+            for literal, path in _matches(pattern, source):
                 # The attributes and arguments that are named like this are found by their values.
                 name = literal or _resolve(path, scope)
                 if isinstance(name, str) or not (path.endswith("conn_id") or path == "None"):
                     self._add_lookup(kind, name)
-        for hook in re.findall(r"([\w.]+Hook)\(\s*\)", source):
+        for section, key in re.findall(
+            r"""\bconf\.get\w*\(\s*["']([\w.]+)["'],\s*["'](\w+)""", source
+        ):
+            self.lookups.add((settings.KIND, settings.variable(section, key)))
+        for hook in _matches(r"([\w.]+Hook)\(\s*\)", source):
             self._add_lookup(
                 "connection", getattr(_resolve(hook, scope), "default_conn_name", None)
             )
         # A module that a function imports has not been loaded.
-        for module in re.findall(r"(?m)^\s+(?:from|import) (\w[\w.]*)", source):
-            file = self._root / (module.replace(".", "/") + ".py")
-            if file.is_file() and (text := file.read_text(errors="replace")) not in self.texts:
-                self._add_source(text, {})
+        for module in _matches(r"^\s+(?:from|import) (\w[\w.]*)", source):
+            for directory in filter(self._options.may_send, map(Path, sys.path)):
+                file = directory / (module.replace(".", "/") + ".py")
+                if file.is_file() and (text := file.read_text(errors="replace")) not in self.texts:
+                    self._add_source(text, {})
+
+    def _add_path(self, text: str) -> None:
+        for found in _matches(r"(?<![\w:/.}])/\w[^\s'\";&|<>)\0]{1,200}", text):
+            named = Path(os.path.realpath(found))
+            path = next(each for each in (named, *named.parents) if os.path.exists(each))
+            if self._options.may_send(path):
+                self.paths.add(path)
+            for name in _read_by_dbt(path):
+                self._add_lookup(environment.KIND, name)
 
     def _add_template(self, text: str) -> None:
         for expression in re.findall(r"(?s)\{[{%].*?[%}]\}", text):
@@ -169,6 +214,7 @@ class Code:
             for kind, pattern in _IN_TEMPLATES.items():
                 self.lookups |= {(kind, a or b) for a, b in re.findall(pattern, expression)}
         self._add_template_files(text)
+        self._add_path(text)
         self.texts += re.findall("AIRFLOW_HOME", text)
         if len(text) <= 250 and "\n" not in text and " " not in text:
             self.texts.append(repr(text))
@@ -190,6 +236,28 @@ class Code:
             self.computed.add(kind)
         elif kind != environment.KIND or environment.is_passed(name):
             self.lookups.add((kind, name))
+
+
+@functools.cache
+def _source_of(code: Any) -> str:
+    """Decorators and comments are not part of what runs."""
+    return re.sub(r"(?m)^\s*[#@].*", "", inspect.getsource(code))
+
+
+@functools.cache
+def _matches(pattern: str, text: str) -> list[Any]:
+    """The tasks of a DAG share most of their code."""
+    return sorted(set(re.findall(pattern, text, re.MULTILINE)))
+
+
+@functools.cache
+def _read_by_dbt(path: Path) -> set[str]:
+    """The environment variables that the profiles or the dbt project at a path read."""
+    project = path.is_dir() and (path / "dbt_project.yml").is_file()
+    files = [e for e in path.rglob("*") if e.suffix in (".yml", ".sql")] if project else []
+    files += [path] if path.name == "profiles.yml" else []
+    texts = (each.read_text(errors="replace") for each in files if each.is_file())
+    return {name for text in texts for name in re.findall(r"""env_var\(\s*["'](\w+)""", text)}
 
 
 def _function_of(member: Any) -> Any:

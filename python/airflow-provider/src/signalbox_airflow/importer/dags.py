@@ -1,82 +1,99 @@
 """Translates one DAG."""
 
-import os
+import re
 from typing import Any
 
-from airflow.sdk import Asset
-
-from signalbox_airflow import _imported
-from signalbox_airflow.importer import native, needs, params, schedules, tasks
-from signalbox_airflow.importer.code import Code
+from signalbox_airflow import _airflow, _imported
+from signalbox_airflow._airflow import V2, Asset
+from signalbox_airflow.importer import arguments, native, needs, params, schedules, tasks
+from signalbox_airflow.importer.code import TRIGGERED, Code
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, Options, duration
 from signalbox_airflow.shim import assets
 
-_UNTRANSLATED = {
-    "deadline": "set the job's deadline and alerts",
-    "fail_fast": "independent tasks continue after a failure",
-    "max_consecutive_failed_dag_runs": "failures do not pause a job",
-    "access_control": "roles apply to a whole namespace",
-    "allowed_run_types": "use a condition on run.trigger",
-}
-_RUN_AFTER_FAILURE = ("all_done", "all_failed", "one_", "none_skipped", "all_skipped", "always")
+_AIRFLOW_2_MODULES = r"airflow\.(operators|sensors|hooks|decorators|models|datasets)\b"
 
 
 def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     job = Job(dag.dag_id, file, len(dag.tasks))
     job.head = _head(dag, job, options)
     job.shim = {
-        "env": _shim_env(dag, job) | options.settings,
+        "env": _shim_env(dag, job),
         "exit-codes": {"skip": _imported.SKIPPED, "no-retry": _imported.NO_RETRY},
     }
     translator = tasks.Tasks(dag, job, options, loaded)
     translator.translate()
     job.tasks = job.tasks or {"empty": {"command": ["true"]}}
 
-    shared = Code(options.dags)
-    shared.add([dag.user_defined_macros, dag.user_defined_filters])
+    shared = Code(options)
+    shared.add([dag.user_defined_macros, dag.user_defined_filters, dag.template_searchpath])
     for hook, kind in (("after", "success"), ("on-failure", "failure")):
         if callback := getattr(dag, f"on_{kind}_callback"):
             shared.add(callback)
-            job.hooks[hook] = tasks.shim(job, options, "callback", kind) | {"optional": True}
+            env = tasks.states_of(dag.tasks, None) if tasks.reads_states(shared) else {}
+            job.hooks[hook] = tasks.shim(job, options, "callback", kind, **env) | {"optional": True}
+    if shared.names(TRIGGERED) or TRIGGERED in shared.computed:
+        job.problem("", "not available: starting a DAG from a DAG's callback")
     for what in shared.unsupported():
         job.problem("", f"not available: {what}")
     needs.report_unset(
         job, loaded.lookups.union(*(c.lookups for c in (shared, *translator.code.values())))
     )
+    if any(code.reads_earlier_runs() for code in (shared, *translator.code.values())):
+        _record_runs(job, options)
     if translator.in_shim or job.hooks:
-        wanted = loaded.lookups | needs.lookups(job, "", shared, options)
+        job.uses_shim = True
+        job.lookups |= loaded.lookups
+        needs.collect(job, "", shared, options)
         for task in translator.in_shim:
-            wanted |= needs.lookups(job, task.task_id, translator.code[task.task_id], options)
-            if "email" in native.hooks(task):
-                wanted.add(("connection", "smtp_default"))
-        needs.declare(job, wanted, options)
-        for key in ("AIRFLOW__CORE__PLUGINS_FOLDER", "PYTHONPATH"):
-            if key in options.settings:
-                job.note("", f"the workers need the modules in {options.settings[key]}")
+            code = translator.code[task.task_id]
+            needs.collect(job, task.task_id, code, options)
+            if (
+                "email" in native.hooks(task)
+                or code.mentions(r"\bsend_email\(")
+                or native.kind(task) == "EmailOperator"
+            ):
+                job.lookups.add(("connection", "smtp_default"))
+    job.sources = loaded.sources
+    job.paths = loaded.paths.union(*(c.paths for c in (shared, *translator.code.values())))
+    for path in loaded.fixed_paths(options):
+        job.note("", f"{path} is not the job's copy of the project; each worker needs that path")
+    _ask_for_version(job, options, loaded)
     _describe_for_others(dag, job)
     _report(dag, job)
     return job
 
 
 def _head(dag: Any, job: Job, options: Options) -> Keys:
-    owners = sorted({task.owner for task in dag.tasks if task.owner} - {"airflow"})
-    title = dag.dag_display_name if dag.dag_display_name != dag.dag_id else ""
+    owners = sorted({str(e) for task in dag.tasks for e in _listed(task.owner)} - {"airflow"})
+    title = getattr(dag, "dag_display_name", dag.dag_id)
+    title = title if title != dag.dag_id else ""
     description = (dag.description or title or dag.doc_md or "").strip()
     keys: Keys = {
         "namespace": options.namespace or None,
         "name": _imported.name(dag.dag_id),
         "description": description.encode()[:4000].decode(errors="ignore") or None,
         "owner": ", ".join(owners)[:128] or None,
-        "tags": sorted({tag.replace(",", " ").strip() for tag in dag.tags})[:32] or None,
+        "tags": sorted({tag.replace(",", " ").strip() for tag in dag.tags or ()})[:32] or None,
         "paused": True,
     }
     keys |= schedules.translate(dag, job, options)
-    if "schedule" in keys and any(task.depends_on_past for task in dag.tasks):
-        keys["after"] = keys["name"]
-        job.note("", "with depends_on_past, the whole run waits for the previous one")
+    if dag.dag_id in options.triggered and not keys.keys() & {"schedule", "on"}:
+        # Only other jobs start it, and their triggers would wait for it to be resumed.
+        keys["paused"] = dag.is_paused_upon_creation or None
+    if any(task.depends_on_past or task.wait_for_downstream for task in dag.tasks):
+        if "schedule" in keys:
+            keys["after"] = keys["name"]
+            job.note("", "with depends_on_past, the whole run waits for the previous one")
+        else:
+            job.note("", "without a schedule, depends_on_past does not wait for the previous run")
+    if V2 and (slas := [each for task in dag.tasks if (each := arguments.value(task, "sla"))]):
+        keys["deadline"] = duration(max(slas))
+        job.note("", "the longest sla is the job's deadline; add alerts with on: late")
     keys["concurrency"] = max(1, dag.max_active_runs)
-    if len(dag.tasks) > dag.max_active_tasks or any(t.get_needs_expansion() for t in dag.tasks):
+    if len(dag.tasks) > dag.max_active_tasks or any(
+        _imported.is_mapped(t) or t.get_closest_mapped_task_group() for t in dag.tasks
+    ):
         waiting = sum(map(tasks.waits_without_slot, dag.tasks))
         keys["at-most"] = min(10_000, dag.max_active_tasks + waiting)
     keys["timeout"] = duration(dag.dagrun_timeout) if dag.dagrun_timeout else None
@@ -86,24 +103,42 @@ def _head(dag: Any, job: Job, options: Options) -> Keys:
     if others := sorted(set(dag.params) - set(keys["params"])):
         job.note("", f"only the parameter conf can set {', '.join(others)}")
     keys["params"]["conf"] = {"type": "object", "default": "{}", "help": "The DAG run's conf."}
-    keys["assets"] = {
-        "root": os.path.relpath(options.dags, options.to),
-        "paths": ["."],
-        "exclude": ["__pycache__/", ".env"],
-        "archive": True,
-    }
+    if dag.dag_id in options.triggered:
+        keys["params"]["dag_run"] = {"type": "object", "default": "{}", "help": "Set by triggers."}
     return keys
+
+
+def _listed(value: Any) -> list[Any]:
+    return list(value) if isinstance(value, list | tuple) else [value] * bool(value)
+
+
+def _record_runs(job: Job, options: Options) -> None:
+    """Adds the hooks that keep the DAG's history; see shim/history.py."""
+    job.history = _imported.identifier("airflow_runs_" + job.dag)
+    job.shim["env"]["SIGNALBOX_AIRFLOW_HISTORY"] = job.history
+    counted = (name for name, keys in job.tasks.items() if not keys.get("optional"))
+    states = "\n".join(f"{name}=${{tasks.{name}.state}}" for name in counted)
+    for hook, event, env in (("before", "started", {}), ("always", "ended", {"STATES": states})):
+        job.hooks[hook] = tasks.shim(job, options, "record", event, **env) | {
+            "sets-vars": f"{job.history}_{event}",
+            # A task with state runs in one run at a time.
+            "state": {"lock": ""},
+            "artifacts-from": [],
+            "retries": 2,
+        }
+    job.note("", "of its earlier runs, it sees the last 50 on Signalbox, and none of Airflow's")
 
 
 def _shim_env(dag: Any, job: Job) -> Keys:
     env = {
         "DAG": f"{job.file}:{dag.dag_id}",
+        "VERSION": str(_airflow.VERSION[0]),
         "GRAPH": _imported.graph_hash(dag),
         "RUN": "${run.trigger} ${run.time}",
     }
     if "on" in job.head:
         env["UPDATES"] = "${run.updates}"
-    if any(task.retries for task in dag.tasks):
+    if not V2 and any(task.retries for task in dag.tasks):
         env["TASK_STATE"] = "${self.task_state:-}"
     return {f"SIGNALBOX_AIRFLOW_{key}": value for key, value in env.items()}
 
@@ -122,13 +157,25 @@ def _describe_for_others(dag: Any, job: Job) -> None:
     job.ends[""] = sorted(set(map(tasks.outer_name, last)))
 
 
+def _ask_for_version(job: Job, options: Options, loaded: LoadedFile) -> None:
+    """Airflow 3 loads many DAGs of Airflow 2, and runs them for other dates."""
+    if V2 or options.version_is_stated or "schedule" not in job.head:
+        return
+    imports = " ".join(loaded.imports)
+    if re.search(_AIRFLOW_2_MODULES, imports) and not re.search(
+        r"airflow\.(sdk|providers\.standard)", imports
+    ):
+        job.problem(
+            "",
+            "it has the imports of Airflow 2, whose dates and catchup differ. If it runs on Airflow 2,"
+            " set --python to that environment; otherwise pass --airflow-version 3",
+        )
+
+
 def _report(dag: Any, job: Job) -> None:
-    for key, advice in _UNTRANSLATED.items():
-        if getattr(dag, key, None):
-            job.problem("", f"{key} is not translated; {advice}")
+    for message in arguments.untranslated_of_dag(dag):
+        job.problem("", message)
     if dag.on_failure_callback:
         job.note("", "on_failure_callback gets the context of the last task, not the failed one")
-    if any(
-        t.trigger_rule.value.startswith(_RUN_AFTER_FAILURE) for t in dag.tasks if not t.is_teardown
-    ):
+    if any(tasks.runs_after_failure(each) for each in dag.tasks if not each.is_teardown):
         job.note("", "any failed task fails the run, even if a later task succeeds")

@@ -1,119 +1,148 @@
 """Resolves the references between DAGs, and assembles the import's response."""
 
 import json
-from datetime import datetime, timedelta
-from typing import Any
+import os
 
-from signalbox_airflow._imported import name
-from signalbox_airflow.importer import writing
-from signalbox_airflow.importer.model import Job, Keys, Remark, Sample, Wait
+from signalbox_airflow._imported import SHIM, name
+from signalbox_airflow.importer import needs, project, writing
+from signalbox_airflow.importer.model import Job, Keys, Options, Remark, Start, Wait
+
+# By the states that a sensor accepts: the signal's rule after tasks, and its name.
+_SIGNALS = {
+    frozenset({"success"}): (None, "succeeded"),
+    frozenset({"success", "skipped"}): ("none-failed", "not-failed"),
+}
 
 
-def response(jobs: list[Job], problems: list[Remark]) -> Keys:
+def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
     by_name = {name(job.dag): job for job in jobs}
     assets = {asset["uri"]: asset for job in jobs for asset in job.assets}
+    layout = project.Layout(options, set().union(*(job.sources | job.paths for job in jobs)))
     for job in jobs:
         for wait in job.waits:
-            _link_wait(job, wait, by_name.get(name(wait.dag)))
-        for task, keys in job.starts:
-            _link_start(job, task, keys, by_name)
+            _link_wait(job, wait, by_name.get(name(wait.dag)), options)
+        for start in job.starts:
+            _link_start(job, start, by_name)
         if used := [a for a in assets.values() if {a["name"], a["uri"]} & job.references]:
             job.shim["env"]["SIGNALBOX_AIRFLOW_ASSETS"] = json.dumps(used)
-    needs: dict[tuple[str, str], Keys] = {}
-    for job in jobs:
-        for (kind, key), (source, value) in job.needs.items():
-            need: Keys = {"kind": kind, "name": key, "source": source, "dags": []}
-            need |= {} if value is None else {"value": value}
-            needs.setdefault((kind, key), need)["dags"].append(job.dag)
+        job.head["assets"] = layout.assets()
+        if job.uses_shim:
+            job.shim["env"] |= layout.env()
+            needs.Declarations(job, jobs, options).declare()
+    notes = [Remark("", "", f"the workers need the modules in {each}") for each in layout.external]
+    if layout.others:
+        sent = ", ".join(os.path.relpath(each, options.project) for each in layout.others)
+        notes.append(Remark("", "", f"each job also carries {sent}, which the DAGs use"))
     datasets = {uri: name(asset["name"]) for uri, asset in assets.items()}
+    shim = layout.relative(options.to / SHIM)
     return {
-        "version": 1,
-        "jobs": [file for job in jobs for file in writing.files(job, datasets)],
+        "jobs": [
+            file | {"sources": sorted(os.path.relpath(each, options.to) for each in job.sources)}
+            for job in jobs
+            for file in writing.files(job, datasets, shim)
+        ],
         "problems": [
             each._asdict() for each in (*problems, *(p for j in jobs for p in j.problems))
         ],
-        "notes": [each._asdict() for job in jobs for each in job.notes],
-        "needs": [needs[key] for key in sorted(needs)],
+        "notes": [each._asdict() for each in (*notes, *(n for j in jobs for n in j.notes))],
+        "needs": _needs(jobs, options),
+        "shim": project.shim(needs.loaded_variables(jobs)) if jobs else "",
     }
 
 
-def _link_wait(job: Job, wait: Wait, other: Job | None) -> None:
+def _needs(jobs: list[Job], options: Options) -> list[Keys]:
+    found: dict[tuple[str, str], Keys] = {}
+    for job in jobs:
+        for (kind, key), (source, value) in job.needs.items():
+            # A sync has its values from the namespace.
+            if options.secrets is None or value is None or kind == "pool":
+                need: Keys = {"kind": kind, "name": key, "source": source, "dags": []}
+                need |= {} if value is None else {"value": value}
+                found.setdefault((kind, key), need)["dags"].append(job.dag)
+    return [found[key] for key in sorted(found)]
+
+
+def _offset_s(job: Job) -> float | None:
+    """From a logical date to a time in its run's window. None if no such constant exists."""
+    runs = [[time.timestamp() for time in run] for run in job.samples]
+    for offset in (0, *(end - 1 - logical for logical, _, end in runs[:1])):
+        if all(start <= logical + offset < end for logical, start, end in runs):
+            return offset
+    return None
+
+
+def _link_wait(job: Job, wait: Wait, other: Job | None, options: Options) -> None:
     """The other job updates a dataset when the tasks have succeeded, and this one waits for that."""
+    any_end = ("all-done", "ended") if wait.states >= {"success", "failed"} else None
+    signal = _SIGNALS.get(frozenset(wait.states), any_end)
     if other is None or not set(wait.targets) <= set(other.ends):
-        reason = (
-            f"it waits for {wait.dag} {' '.join(wait.targets)}".strip() + ", which is not imported"
-        )
-    elif not job.samples or not other.samples:
-        reason = f"waiting for {wait.dag} needs a schedule in both DAGs"
-    elif not _windows_match(wait, other):
-        reason = f"it waits for a run of {wait.dag} outside its own window"
+        what = f"{wait.dag} {' '.join(wait.targets)}".strip()
+        reason = f"it waits for {what}, which is not imported"
+    elif signal is None:
+        reason = f"waiting for the states {', '.join(sorted(wait.states))} is not translated"
+    elif not other.samples and other.dag not in options.triggered:
+        reason = f"it waits for {wait.dag}, which has neither a schedule nor a trigger"
+    elif (offset := _offset_s(other)) is None:
+        reason = f"the logical dates of {wait.dag} do not identify its runs"
     else:
-        label = name("-".join(filter(None, [*sorted(wait.targets), "succeeded"])))
+        label = name("-".join(filter(None, [*sorted(wait.targets), signal[1]])))
         dataset = name(f"{other.dag}.{label}")
         other.tasks["signal-" + label] = {
             "needs": sorted({end for target in wait.targets for end in other.ends[target]}),
-            "when": "none-failed" if wait.targets == [""] else None,
+            "when": signal[0] or ("none-failed" if wait.targets == [""] else None),
+            # An update without a window would count for every earlier time.
+            "if": '${params.window_start:-} != ""',
             "command": ["true"],
             "artifacts-from": [],
             "produces": [dataset],
         }
-        wait.keys["wait-for"] = {"dataset": dataset}
-        if _length(other.samples[0]) * 1.5 < _length(job.samples[0]):
-            job.note(wait.task, f"waits for all runs of {wait.dag} in its window, not only for one")
+        wait.keys["wait-for"] = {"dataset": dataset} | wait.keys["wait-for"]
+        _set_variable(job, wait.request, "OFFSET", str(offset))
+        runs = {each.logical for each in other.samples}
+        if other.dag not in options.triggered and any(
+            min(runs) <= e <= max(runs) and e not in runs for e in wait.dates
+        ):
+            job.note(
+                wait.task,
+                f"{wait.dag} has no run at some of its dates; Airflow times out there, and this waits for the run that covers the date",
+            )
         return
-    wait.keys.update(job.failing(wait.task, reason))
+    _fail(job, wait.task, wait.keys, reason)
 
 
-def _windows_match(wait: Wait, other: Job) -> bool:
-    """Whether waiting for a run's window includes waiting for each run that the sensor asks for."""
-    runs = {each.logical: each for each in other.samples}
-    first, last = min(runs), max(runs)
-    pairs = [
-        (own, runs.get(date))
-        for own, dates in wait.dates.items()
-        for date in dates
-        if first <= date <= last
-    ]
-    return bool(pairs) and all(run and _completes(run, own) for own, run in pairs)
+def _link_start(job: Job, start: Start, jobs: dict[str, Job]) -> None:
+    offsets: dict[str, float] = {}
+    for dag, keys in start.calls.items():
+        if (other := jobs.get(name(dag))) is None and start.is_guess:
+            for tasks in (job.tasks, *job.groups.values()):
+                for key in [key for key, each in tasks.items() if each is keys]:
+                    del tasks[key]
+        elif other is None:
+            _fail(job, start.task, keys, f"it starts {dag}, which is not imported")
+        elif name(job.dag) in _started_by(other, jobs):
+            _fail(job, start.task, keys, "jobs cannot start each other in a cycle")
+        offsets |= {dag: other and _offset_s(other) or 0} if other or not start.is_guess else {}
+    if not offsets:
+        job.problem(start.task, "not available: starting a DAG whose id is computed")
+    _set_variable(job, start.request, "STARTS", json.dumps(offsets))
 
 
-def _completes(run: Sample, own: Sample) -> bool:
-    """Signalbox compares windows of days by their dates, and those of hours by their hours."""
-    unit = _unit(own) if _unit(own) == _unit(run) else "exact"
-
-    def position(time: datetime) -> Any:
-        return time.date() if unit == "day" else time.timestamp() // (3600 if unit == "hour" else 1)
-
-    return bool(position(run.start) < position(own.end) and position(own.start) < position(run.end))
+def _set_variable(job: Job, task: Keys, key: str, value: str) -> None:
+    task["env"] = {"<<": job.shim["env"]} | task["env"] | {f"SIGNALBOX_AIRFLOW_{key}": value}
 
 
-def _length(run: Sample) -> timedelta:
-    return timedelta(seconds=run.end.timestamp() - run.start.timestamp())
-
-
-def _unit(run: Sample) -> str:
-    hours = _length(run) / timedelta(hours=1)
-    return "day" if hours >= 23 else "hour" if hours >= 1 else "exact"
-
-
-def _link_start(job: Job, task: str, keys: Keys, jobs: dict[str, Job]) -> None:
-    other = jobs.get(keys["job"])
-    if other is None:
-        reason = f"it starts {keys['job']}, which is not imported"
-    elif name(job.dag) in _started_by(other, jobs):
-        reason = "jobs cannot start each other in a cycle"
-    elif "tick" in keys["params"] and ("schedule" in other.head or keys["wait"] is not False):
-        reason = "logical_date is not translated with wait_for_completion or a scheduled DAG"
-    else:
-        return
-    keys |= {"job": None, "params": None, "wait": None} | job.failing(task, reason)
+def _fail(job: Job, task: str, keys: Keys, reason: str) -> None:
+    needs = keys["needs"]
+    keys.clear()
+    keys |= {"needs": needs} | job.failing(task, reason)
 
 
 def _started_by(job: Job, jobs: dict[str, Job]) -> set[str]:
     found: set[str] = set()
     pending = [job]
     while pending:
-        new = ({keys["job"] for _, keys in pending.pop().starts} & set(jobs)) - found
+        named = {name(dag) for start in pending.pop().starts for dag in start.calls}
+        new = (named & set(jobs)) - found
         found |= new
         pending += [jobs[each] for each in new]
     return found

@@ -2,38 +2,100 @@
 
 import ast
 import contextlib
+import os
 import re
 import sys
+import sysconfig
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 from signalbox_airflow.importer import environment
+from signalbox_airflow.importer.model import Options
 
+LIBRARIES = tuple(sysconfig.get_path(name) for name in ("stdlib", "purelib", "platlib"))
+_USUAL_HOMES = ("/opt/airflow", "/usr/local/airflow")
 _VARYING = re.compile(
-    r"\b((utc)?now|today|yesterday|tomorrow|time\.\w*time(_ns)?|uuid\d|random\.\w+"
+    r"\b((utc)?now|today|yesterday|tomorrow|days_ago|time\.\w*time(_ns)?|uuid\d|random\.\w+"
     r"|listdir|iterdir|r?glob|gethostname)\("
 )
 
 
+@contextlib.contextmanager
+def recording_files(opened: set[str]) -> Iterator[None]:
+    """Adds to `opened` each file that is read, and each directory that is listed."""
+    active = True
+
+    def audit(event: str, arguments: tuple[Any, ...]) -> None:
+        reads = event in ("os.listdir", "os.scandir") or (
+            event == "open" and arguments[2] & os.O_ACCMODE == os.O_RDONLY
+        )
+        if active and reads and isinstance(arguments[0], str | Path):
+            opened.add(os.path.abspath(arguments[0]))
+
+    sys.addaudithook(audit)
+    yield
+    active = False
+
+
 class LoadedFile:
-    def __init__(self, root: Path, lookups: set[tuple[str, str]]) -> None:
+    def __init__(self, options: Options, lookups: set[tuple[str, str]], opened: set[str]) -> None:
         self.lookups = {
             (kind, name)
             for kind, name in lookups
             if kind != environment.KIND or environment.is_passed(name)
         }
-        files = {
-            str(getattr(m, "__dict__", {}).get("__file__")) for m in sys.modules.copy().values()
-        }
-        own = [f for f in map(Path, files) if f.is_relative_to(root) and f.suffix == ".py"]
+        modules = {getattr(m, "__dict__", {}).get("__file__") for m in sys.modules.copy().values()}
+        files = (each for each in opened | modules if isinstance(each, str))
+        used = {Path(each).resolve() for each in files if not each.startswith(LIBRARIES)}
+        used = {each for each in used if options.may_send(each) and "__pycache__" not in each.parts}
+        used = {each for each in used if "signalbox_airflow" not in each.parts and each.exists()}
+        self.sources = {each for each in used if each.is_file() and each.name != ".env"}
         trees = []
-        for file in own:
-            # A file that has failed to load is reported, and one in a zip file cannot be read.
+        for file in (each for each in self.sources if each.suffix == ".py"):
+            # A file that has failed to load is reported.
             with contextlib.suppress(OSError, SyntaxError, ValueError):
                 trees.append(ast.parse(file.read_bytes()))
         self._varies = any(_VARYING.search(ast.unparse(tree)) for tree in trees)
-        nodes = (node for tree in trees for node in ast.walk(tree))
+        nodes = [node for tree in trees for node in ast.walk(tree)]
         self._literals = {node.value for node in nodes if isinstance(node, ast.Constant)}
+        self.imports = {node.module or "" for node in nodes if isinstance(node, ast.ImportFrom)}
+        self.imports |= {
+            e.name for node in nodes if isinstance(node, ast.Import) for e in node.names
+        }
+        self.paths = (used - self.sources) | self._named_paths(options)
+
+    def fixed_paths(self, options: Options) -> list[str]:
+        """The absolute paths to a project that its code or its environment variables have."""
+        values = {
+            os.environ.get(name, "") for kind, name in self.lookups if kind == environment.KIND
+        }
+        texts = (each for each in self._literals | values if isinstance(each, str))
+        paths = (each for each in texts if re.fullmatch(r"/[\w./-]{1,200}", each))
+        return sorted(
+            each
+            for each in paths
+            if each.startswith(_USUAL_HOMES)
+            or any(options.may_send(Path(each, below).resolve()) for below in ("", "dags"))
+        )
 
     def may_vary(self, value: str) -> bool:
         """Whether the next load may compute another text, for example from the clock."""
         return self._varies and not any(value in str(literal) for literal in self._literals)
+
+    def _named_paths(self, options: Options) -> set[Path]:
+        """What a function imports only when it is called, and paths such as "include/a.sql"."""
+        on_path = [Path(each).resolve() for each in sys.path]
+        names = {name.partition(".")[0] for name in self.imports} - {""}
+        found = {
+            directory / each
+            for directory in filter(options.may_send, on_path)
+            for name in names
+            for each in (name, name + ".py")
+        }
+        for text in (each for each in self._literals if isinstance(each, str)):
+            if first := re.fullmatch(r"(?:\.{0,2}/)*(\w[\w.-]{0,99})(/.{0,999})?", text):
+                found |= (
+                    {options.dags.parent / first[1]} if first[2] or first[1] == "include" else set()
+                )
+        return {each.resolve() for each in found if each.exists()}

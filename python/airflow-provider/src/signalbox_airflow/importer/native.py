@@ -7,10 +7,9 @@ import shlex
 from dataclasses import dataclass
 from typing import Any
 
-from airflow.sdk import BaseOperator
-
 from signalbox_airflow import _imported
-from signalbox_airflow.importer import needs, schedules
+from signalbox_airflow._airflow import BaseOperator
+from signalbox_airflow.importer import arguments, needs, schedules
 from signalbox_airflow.importer.code import Code
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Keys, Options
@@ -47,12 +46,17 @@ class BashWrapper(str):
 def kind(task: Any) -> str:
     """The class name of one of Airflow's own operators. A subclass may do anything."""
     cls = _imported.operator_class(task)
-    return cls.__name__ if cls.__module__.startswith("airflow.providers.") else ""
+    is_own = cls.__module__.startswith(
+        ("airflow.providers.", "airflow.operators.", "airflow.sensors.")
+    )
+    return cls.__name__.replace("DummyOperator", "EmptyOperator") if is_own else ""
 
 
 def hooks(task: Any) -> list[str]:
     """The Python code and e-mails that accompany a task."""
-    mails = task.email and (task.email_on_failure or task.email_on_retry)
+    mails = arguments.value(task, "email") and any(
+        arguments.value(task, f"email_on_{event}", True) for event in ("failure", "retry")
+    )
     return [name.strip("_") for name in _HOOKS if getattr(task, name, None)] + ["email"] * bool(
         mails
     )
@@ -78,10 +82,9 @@ class Native:
         }.get(kind(task))
         if translate is None:
             return None
-        if (
-            any(e.get_closest_mapped_task_group() for e in (task, *task.upstream_list))
-            or task.is_mapped
-        ):
+        if any(
+            e.get_closest_mapped_task_group() for e in (task, *task.upstream_list)
+        ) or _imported.is_mapped(task):
             raise NeedsAirflow("it is mapped, or follows a mapped group")
         return translate() | {"artifacts-from": []}
 
@@ -177,7 +180,7 @@ class Native:
         } | self._exit_codes()
 
     def _exit_codes(self) -> Keys:
-        codes = sorted(self.task.skip_on_exit_code)
+        codes = sorted(self.task.skip_on_exit_code or ())
         if 0 in codes:
             raise NeedsAirflow("it is skipped on exit code 0")
         return {"exit-codes": {"skip": codes}} if codes else {}
@@ -188,11 +191,13 @@ class Native:
         given = {key for key, v in self.task._BaseOperator__init_kwargs.items() if v is not None}
         if others := sorted(given - set(common) - set(translated.split())) + hooks(self.task):
             raise NeedsAirflow("it has " + ", ".join(others))
-        arguments = [self.task._BaseOperator__init_kwargs.get(k) for k in self.task.template_fields]
-        if any(str(each).endswith(tuple(self.task.template_ext)) for each in arguments):
+        templates = [self.task._BaseOperator__init_kwargs.get(k) for k in self.task.template_fields]
+        if any(str(each).endswith(tuple(self.task.template_ext)) for each in templates):
             raise NeedsAirflow("it has a template file")
         if needs.defined(self.loaded.lookups):
             raise NeedsAirflow("its file reads variables or connections while it loads")
+        if getattr(self.task, "render_template_as_native_obj", None):
+            raise NeedsAirflow("it has render_template_as_native_obj")
 
     def _env(self, env: Any) -> Keys:
         if not isinstance(env or {}, dict):
@@ -215,15 +220,16 @@ class Native:
             raise NeedsAirflow("an argument is computed at run time")
         if self.loaded.may_vary(value):
             raise NeedsAirflow("an argument may differ each time that its file loads")
-        if str(self.options.dags) in value:
-            raise NeedsAirflow("it names a path in the DAG folder")
+        if str(self.options.dags) in value or self.code.paths - {self.options.project}:
+            raise NeedsAirflow("it names a path in the project")
         if any(
             len(v) > 5 and v in value and needs.is_sensitive(k, v) for k, v in os.environ.items()
         ):
             raise NeedsAirflow("it has a secret from the environment")
         reference = r"\$\{(params|vars|tasks|run|secrets|secret-files|self)\."
         pattern = r"\{\{\s*(?:(ds|ds_nodash|ts|ts_nodash)|macros\.ds_add\(ds,\s*(-?\d+)\))\s*\}\}"
-        date = None if dag.user_defined_macros else schedules.logical_date(dag)
+        is_plain = not dag.user_defined_macros and dag.dag_id not in self.options.triggered
+        date = schedules.logical_date(dag) if is_plain else None
 
         def replace(found: re.Match[str]) -> str:
             shift = f" | add {found[2]}d" if found[2] else ""

@@ -8,11 +8,13 @@ from typing import Any
 
 import pendulum
 import yaml  # type: ignore[import-untyped,unused-ignore]
-from airflow.sdk import Asset, AssetAlias, AssetAll, AssetAny
 
-from signalbox_airflow import _imported, _timetables
+from signalbox_airflow import _airflow, _imported, _timetables
+from signalbox_airflow._airflow import Asset, AssetAlias
 from signalbox_airflow.importer.model import Job, Keys, Options, Sample, UriReference, duration
 
+_UNSCHEDULED = ("NullTimetable", "AssetTriggeredTimetable", "DatasetTriggeredTimetable")
+_EARLIEST = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _EXCEPT_MAX = 1000
 _FITTED_YEARS = 5
 _FITTED_RUNS_MAX = 50_000
@@ -31,12 +33,12 @@ def translate(dag: Any, job: Job, options: Options) -> Keys:
         return {}
     keys: Keys = {}
     try:
-        if kind not in ("NullTimetable", "AssetTriggeredTimetable"):
+        if kind not in _UNSCHEDULED and not getattr(dag, "parent_dag", None):
             keys = _time_keys(dag, job, options)
     except _NoEquivalent as reason:
         job.problem("", f"the timetable {kind} {reason}; the job has no schedule")
-    condition = getattr(dag.timetable, "asset_condition", None)
-    if isinstance(condition, AssetAll | AssetAny) or dataset(condition):
+    condition = _airflow.asset_condition(dag)
+    if _airflow.parts_of(condition) or dataset(condition):
         trigger = _condition(condition, job)
         keys["on"] = (trigger if isinstance(trigger, dict) else {"all": [trigger]}) | {
             "windows": False
@@ -44,12 +46,18 @@ def translate(dag: Any, job: Job, options: Options) -> Keys:
     return keys
 
 
+def end_date(dag: Any) -> Any:
+    """A DAG also ends when all of its tasks have."""
+    ends = [task.end_date for task in dag.tasks]
+    return dag.end_date or (max(ends) if ends and all(ends) else None)
+
+
 def dataset(asset: Any) -> str | None:
     """None for an inlet or outlet that is not an asset."""
     if isinstance(asset, AssetAlias):
         return _imported.alias_dataset(asset.name)
     if isinstance(asset, Asset) or type(asset).__name__ == "AssetNameRef":
-        return _imported.name(asset.name)
+        return _imported.name(_airflow.asset_name(asset))
     return UriReference(asset.uri) if type(asset).__name__ == "AssetUriRef" else None
 
 
@@ -59,10 +67,10 @@ def logical_date(dag: Any) -> str | None:
     kind = type(dag.timetable).__name__
     if _zone(getattr(timetable, "_timezone", pendulum.UTC)) != "UTC":
         return None
-    if kind == "CronDataIntervalTimetable":
+    by_months = not isinstance(getattr(timetable, "_delta", timedelta()), timedelta)
+    if kind in ("CronDataIntervalTimetable", "DeltaDataIntervalTimetable") and not by_months:
         return "params.window_start"
     by_trigger = kind in ("NullTimetable", "CronTriggerTimetable", "DeltaTriggerTimetable")
-    by_months = not isinstance(getattr(timetable, "_delta", timedelta()), timedelta)
     return (
         "run.time"
         if by_trigger and not by_months and not getattr(timetable, "_interval", 0)
@@ -71,9 +79,8 @@ def logical_date(dag: Any) -> str | None:
 
 
 def _condition(condition: Any, job: Job) -> Any:
-    if isinstance(condition, AssetAll | AssetAny):
-        parts = [_condition(each, job) for each in condition.objects]
-        return {"all" if isinstance(condition, AssetAll) else "any": parts}
+    if combined := _airflow.parts_of(condition):
+        return {combined[0]: [_condition(each, job) for each in combined[1]]}
     if getattr(condition, "watchers", None):
         job.problem("", f"the watchers of {condition.name} are not translated; use a webhook")
     return dataset(condition)
@@ -83,7 +90,7 @@ def _time_keys(dag: Any, job: Job, options: Options) -> Keys:
     timetable, now = _timetables.of(dag), datetime.now(timezone.utc)
     kind = type(timetable).__name__
     starts = [each.start_date for each in (dag, *dag.tasks) if each.start_date]
-    start = min(starts, default=datetime(2000, 1, 1, tzinfo=timezone.utc))
+    start = max(_EARLIEST, min(starts, default=datetime(2000, 1, 1, tzinfo=timezone.utc)))
     if kind == "ContinuousTimetable":
         return {"schedule": {"every": "1s", "start": _text(start)}}
     if kind == "OnceTimetable":
@@ -95,17 +102,19 @@ def _time_keys(dag: Any, job: Job, options: Options) -> Keys:
     if kind == "DeltaDataIntervalTimetable" and isinstance(delta, timedelta) and not dag.catchup:
         # Without catch-up, Airflow counts these intervals from 1970.
         start += timedelta(seconds=-start.timestamp() % delta.total_seconds())
+    if getattr(timetable, "_should_fix_dst", False) and _zone(timetable._timezone) != "UTC":
+        job.note("", "on the days of a clock change, it has the times of Airflow 2.8, not of 2.7")
     schedule = _rule(timetable) or _fit(timetable, start, dag.timezone, job)
     cutover = options.start or (_earlier_start(job, options) or now if dag.catchup else start)
     if first := next(_runs_after(timetable, start, max(start, cutover)), None):
         schedule["start"] = _text(first.run_after)
-    if dag.end_date:
-        later = _runs_after(timetable, start, dag.end_date)
-        last = [
-            e.run_after
-            for e in itertools.takewhile(lambda e: e.logical_date <= dag.end_date, later)
-        ]
-        end = _text(max([dag.end_date, *last]))
+        if cutover > start:
+            earliest = next(_timetables.runs(timetable, start)).run_after
+            schedule["backfill-start"] = _text(start) if earliest < first.run_after else None
+    if until := end_date(dag):
+        later = _runs_after(timetable, start, until)
+        last = [e.run_after for e in itertools.takewhile(lambda e: e.logical_date <= until, later)]
+        end = _text(max([until, *last]))
         schedule["end"] = min(end, schedule.get("end", end))
     if first is None or schedule.get("end", "9") < schedule["start"]:
         job.note("", "its schedule has ended, so the job runs only when you start it")
@@ -137,7 +146,7 @@ def _runs_after(timetable: Any, start: datetime, time: datetime) -> Any:
     delta, earliest = getattr(timetable, "_delta", None), start
     if isinstance(delta, timedelta):
         passed = (time.timestamp() - start.timestamp()) // delta.total_seconds()
-        earliest = start.astimezone(timezone.utc) + max(0, int(passed) - 1) * delta
+        earliest = _imported.in_utc(start) + max(0, int(passed) - 1) * delta
     elif delta is None:
         for minutes in (2, 120, 3000, 100_000, 1_100_000):
             earliest = max(start, time - timedelta(minutes=minutes))
@@ -168,7 +177,8 @@ def _rule(timetable: Any) -> Keys | None:
     parts = getattr(timetable, "_timetables", [timetable])
     if not hasattr(parts[0], "_expression"):
         return None
-    return _cron_keys([_cron(part._expression) for part in parts], parts[0]._timezone)
+    keys = _cron_keys([_cron(part._expression) for part in parts], parts[0]._timezone)
+    return keys | {"dst": "airflow"} if "timezone" in keys else keys
 
 
 def _cron_keys(rules: list[str], zone: Any) -> Keys:

@@ -1,18 +1,18 @@
 """Translates a DAG's tasks: when each runs, and what it does."""
 
-import json
+import re
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from airflow.configuration import conf
-from airflow.sdk import AssetAlias
 
 from signalbox_airflow import _imported
-from signalbox_airflow._imported import name
-from signalbox_airflow.importer import native, params, schedules
-from signalbox_airflow.importer.code import Code
+from signalbox_airflow._airflow import V2, AssetAlias
+from signalbox_airflow._imported import is_mapped, name
+from signalbox_airflow.importer import arguments, calls, native, params, schedules
+from signalbox_airflow.importer.code import FOUND_RUNS, PULLED, Code
 from signalbox_airflow.importer.loaded import LoadedFile
-from signalbox_airflow.importer.model import Job, Keys, Options, Wait, duration
+from signalbox_airflow.importer.model import Job, Keys, Options, ShimPath, duration
 
 _WHEN = {
     "all_success": None,
@@ -28,12 +28,7 @@ _WHEN = {
     "none_failed_min_one_success": ["none-failed", "any-succeeded"],
     "none_skipped": "none-skipped",
 }
-_UNTRANSLATED = {
-    "run_as_user": "a namespace's policy sets the OS user",
-    "executor": "use runs-on or container",
-    "executor_config": "use runs-on or container",
-    "notifiers": "an approval sends an alert",
-}
+_RUN_AFTER_FAILURE = ("all_done", "all_failed", "one_", "none_skipped", "all_skipped", "always")
 # With these sizes, Airflow's default pool is no deliberate limit.
 _UNLIMITED_DEFAULT_POOL = ("128", "1000000")
 # The shim enforces execution_timeout. The task's own timeout also covers loading the DAG.
@@ -41,9 +36,23 @@ _LOAD_TIME = timedelta(minutes=2)
 
 
 def shim(job: Job, options: Options, command: str, target: str, **env: str) -> Keys:
-    argv = [options.python, "-m", "signalbox_airflow.shim", command, target]
+    argv = [options.python, ShimPath(), command, target]
     own = {f"SIGNALBOX_AIRFLOW_{key}": value for key, value in env.items()}
     return {"<<": job.shim, "command": argv, "env": own and {"<<": job.shim["env"]} | own}
+
+
+def runs_after_failure(task: Any) -> bool:
+    return _imported.trigger_rule(task).startswith(_RUN_AFTER_FAILURE)
+
+
+def reads_states(code: Code) -> bool:
+    return V2 and code.mentions(r"\b(get_task_instances?|current_state)\(")
+
+
+def states_of(tasks: Any, group: Any) -> dict[str, str]:
+    """The variable that gives the shim the states of those upstream tasks that it can name."""
+    ids = sorted(e.task_id for e in tasks if e.get_closest_mapped_task_group() is group)
+    return {"STATES": "\n".join(f"{each}=${{tasks.{name(each)}.state}}" for each in ids)}
 
 
 def _own_name(task: Any) -> str:
@@ -59,7 +68,7 @@ def outer_name(task: Any) -> str:
 class Tasks:
     def __init__(self, dag: Any, job: Job, options: Options, loaded: LoadedFile) -> None:
         self.dag, self.job, self.options, self.loaded = dag, job, options, loaded
-        self.code = {task.task_id: Code(options.dags).add_task(task) for task in dag.tasks}
+        self.code = {task.task_id: Code(options).add_task(task) for task in dag.tasks}
         self.in_shim: list[Any] = []
         self._skips = {task: to for task in dag.tasks if (to := _imported.skip_targets(task))}
 
@@ -72,33 +81,74 @@ class Tasks:
 
     def _task(self, task: Any, into: dict[str, Keys]) -> Keys:
         """Adds to `into` the task that must precede this one, if any."""
-        keys, kind = self._trigger(task), native.kind(task)
-        bases = {base.__name__ for base in _imported.operator_class(task).__mro__}
-        special = bases & {"ExternalTaskSensor", "TriggerDagRunOperator", "HITLOperator"}
-        if special and (task.is_mapped or not (kind or "HITLOperator" in bases)):
-            reason = f"a mapped or derived {special.pop()} is not translated"
+        keys, bases = self._trigger(task), _imported.base_names(task)
+        if reason := calls.obstacle(task):
             return keys | self.job.failing(task.task_id, reason)
-        if kind == "ExternalTaskSensor":
-            return self._wait(task, keys)
-        if kind == "TriggerDagRunOperator":
-            return self._start(task, keys, into)
+        if "SubDagOperator" in bases:
+            return keys | calls.subdag(self.job, task)
+        if not bases & calls.OPERATORS:
+            keys = self._program(task, "run", keys, into)
+            for suffix, start in calls.in_code(
+                self.job, task, keys, self.code[task.task_id]
+            ).items():
+                self._add(task.task_id, suffix, start, into)
+            return keys
+        request = self._program(task, "request", keys, into)
+        before = self._add(task.task_id, "request", request, into)
+        if native.hooks(task):
+            self._add(task.task_id, "callbacks", self._callbacks(task, before), into)
+        translate = calls.wait if "ExternalTaskSensor" in bases else calls.start
+        return translate(self.job, task, before, request)
+
+    def _callbacks(self, task: Any, request: str) -> Keys:
+        """The task that calls the callbacks of a trigger or a sensor, when that has ended."""
+        env = states_of([task], task.get_closest_mapped_task_group())
+        if is_mapped(task):
+            self.job.note(task.task_id, "its callbacks are called once, for all its instances")
+        keys = self._shim(task, "conclude", env)
+        if is_mapped(task):
+            keys["env"]["SIGNALBOX_AIRFLOW_MAP_INDEX"] = "0"
+        ran = f'${{tasks.{request}.state}} == "succeeded"'
+        return {
+            "needs": [name(task.task_id)],
+            "when": "all-done",
+            "if": ran,
+            "optional": True,
+        } | keys
+
+    def _program(self, task: Any, command: str, keys: Keys, into: dict[str, Keys]) -> Keys:
         action = self._native(task)
         timeout = task.execution_timeout
         if action is None:
             env: dict[str, str] = {}
-            if task.is_mapped:
+            if is_mapped(task):
                 keys = self._loop(task.task_id, keys, into)
                 keys["at-most"] = task.max_active_tis_per_dagrun
-            elif special:
+            elif "HITLOperator" in _imported.base_names(task):
                 keys, env = self._approval(task, keys, into)
-            action, timeout = self._shim(task, "run", env), timeout and timeout + _LOAD_TIME
+            code = self.code[task.task_id]
+            if code.reads_earlier_xcom():
+                keys["state"], env["EARLIER_XCOM"] = {"earlier_xcom": "{}"}, "${state.earlier_xcom}"
+            if reads_states(code) or (runs_after_failure(task) and code.mentions("xcom_pull")):
+                env |= states_of(
+                    task.get_flat_relatives(upstream=True), task.get_closest_mapped_task_group()
+                )
+            action, timeout = self._shim(task, command, env), timeout and timeout + _LOAD_TIME
             index = action["env"].get("SIGNALBOX_AIRFLOW_MAP_INDEX", "value")
-            action["artifacts"] = f"{_imported.xcom_path(task.dag_id, task.task_id)}/{index}.json"
+            action["artifacts"] = f"{_imported.xcom_path(task.dag_id, task.task_id)}/{index}.*"
+            action["artifacts-always"] = self._is_read_after_failure(task) or None
         keys |= action | self._settings(task) | {"timeout": timeout and duration(timeout)}
         if task.queue != conf.get("operators", "default_queue") and "runs-on" not in keys:
             keys["runs-on"] = f"queue={name(task.queue)}"
             self.job.note(task.task_id, f"waits for a worker with the label {keys['runs-on']}")
         return keys
+
+    def _is_read_after_failure(self, task: Any) -> bool:
+        """Whether a task or a callback can run although this task has failed or was skipped."""
+        later = task.get_flat_relatives(upstream=False)
+        return bool(self.dag.on_failure_callback) or any(
+            _imported.trigger_rule(each) != "all_success" for each in later
+        )
 
     def _native(self, task: Any) -> Keys | None:
         try:
@@ -125,9 +175,9 @@ class Tasks:
 
     def _shim(self, task: Any, command: str, env: dict[str, str]) -> Keys:
         self.in_shim.append(task)
-        if task.is_mapped or task.get_closest_mapped_task_group():
-            env["MAP_INDEX"] = "${each}" if task.is_mapped else "${params.map_index}"
-        if self.code[task.task_id].mentions("(triggering_asset|consumed_asset|inlet)_events"):
+        if is_mapped(task) or task.get_closest_mapped_task_group():
+            env["MAP_INDEX"] = "${each}" if is_mapped(task) else "${params.map_index}"
+        if self.code[task.task_id].mentions("((triggering|consumed)_(asset|dataset)|inlet)_events"):
             env["UPDATES_OMITTED"] = "${run.updates_omitted}"
         return shim(self.job, self.options, command, task.task_id, **env)
 
@@ -137,10 +187,10 @@ class Tasks:
         upstream = [e for e in task.upstream_list if not group or group.has_task(e)]
         label = _own_name if group else outer_name
         keys: Keys = {}
-        if upstream and task.trigger_rule != "always":
+        if upstream and _imported.trigger_rule(task) != "always":
             keys = {
                 "needs": sorted(set(map(label, upstream))),
-                "when": _WHEN[task.trigger_rule.value],
+                "when": _WHEN[_imported.trigger_rule(task)],
             }
             keys["if"] = self._condition([task], group)
         if task.is_teardown:
@@ -156,13 +206,14 @@ class Tasks:
                 for task in tasks
                 for source, targets in self._skips.items()
                 if task.task_id in targets
-                and not source.is_mapped
+                and not is_mapped(source)
                 and source.get_closest_mapped_task_group() is group
             )
             or None
         )
 
-    def _before(self, node_id: str, suffix: str, keys: Keys, into: dict[str, Keys]) -> str:
+    def _add(self, node_id: str, suffix: str, keys: Keys, into: dict[str, Keys]) -> str:
+        """Adds a task that serves one of the DAG's, and returns its name."""
         extra = f"{name(node_id)}-{suffix}"
         while extra in self.dag.task_dict:
             extra += "_"
@@ -173,7 +224,7 @@ class Tasks:
         keys = trigger | shim(self.job, self.options, "expand", node_id)
         keys["artifacts"] = _imported.xcom_path(self.dag.dag_id, node_id) + "/count"
         # It does no work of its own, so it can repeat after the loss of a worker.
-        expand = self._before(node_id, "expand", keys | {"retries": 2}, into)
+        expand = self._add(node_id, "expand", keys | {"retries": 2}, into)
         loop = f"${{tasks.{expand}.indexes}}"
         return {"needs": [expand], "for-each": loop, "optional": trigger.get("optional")}
 
@@ -211,63 +262,11 @@ class Tasks:
         if task.response_timeout:
             keys["timeout"] = duration(task.response_timeout)
             keys["on-timeout"] = "succeed" if task.defaults else None
-        approval = self._before(task.task_id, "approval", keys, into)
+        approval = self._add(task.task_id, "approval", keys, into)
         outputs = {"CHOICE": "choice", "BY": "by"} | {f"INPUT_{key}": key for key in inputs}
         return {"needs": [approval]}, {
             k: f"${{tasks.{approval}.{v}:-}}" for k, v in outputs.items()
         }
-
-    def _wait(self, task: Any, keys: Keys) -> Keys:
-        try:
-            dates = {
-                run: list(task._get_dttm_filter({"logical_date": run.logical}))
-                for run in self.job.samples
-            }
-        except Exception:  # noqa: BLE001
-            return keys | self.job.failing(task.task_id, "execution_date_fn needs more than a date")
-        if task.allowed_states != ["success"] or task.skipped_states:
-            self.job.problem(task.task_id, "waits only for success, not for other states")
-        if task.failed_states:
-            self.job.note(task.task_id, "fails by its timeout, not as soon as the other DAG fails")
-        keys["timeout"] = duration(max(1, task.timeout))
-        keys["on-timeout"] = "skip" if task.soft_fail or task.never_fail else None
-        targets = task.external_task_ids or [task.external_task_group_id or ""]
-        self.job.waits.append(Wait(task.task_id, keys, task.external_dag_id, list(targets), dates))
-        self._report_hooks(task)
-        return keys
-
-    def _start(self, task: Any, keys: Keys, into: dict[str, Keys]) -> Keys:
-        dated = isinstance(task.logical_date, str | datetime)
-        text = json.dumps(task.conf or {}, default=str)
-        passed = {"conf": text}
-        computed = isinstance(task.conf, str) or "{{" in text or "{%" in text or "${" in text
-        if task.conf and not computed:
-            values = map(str, task.conf.values())
-            computed = bool(self.loaded.lookups) or any(map(self.loaded.may_vary, values))
-        if dated or computed:
-            render = self._before(task.task_id, "conf", keys | self._shim(task, "conf", {}), into)
-            keys = {"needs": [render]}
-            passed = {key: f"${{tasks.{render}.{key}}}" for key in ["conf"] + ["tick"] * dated}
-        keys |= {"job": name(task.trigger_dag_id), "params": passed}
-        keys["wait"] = None if task.wait_for_completion else False
-        ignored = [k for k in ("trigger_run_id", "skip_when_already_exists") if getattr(task, k)]
-        ignored += ["allowed_states"] * (task.allowed_states != ["success"])
-        ignored += ["run_after"] * isinstance(task.run_after, str | datetime)
-        if ignored:
-            self.job.problem(task.task_id, f"{', '.join(ignored)} is not translated")
-        self.job.note(
-            task.task_id, "has no XCom trigger_run_id; the other job gets this run's date"
-        )
-        self.job.starts.append((task.task_id, keys))
-        self._report_hooks(task)
-        return keys
-
-    def _report_hooks(self, task: Any) -> None:
-        self.job.native_count += 1
-        if dropped := native.hooks(task) + ["outlets"] * bool(task.outlets):
-            self.job.problem(
-                task.task_id, f"{', '.join(dropped)} of {native.kind(task)} is not translated"
-            )
 
     def _settings(self, task: Any) -> Keys:
         keys: Keys = {}
@@ -296,18 +295,28 @@ class Tasks:
         return keys
 
     def _report(self, task: Any) -> None:
-        group, dag = task.get_closest_mapped_task_group(), self.dag
+        for remarks, add in (
+            (self._problems(task), self.job.problem),
+            (self._notes(task), self.job.note),
+        ):
+            for message in filter(remarks.get, remarks):
+                add(task.task_id, message)
+
+    def _problems(self, task: Any) -> dict[str, Any]:
+        """Each possible message, with whether it applies."""
+        group, dag, code = task.get_closest_mapped_task_group(), self.dag, self.code[task.task_id]
         crosses = any(e.get_closest_mapped_task_group() is not group for e in task.upstream_list)
         since = max(filter(None, [datetime.now(timezone.utc), dag.start_date]))
-        problems = {
-            **{
-                f"{key} is not translated; {fix}": getattr(task, key, None)
-                for key, fix in _UNTRANSLATED.items()
-            },
-            **{f"not available: {what}": True for what in self.code[task.task_id].unsupported()},
+        return {
+            **dict.fromkeys(arguments.untranslated_of_task(task), True),
+            **{f"not available: {what}": True for what in code.unsupported()},
             "not available: asset events other than those that start the run": (
                 "sensors.asset" in _imported.operator_class(task).__module__
-                or self.code[task.task_id].mentions(r"\binlet_events\b")
+                or code.mentions(r"\binlet_events\b")
+            ),
+            "not available: the runs of other DAGs": code.names(FOUND_RUNS) - {dag.dag_id},
+            "not available: the earlier XCom values of other tasks": any(
+                map(code.reads_earlier_xcom_of, code.names(PULLED) - {task.task_id})
             ),
             "retries are limited to 100": (task.retries or 0) > 100,
             "max_active_tis_per_dag is not translated for a task with a pool": (
@@ -317,36 +326,47 @@ class Tasks:
                 group and task.max_active_tis_per_dagrun
             ),
             "the task's own start_date or end_date is not translated": (
-                task.end_date != dag.end_date or (task.start_date and task.start_date > since)
+                task.end_date not in (None, schedules.end_date(dag))
+                or (task.start_date and task.start_date > since)
             ),
             "a mapped branch or short circuit does not skip later tasks": (
-                task.is_mapped and task in self._skips
+                is_mapped(task) and task in self._skips
             ),
             "its trigger rule applies to a mapped group as a whole": (
-                crosses and task.trigger_rule != "all_success"
+                crosses and task.trigger_rule not in ("all_success", "" if group else "all_done")
             ),
         }
-        notes = {
-            "retries use retry_delay, not the delays of retry_policy": getattr(
-                task, "retry_policy", None
+
+    def _notes(self, task: Any) -> dict[str, Any]:
+        code = self.code[task.task_id]
+        related = {
+            task.task_id,
+            *task.get_flat_relative_ids(upstream=True),
+            *task.get_flat_relative_ids(upstream=False),
+        }
+        return {
+            "retries use retry_delay, not the delays of retry_policy": (
+                getattr(task, "retry_policy", None)
             ),
-            "its priority is fixed, whatever the weight_rule": task.weight_rule
-            not in ("downstream", "absolute"),
-            "AIRFLOW_HOME is a temporary directory with only a link to the attempt's DAG folder": (
-                self.code[task.task_id].mentions("AIRFLOW_HOME")
+            "its priority is fixed, whatever the weight_rule": (
+                not re.search("(?i)downstream|absolute", repr(task.weight_rule))
             ),
+            **{
+                f"it fails if it reads the XCom of {each}, which is not upstream of it": True
+                for each in sorted(code.names(PULLED) & set(self.dag.task_ids) - related)
+            },
+            "of earlier runs, it reads only its own XCom values on Signalbox, and starts without"
+            " any": code.reads_earlier_xcom(),
+            "AIRFLOW_HOME is the attempt's copy of the project": code.mentions("AIRFLOW_HOME"),
             "keeps its worker slot while it waits": waits_without_slot(task),
             "a retry does not clear the other DAG; use backfill --downstream": (
                 native.kind(task) == "ExternalTaskMarker"
             ),
         }
-        for remarks, add in ((problems, self.job.problem), (notes, self.job.note)):
-            for message in filter(remarks.get, remarks):
-                add(task.task_id, message)
 
 
 def waits_without_slot(task: Any) -> bool:
     """Whether Airflow frees the task's slot while it waits, and the shim cannot."""
-    return native.kind(task) not in ("ExternalTaskSensor", "TriggerDagRunOperator") and bool(
+    return not _imported.base_names(task) & {*calls.OPERATORS, "SubDagOperator"} and bool(
         getattr(task, "deferrable", False) or getattr(task, "reschedule", False)
     )

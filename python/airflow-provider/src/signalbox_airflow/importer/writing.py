@@ -6,26 +6,26 @@ from collections.abc import Iterator
 from typing import Any
 
 from signalbox_airflow._imported import name
-from signalbox_airflow.importer.model import Job, Keys, UriReference
+from signalbox_airflow.importer.model import Job, Keys, ShimPath, UriReference
 from signalbox_airflow.importer.native import BashWrapper
 
 _WIDTH = 110
 _KEYWORDS = {"true", "false", "yes", "no", "y", "n", "on", "off", "null"}
 
 
-def files(job: Job, datasets: dict[str, str]) -> Iterator[Keys]:
+def files(job: Job, datasets: dict[str, str], shim: str) -> Iterator[Keys]:
     """The DAG's job file, and one for each of its mapped groups."""
     remarks = [
         f"NOT TRANSLATED: {e.task + ': ' if e.task else ''}{e.message}" for e in job.problems
     ]
-    text = _Writer(job, datasets).document(remarks, job.head, job.tasks, job.hooks)
+    text = _Writer(job, datasets, shim).document(remarks, job.head, job.tasks, job.hooks)
     counts = {"tasks": job.task_count, "native": job.native_count}
     yield {"dag": job.dag, "file": f"{name(job.dag)}.yaml", "text": text} | counts
     for nested, tasks in job.groups.items():
         head = {key: job.head[key] for key in ("namespace", "name", "paused", "assets")}
         passed = {key: {"required": False} for key in job.head["params"]}
         head |= {"name": nested, "params": passed | {"map_index": {"type": "integer"}}}
-        text = _Writer(job, datasets).document(
+        text = _Writer(job, datasets, shim).document(
             ["One item of a mapped task group."], head, tasks, {}
         )
         yield {"dag": job.dag, "file": f"{nested}.yaml", "text": text, "tasks": 0, "native": 0}
@@ -34,8 +34,8 @@ def files(job: Job, datasets: dict[str, str]) -> Iterator[Keys]:
 class _Writer:
     """PyYAML can neither name anchors nor write comments and merge keys."""
 
-    def __init__(self, job: Job, datasets: dict[str, str]) -> None:
-        self._job, self._datasets = job, datasets
+    def __init__(self, job: Job, datasets: dict[str, str], shim: str) -> None:
+        self._job, self._datasets, self._shim = job, datasets, shim
         self._uses_shim = False
         self._bash = ""
 
@@ -91,6 +91,8 @@ class _Writer:
         if isinstance(value, BashWrapper):
             self._bash = value
             return "*bash"
+        if isinstance(value, ShimPath):
+            return self._flow(self._shim)
         if isinstance(value, UriReference):
             return self._flow(self._datasets.get(value) or name("".join(value)))
         if isinstance(value, dict):

@@ -1,4 +1,4 @@
-"""python -m signalbox_airflow.shim run TASK | expand TASK | conf TASK | callback STATE"""
+"""python -m signalbox_airflow.shim COMMAND TARGET; see runner.py."""
 
 import os
 import sys

@@ -5,32 +5,30 @@ import os
 from collections.abc import Iterator
 from typing import Any
 
-from airflow.sdk import Asset, AssetAlias
-from airflow.sdk.execution_time import comms
-
-from signalbox_airflow import _imported
-from signalbox_airflow.shim.xcom import Unsupported
+from signalbox_airflow import _airflow, _imported
+from signalbox_airflow._airflow import Asset, AssetAlias
+from signalbox_airflow._imported import Unsupported
 
 
 def mentioned(dag: Any) -> Iterator[Any]:
     """The assets, aliases and references of a DAG's schedule, inlets and outlets."""
-    pending = [getattr(dag.timetable, "asset_condition", None)]
+    pending = [_airflow.asset_condition(dag)]
     pending += [each for task in dag.tasks for each in (*task.inlets, *task.outlets)]
     while pending:
         yield (item := pending.pop())
-        pending += getattr(item, "objects", ())
+        pending += (_airflow.parts_of(item) or ("", []))[1]
 
 
 def describe(asset: Any) -> dict[str, Any]:
-    return {"name": asset.name, "uri": asset.uri, "group": asset.group, "extra": asset.extra}
+    name, group = _airflow.asset_name(asset), getattr(asset, "group", "")
+    return {"name": name, "uri": asset.uri, "group": group, "extra": asset.extra}
 
 
-def find(dag: Any, request: Any) -> Any:
-    field = "name" if isinstance(request, comms.GetAssetByName) else "uri"
+def find(dag: Any, field: str, value: str) -> dict[str, Any]:
     for asset in _known(dag):
-        if asset[field] == getattr(request, field):
-            return comms.AssetResult(**asset)
-    raise Unsupported(f"No imported DAG defines the asset {getattr(request, field)}.")
+        if asset[field] == value:
+            return asset
+    raise Unsupported(f"No imported DAG defines the asset {value}.")
 
 
 def triggering_events(dag: Any) -> list[dict[str, Any]]:
@@ -57,37 +55,19 @@ def triggering_events(dag: Any) -> list[dict[str, Any]]:
                     {"name": each} for each in aliases if _imported.alias_dataset(each) == dataset
                 ],
                 "timestamp": update["time"],
+                "interval": event.get("interval")
+                or [update.get(f"window_{end}", update["time"]) for end in ("start", "end")],
             }
         )
     return events
 
 
-def inlet_events(dag: Any, request: Any) -> Any:
-    def matches(event: dict[str, Any]) -> bool:
-        if isinstance(request, comms.GetAssetEventByAssetAlias):
-            return {"name": request.alias_name} in event["source_aliases"]
-        return bool(request.name == event["asset"]["name"] or request.uri == event["asset"]["uri"])
-
-    events = [
-        event | {"id": number, "created_dagruns": [], "asset": event["asset"] | {"group": "asset"}}
-        for number, event in enumerate(filter(matches, triggering_events(dag)))
-    ]
-    if not events or request.after or request.before:
-        raise Unsupported("inlet_events has only the events that have started the run.")
-    print("inlet_events has only the events that have started this run, and no earlier ones.")
-    ordered = events if request.ascending else events[::-1]
-    return comms.AssetEventsResult.model_validate({"asset_events": ordered[: request.limit]})
-
-
-def announce(success: Any) -> None:
+def announce(events: list[dict[str, Any]]) -> None:
     """Adds to the updates that the task's `produces` records: extras, and assets behind aliases."""
-    outlets = {each.name for each in success.task_outlets} | {e.uri for e in success.task_outlets}
     with open(os.environ["SIGNALBOX_VALUES"], "a") as file:
-        for event in success.outlet_events:
-            key, alias = event["dest_asset_key"], event.get("source_alias_name")
-            if not outlets & ({alias} if alias else set(key.values())):
-                continue
-            fields = {"airflow": json.dumps({"dest_asset_key": key, "extra": event["extra"]})}
+        for event in events:
+            key, alias = event["dest_asset_key"], event.pop("source_alias_name", None)
+            fields = {"airflow": json.dumps(event)}
             datasets = [
                 _imported.name(key["name"]),
                 *([_imported.alias_dataset(alias)] if alias else []),

@@ -1,45 +1,77 @@
 """Describes the Signalbox run as an Airflow DAG run."""
 
+import hashlib
 import json
 import os
 from datetime import datetime, timezone
-from typing import Any
+from typing import Any, NamedTuple
 
 import pendulum
-from airflow.sdk.api.datamodels._generated import DagRun
 
 from signalbox_airflow import _imported, _timetables
+from signalbox_airflow._airflow import V2
 from signalbox_airflow.shim import assets
 
-_RUN_TYPES = {"scheduled": "scheduled", "backfill": "backfill", "dataset": "asset_triggered"}
+_ASSET_TRIGGERED = "dataset_triggered" if V2 else "asset_triggered"
+_RUN_TYPES = {"scheduled": "scheduled", "backfill": "backfill", "dataset": _ASSET_TRIGGERED}
 
 
-def current(dag: Any) -> DagRun:
-    trigger, text = os.environ["SIGNALBOX_AIRFLOW_RUN"].split(" ", 1)
+class Run(NamedTuple):
+    run_id: str
+    run_type: str
+    run_after: datetime
+    logical_date: datetime | None
+    interval: tuple[datetime | None, datetime | None]
+    conf: dict[str, Any]
+    events: list[dict[str, Any]]
+    """The asset events that have started it."""
+    is_triggered: bool = False
+    """Whether a task of another DAG has started it."""
+
+
+def utc(text: str) -> Any:
     parsed: Any = pendulum.parse(text)
-    time = parsed.in_tz("UTC")
+    return parsed.in_tz("UTC")
+
+
+def current(dag: Any) -> Run:
+    conf, timetable = _conf(dag), _timetables.of(dag)
+    if request := json.loads(os.environ.get("SIGNALBOX_PARAM_dag_run") or "{}"):
+        return _triggered(request, timetable, conf)
+    trigger, text = os.environ["SIGNALBOX_AIRFLOW_RUN"].split(" ", 1)
+    time = utc(text)
     # A run that another job starts has the trigger of that job's run.
-    run_type = _RUN_TYPES.get(trigger, "manual") if dag.timetable.can_be_scheduled else "manual"
-    start = end = None
-    if run_type != "asset_triggered":
-        start, end = (e.in_tz("UTC") for e in _timetables.interval(_timetables.of(dag), time))
-    return DagRun.model_validate(
-        {
-            "dag_id": dag.dag_id,
-            "run_id": f"{run_type}__{time.isoformat()}",
-            "run_type": run_type,
-            "state": "running",
-            "logical_date": start,
-            "data_interval_start": start,
-            "data_interval_end": end,
-            "run_after": time,
-            "start_date": time,
-            "end_date": None,
-            "partition_key": None,
-            "conf": _conf(dag),
-            "consumed_asset_events": assets.triggering_events(dag),
-        }
-    )
+    can_be_scheduled = dag.timetable.can_be_scheduled or "SIGNALBOX_AIRFLOW_UPDATES" in os.environ
+    run_type = _RUN_TYPES.get(trigger, "manual") if can_be_scheduled else "manual"
+    events = assets.triggering_events(dag)
+    logical = start = end = None
+    if run_type != _ASSET_TRIGGERED:
+        start, end = (e.in_tz("UTC") for e in _timetables.interval(timetable, time, _before(time)))
+        logical = start
+    elif V2:
+        ends = [utc(each) for event in events for each in event["interval"]] or [time]
+        logical, start, end = time, min(ends), max(ends)
+    named: Any = logical if V2 else time
+    run_id = f"{run_type}__{named.isoformat()}"
+    if run_type == "manual" and conf and "SIGNALBOX_AIRFLOW_FOLDER" in os.environ:
+        # The manual runs of a scheduled job have the same time.
+        run_id += "_" + hashlib.sha256(json.dumps(conf, sort_keys=True).encode()).hexdigest()[:8]
+    return Run(run_id, run_type, time, logical, (start, end), conf, events)
+
+
+def _triggered(request: dict[str, Any], timetable: Any, conf: dict[str, Any]) -> Run:
+    logical = utc(request["logical_date"]) if request["logical_date"] else None
+    run_after = utc(request["run_after"])
+    interval: Any = (None, None)
+    if logical:
+        interval = timetable.infer_manual_data_interval(run_after=logical if V2 else run_after)
+    return Run(request["run_id"], "manual", run_after, logical, tuple(interval), conf, [], True)
+
+
+def _before(time: datetime) -> datetime | None:
+    """The previous scheduled time, if this one is scheduled too."""
+    start, end = (os.environ.get(f"SIGNALBOX_PARAM_window_{each}") for each in ("start", "end"))
+    return utc(start) if start and end and utc(end) == time else None
 
 
 def answer(task: Any) -> dict[str, Any]:

@@ -4,26 +4,35 @@ import asyncio
 import pkgutil
 import signal
 import traceback
-from typing import Any
+from datetime import datetime, timedelta, timezone
+from typing import Any, NamedTuple
 
-from airflow.sdk.bases.operator import TRIGGER_FAIL_REPR, TriggerFailureReason
-from airflow.sdk.serde import deserialize
+_FAIL_METHOD = "__fail__"
 
 
-def wait(request: Any, instance: Any, timeout_s: float | None) -> tuple[str, dict[str, Any], Any]:
+class Deferral(NamedTuple):
+    classpath: str
+    trigger_arguments: Any
+    timeout: timedelta | None
+    method: str
+    arguments: Any
+
+
+def wait(request: Deferral, instance: Any) -> tuple[str, dict[str, Any], Any]:
     """Returns the method to resume with, its arguments, and the trigger's event if there is one."""
+    allowed = instance.task.execution_timeout
+    left = allowed and instance.start_date + allowed - datetime.now(timezone.utc)
+    limits = [each.total_seconds() for each in (request.timeout, left) if each is not None]
     try:
-        arguments: Any = deserialize(request.trigger_kwargs)
-        trigger = pkgutil.resolve_name(request.classpath)(**arguments)
+        trigger = pkgutil.resolve_name(request.classpath)(**request.trigger_arguments)
         trigger.task_instance = instance
-        event = asyncio.run(_first_event(trigger, timeout_s))
+        event = asyncio.run(_first_event(trigger, min(limits, default=None)))
     except asyncio.TimeoutError:
-        return TRIGGER_FAIL_REPR, {"error": TriggerFailureReason.TRIGGER_TIMEOUT.value}, None
+        return _FAIL_METHOD, {"error": "Trigger timeout"}, None
     except Exception as error:  # noqa: BLE001
         traceback.print_exc()
-        return TRIGGER_FAIL_REPR, {"error": f"Trigger failure: {error!r}"}, None
-    resumed: Any = deserialize(request.next_kwargs or {})
-    return request.next_method, resumed | {"event": event.payload}, event
+        return _FAIL_METHOD, {"error": f"Trigger failure: {error!r}"}, None
+    return request.method, request.arguments | {"event": event.payload}, event
 
 
 async def _first_event(trigger: Any, timeout_s: float | None) -> Any:
@@ -32,7 +41,8 @@ async def _first_event(trigger: Any, timeout_s: float | None) -> Any:
     try:
         return await asyncio.wait_for(waiting, timeout_s)
     except asyncio.CancelledError:
-        await trigger.on_kill()
+        if hasattr(trigger, "on_kill"):
+            await trigger.on_kill()
         raise
     finally:
         await trigger.cleanup()

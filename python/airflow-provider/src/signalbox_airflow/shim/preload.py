@@ -24,11 +24,12 @@ import traceback
 from collections.abc import Callable
 from typing import NoReturn
 
-from signalbox_airflow._imported import isolate_airflow
+from signalbox_airflow._imported import SHIM, isolate_airflow
 
 _RUN_MARK = 1 << 61
 _ATTEMPT_MARK = 1 << 62
 _IDLE_S = 60
+_MASKERS = ("airflow.sdk._shared.secrets_masker", "airflow.utils.log.secrets_masker")
 _TASK_VARIABLES = ("SIGNALBOX_", "AIRFLOW_CONN_", "AIRFLOW_VAR_", "PWD", "OLDPWD")
 
 
@@ -40,7 +41,8 @@ class _MaskedStream(io.TextIOWrapper):  # type: ignore[type-arg,unused-ignore]
         super().__init__(io.BufferedWriter(raw), "utf-8", "backslashreplace", line_buffering=True)
 
     def write(self, text: str) -> int:
-        redact = getattr(sys.modules.get("airflow.sdk._shared.secrets_masker"), "redact", str)
+        masker = sys.modules.get(_MASKERS[0]) or sys.modules.get(_MASKERS[1])
+        redact = getattr(masker, "redact", str)
         super().write(redact(text))
         return len(text)
 
@@ -48,7 +50,7 @@ class _MaskedStream(io.TextIOWrapper):  # type: ignore[type-arg,unused-ignore]
 def main(arguments: list[str]) -> NoReturn:
     if arguments == ["serve"]:
         _serve(socket.socket(fileno=os.dup(0)))
-    isolate_airflow(keep_home=False)
+    isolate_airflow()
     os.environ["PATH"] = os.pathsep.join([os.path.dirname(sys.executable), *os.get_exec_path()])
     code = _run_forked(arguments)
     os._exit(_complete(_load(), arguments) if code is None else code)
@@ -126,10 +128,12 @@ def _start_server(listener: socket.socket, env: dict[str, str], run: int) -> Non
     if parent := os.fork():
         os.waitpid(parent, 0)
         return
+    program = sys.argv[0]
+    start = [os.path.abspath(program)] if program.endswith(SHIM) else ["-m", __package__]
     try:
         _set_mark(_RUN_MARK + run)
         subprocess.Popen(
-            [sys.executable, "-m", "signalbox_airflow.shim", "serve"],
+            [sys.executable, *start, "serve"],
             stdin=listener.fileno(),
             stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL,

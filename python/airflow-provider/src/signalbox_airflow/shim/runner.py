@@ -1,191 +1,241 @@
 """The shim's commands. Each loads the DAG that the job names, and returns an exit code."""
 
-import atexit
+import importlib
 import json
 import math
 import os
-import shutil
-import signal
 import sys
-import tempfile
-import time
-import uuid
-from datetime import datetime, timezone
-from pathlib import Path
+from datetime import datetime
 from typing import Any
 
-import airflow.providers.standard.decorators.python  # noqa: F401
-import structlog
-from airflow import settings
 from airflow.configuration import conf
-from airflow.dag_processing.bundles.local import LocalDagBundle
-from airflow.dag_processing.dagbag import BundleDagBag
-from airflow.sdk import XComArg
-from airflow.sdk.api.datamodels._generated import TIRunContext
-from airflow.sdk.definitions._internal.expandinput import DictOfListsExpandInput
-from airflow.sdk.execution_time import comms, task_runner
-from airflow.sdk.execution_time.context import set_current_context
-from airflow.sdk.serde import serialize
-from airflow.triggers.base import BaseTaskEndEvent
 
-from signalbox_airflow import _imported
-from signalbox_airflow.shim import assets, dag_run, deferral
-from signalbox_airflow.shim.supervisor import NotPassed, Supervisor
-from signalbox_airflow.shim.xcom import Unsupported, XComStore, set_output
+from signalbox_airflow import _airflow, _imported
+from signalbox_airflow._airflow import V2, XComArg
+from signalbox_airflow._imported import Refused, Unsupported, is_mapped
+from signalbox_airflow.shim import assets, dag_run, history, other_dags
+from signalbox_airflow.shim.lookups import AttemptLookups
+from signalbox_airflow.shim.project import Project
+from signalbox_airflow.shim.runtime import Result, Runtime
+from signalbox_airflow.shim.xcom import XComStore, set_output, task_states
 
-
-class _RunnerLog:
-    """The runner's logger, without the lines that only structure Airflow's log view."""
-
-    def info(self, event: str, *arguments: Any, **fields: Any) -> None:
-        if not event.startswith(("::", "Pushing xcom")):
-            structlog.get_logger("task").info(event, *arguments, **fields)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(structlog.get_logger("task"), name)
-
-
-_LOG: Any = _RunnerLog()
+_MAJOR = _airflow.VERSION[0]
+_Runtime = getattr(importlib.import_module(f"{__package__}.airflow{_MAJOR}"), f"Airflow{_MAJOR}")
+_set_current_context = _airflow.find(
+    "models.taskinstance.set_current_context", "sdk.execution_time.context.set_current_context"
+)
 
 
 def main(arguments: list[str]) -> int:
     command, target = arguments
-    supervisor: Any = Supervisor()
-    task_runner.SUPERVISOR_COMMS = supervisor
-    supervisor.serve_subprocesses()
-    commands = {"run": _run, "expand": _expand, "conf": _conf, "callback": _callback}
     try:
-        dag = _load_dag()
-        _require_all_passed(supervisor)
-        return commands[command](dag, target, supervisor)
-    except (Unsupported, NotPassed) as error:
+        _require_imported_version()
+        attempt = _Attempt()
+        try:
+            code: int = getattr(attempt, command)(target)
+            return code
+        finally:
+            attempt.lookups.save()
+    except (Unsupported, Refused) as error:
         print(error, file=sys.stderr)
         return _imported.NO_RETRY
 
 
-def _require_all_passed(supervisor: Supervisor) -> None:
-    """A bare `except`, or a subprocess, may have continued with a default."""
-    if supervisor.refused:
-        raise supervisor.refused
-
-
-def _load_dag() -> Any:
-    file, _, dag_id = os.environ["SIGNALBOX_AIRFLOW_DAG"].rpartition(":")
-    root = Path.cwd()
-    settings.DAGS_FOLDER = os.environ["AIRFLOW__CORE__DAGS_FOLDER"] = str(root)
-    if Path(os.environ["AIRFLOW_HOME"]).name.startswith(_imported.HOME_PREFIX):
-        # Many commands name their files as $AIRFLOW_HOME/dags/FILE.
-        home = os.environ["AIRFLOW_HOME"] = tempfile.mkdtemp(dir=os.environ["AIRFLOW_HOME"])
-        atexit.register(shutil.rmtree, home, ignore_errors=True)
-        Path(home, "dags").symlink_to(root)
-    bag = BundleDagBag(root / file, bundle_path=root, safe_mode=False, load_op_links=False)
-    if dag_id not in bag.dags:
-        errors = "".join(bag.import_errors.values()).strip()
-        raise RuntimeError(errors or f"{file} does not define the DAG {dag_id}.")
-    dag = bag.dags[dag_id]
-    if os.environ.get("SIGNALBOX_AIRFLOW_GRAPH") not in (None, _imported.graph_hash(dag)):
+def _require_imported_version() -> None:
+    if (wanted := os.environ.get("SIGNALBOX_AIRFLOW_VERSION", "3")) != str(_MAJOR):
         raise Unsupported(
-            f"The tasks or dependencies of {dag_id} have changed. Run signalbox import airflow again."
+            f"The DAG was imported with Airflow {wanted}, but {sys.executable} has Airflow"
+            f" {_MAJOR}, which gives it other dates and defaults. Run signalbox import airflow again."
         )
-    task_runner._register_deserialization_allowed_classes(dag, _LOG)
-    return dag
 
 
-def _begin(task: Any, supervisor: Supervisor) -> Any:
-    """Creates the task instance."""
-    index = int(os.environ.get("SIGNALBOX_AIRFLOW_MAP_INDEX", "-1"))
-    attempt, retries = int(os.environ["SIGNALBOX_ATTEMPT_NUMBER"]), task.retries or 0
-    run = dag_run.current(task.dag)
-    fields: dict[str, Any] = {
-        "id": uuid.uuid4(),
-        "dag_version_id": uuid.UUID(int=0),
-        "dag_id": task.dag_id,
-        "task_id": task.task_id,
-        "run_id": run.run_id,
-        "map_index": index,
-        "try_number": attempt,
-        "max_tries": retries,
-        "task": task,
-        "bundle_instance": LocalDagBundle(name="dags-folder", path=os.getcwd()),
-        "start_date": datetime.now(timezone.utc),
-        "state": task_runner.TaskInstanceState.RUNNING,  # type: ignore[attr-defined]
-    }
-    supervisor.xcoms = XComStore(task, index)
-    supervisor.instance = task_runner.RuntimeTaskInstance.model_construct(**fields)
-    supervisor.instance._ti_context_from_server = TIRunContext(
-        dag_run=run, max_tries=retries, should_retry=attempt <= retries
-    )
-    return supervisor.instance
+class _Attempt:
+    """Each public method is a command."""
 
+    def __init__(self) -> None:
+        self.lookups = AttemptLookups()
+        self._project = Project()
+        self._runtime: Runtime = _Runtime(self.lookups)
+        self._dag = self._load()
+        self._require_no_refusal()
+        self.lookups.loading = False
+        self._project.mark()
+        self._run = dag_run.current(self._dag)
 
-def _run(dag: Any, task_id: str, supervisor: Supervisor) -> int:
-    task = dag.get_task(task_id)
-    _require_same_count(task, supervisor)
-    instance = _begin(task, supervisor)
-    if _follows_skip_in_mapped_group(task, supervisor.xcoms):
-        return _imported.SKIPPED
-    if "SIGNALBOX_AIRFLOW_CHOICE" in os.environ:
-        _resume(instance, "execute_complete", {"event": dag_run.answer(task)})
-    state, outcome, error = _execute(instance, supervisor.xcoms)
-    if state in ("success", "skipped"):
-        _require_all_passed(supervisor)
-    context = instance.get_template_context()
-    context["exception"] = error
-    task_runner.finalize(instance, state, context, _LOG, error)
-    supervisor.xcoms.save()
-    if state == "skipped":
-        return _imported.SKIPPED
-    if state == "success":
-        if isinstance(outcome, comms.SucceedTask):
-            assets.announce(outcome)
-        _report_skips(task, supervisor.xcoms.own.get("skipmixin_key", {}))
+    def run(self, task_id: str) -> int:
+        task = self._dag.get_task(task_id)
+        self._require_same_count(task)
+        return self._exit_code(self._execute(task, other_dags.Triggers(None)))
+
+    def request(self, task_id: str) -> int:
+        """Outputs the run that a trigger starts, or the times that a sensor waits for."""
+        task = self._dag.get_task(task_id)
+        self._require_same_count(task)
+        _drop_hooks(task, "on_success_callback", "post_execute")
+        if "ExternalTaskSensor" in _imported.base_names(task):
+            _replace_execute(task, other_dags.output_awaited_times)
+        result = self._execute(task, other_dags.Triggers(task_id))
+        return self._exit_code(result._replace(events=[]))
+
+    def conclude(self, task_id: str) -> int:
+        """Calls the callbacks of a trigger or a sensor, whose task has ended."""
+        task, state = self._dag.get_task(task_id), task_states()[task_id]
+        _drop_hooks(task, "on_execute_callback", "pre_execute")
+
+        def end(*_: Any, **__: Any) -> None:
+            if state == "skipped":
+                raise _airflow.SkipException
+            if state != "succeeded":
+                raise RuntimeError(f"The DAG that {task_id} waits for has not succeeded.")
+
+        _replace_execute(task, end)
+        self._begin(task, retries=0)
+        self._runtime.execute()
+        self._require_no_refusal()
         return 0
-    if state == "up_for_retry":
-        set_output("task_state", supervisor.task_state)
-    print(f"{type(error).__name__}: {error}" if error else "The task has failed.", file=sys.stderr)
-    final = state == "failed" and instance._ti_context_from_server.should_retry
-    return _imported.NO_RETRY if final else 1
+
+    def expand(self, node_id: str) -> int:
+        """Outputs the map indexes of a mapped task or group, and is skipped if there are none."""
+        task, lists = _expansion(self._dag, node_id)
+        count = self._count(task, lists)
+        if count > (limit := conf.getint("core", "max_map_length")):
+            raise Unsupported(f"{node_id} has {count} instances, but max_map_length is {limit}.")
+        self._xcoms.save_count(node_id, count)
+        set_output("indexes", list(range(count)))
+        return 0 if count and not self._follows_skip_in_mapped_group(task) else _imported.SKIPPED
+
+    def conf(self, task_id: str) -> int:
+        """Outputs the rendered arguments of a trigger, for the job files of release 0.4."""
+        task = self._begin(self._dag.get_task(task_id)).render_templates()
+        set_output("conf", json.loads(task.conf) if isinstance(task.conf, str) else task.conf or {})
+        if isinstance(task.logical_date, str | datetime):
+            set_output("tick", str(task.logical_date).replace(" ", "T"))
+        return 0
+
+    def callback(self, kind: str) -> int:
+        """Calls the DAG's on_success_callback or on_failure_callback, with its last task's context."""
+        self._begin(self._dag.topological_sort()[-1], sees_all=True)
+        context = self._runtime.context("success" if kind == "success" else "failed")
+        context["reason"] = "success" if kind == "success" else "task_failure"
+        callbacks = getattr(self._dag, f"on_{kind}_callback") or []
+        with _set_current_context(context):
+            for callback in callbacks if isinstance(callbacks, list) else [callbacks]:
+                callback(context)
+        self._require_no_refusal()
+        return 0
+
+    def record(self, event: str) -> int:
+        """Adds the start or the end of this run to the history that later runs read."""
+        history.record(self._run, event)
+        return 0
+
+    def _load(self) -> Any:
+        file, _, dag_id = os.environ["SIGNALBOX_AIRFLOW_DAG"].rpartition(":")
+        bag = _airflow.load_file(self._project.dags, file)
+        if dag_id not in bag.dags:
+            self._require_no_refusal()
+            errors = "".join(bag.import_errors.values()).strip()
+            raise RuntimeError(errors or f"{file} does not define the DAG {dag_id}.")
+        dag = bag.dags[dag_id]
+        if os.environ.get("SIGNALBOX_AIRFLOW_GRAPH") not in (None, _imported.graph_hash(dag)):
+            raise Unsupported(
+                f"The tasks or dependencies of {dag_id} have changed. Run signalbox import airflow again."
+            )
+        return dag
+
+    def _require_no_refusal(self) -> None:
+        """A bare `except`, or a subprocess, may have continued with a default."""
+        if refused := self.lookups.refused or self._runtime.refused:
+            raise refused
+
+    def _begin(self, task: Any, retries: int | None = None, sees_all: bool = False) -> Any:
+        """Creates the task instance."""
+        index = int(os.environ.get("SIGNALBOX_AIRFLOW_MAP_INDEX", "-1"))
+        self._xcoms = XComStore(self._project.root, task, index)
+        if sees_all:
+            self._xcoms.show_all_tasks()
+        attempt = int(os.environ["SIGNALBOX_ATTEMPT_NUMBER"])
+        self._can_retry = attempt <= (
+            allowed := (task.retries or 0) if retries is None else retries
+        )
+        instance = self._runtime.begin(self._xcoms, self._run, attempt, allowed)
+        if url := os.environ.get("SIGNALBOX_RUN_URL"):
+            type(instance).log_url = type(instance).mark_success_url = property(lambda _: url)
+        return instance
+
+    def _execute(self, task: Any, triggers: other_dags.Triggers) -> Result:
+        self._begin(task)
+        if self._follows_skip_in_mapped_group(task):
+            return Result("skipped", None, [])
+        result = self._runtime.execute()
+        self._require_no_refusal()
+        self._xcoms.save(result.state)
+        history.save_xcom(self._xcoms.own, self._run)
+        triggers.save(result.state == "success")
+        self._project.save_changes(self._xcoms.own_file(".zip"))
+        return result
+
+    def _exit_code(self, result: Result) -> int:
+        if result.state == "skipped":
+            return _imported.SKIPPED
+        if result.state == "success":
+            assets.announce(result.events)
+            _report_skips(self._xcoms.task, self._xcoms.own.get("skipmixin_key", {}))
+            return 0
+        error = result.error
+        print(
+            f"{type(error).__name__}: {error}" if error else "The task has failed.", file=sys.stderr
+        )
+        return _imported.NO_RETRY if result.state == "failed" and self._can_retry else 1
+
+    def _follows_skip_in_mapped_group(self, task: Any) -> bool:
+        """A mapped group is a nested job, which succeeds even if it has skipped some of its tasks."""
+        return task.trigger_rule == "all_success" and any(
+            each.get_closest_mapped_task_group() not in (None, task.get_closest_mapped_task_group())
+            and len(self._xcoms.instances(each.task_id)) < self._xcoms.count(each)
+            for each in task.upstream_list
+        )
+
+    def _count(self, task: Any, lists: list[Any]) -> int:
+        self._begin(task, sees_all=True)
+        sources = [each for e in lists if isinstance(e, XComArg) for each, _ in e.iter_references()]
+        if not all(self._xcoms.instances(each.task_id) for each in sources):
+            return 0
+        return math.prod(map(self._length, lists))
+
+    def _length(self, items: Any) -> int:
+        if not isinstance(items, XComArg):
+            return len(items)
+        source = getattr(items, "operator", None)
+        if source is not None and source.get_closest_mapped_task_group():
+            return len(self._xcoms.values(source.task_id, "return_value"))
+        return len(items.resolve(self._runtime.context()))
+
+    def _require_same_count(self, task: Any) -> None:
+        """A retry with a newer DAG file reuses the count, although a list in the file may differ."""
+        if node := task if is_mapped(task) else task.get_closest_mapped_task_group():
+            first, lists = _expansion(task.dag, node.node_id)
+            if all(isinstance(each, XComArg) for each in lists):
+                return
+            if (count := self._count(first, lists)) != self._xcoms.count(task):
+                raise Unsupported(
+                    f"{node.node_id} now has {count} items instead of {self._xcoms.count(task)}."
+                    f" Retry with --task {_imported.name(node.node_id)}-expand --downstream."
+                )
 
 
-def _execute(instance: Any, xcoms: XComStore) -> tuple[Any, Any, BaseException | None]:
-    """Runs the task through its deferrals and reschedules."""
-    task = instance.task
-    while True:
-        # Each round renders the templates anew.
-        instance.task, instance._cached_template_context = task, None
-        context = instance.get_template_context()
-        state, outcome, error = task_runner.run(instance, context, _LOG)
-        signal.signal(signal.SIGTERM, signal.SIG_DFL)
-        now = datetime.now(timezone.utc)
-        if isinstance(outcome, comms.RescheduleTask):
-            time.sleep(max(0, (outcome.reschedule_date - now).total_seconds()))
-            instance._ti_context_from_server.task_reschedule_count += 1
-        elif isinstance(outcome, comms.DeferTask):
-            left = task.execution_timeout and instance.start_date + task.execution_timeout - now
-            limits = [e.total_seconds() for e in (outcome.trigger_timeout, left) if e is not None]
-            method, arguments, event = deferral.wait(outcome, instance, min(limits, default=None))
-            if isinstance(event, BaseTaskEndEvent):
-                xcoms.own |= event.xcoms or {}
-                return event.task_instance_state, None, None
-            _resume(instance, method, arguments)
-        elif isinstance(outcome, comms.AwaitInputTask):
-            raise Unsupported("A task cannot ask for input while it runs. Use an approval.")
-        else:
-            return state, outcome, error
+def _drop_hooks(task: Any, callback: str, hook: str) -> None:
+    setattr(task, callback, None if V2 else [])
+    if is_mapped(task):
+        task.partial_kwargs.pop(hook, None)
+    else:
+        setattr(task, f"_{hook}_hook", None)
 
 
-def _resume(instance: Any, method: str, arguments: dict[str, Any]) -> None:
-    instance._ti_context_from_server.next_method = method
-    instance._ti_context_from_server.next_kwargs = serialize(arguments)
-
-
-def _follows_skip_in_mapped_group(task: Any, xcoms: XComStore) -> bool:
-    """A mapped group is a nested job, which succeeds even if it has skipped some of its tasks."""
-    return task.trigger_rule == "all_success" and any(
-        each.get_closest_mapped_task_group() not in (None, task.get_closest_mapped_task_group())
-        and len(xcoms.instances(each.task_id)) < xcoms.count(each)
-        for each in task.upstream_list
-    )
+def _replace_execute(task: Any, function: Any) -> None:
+    """On the class, because Airflow runs a copy of the task."""
+    cls: Any = _imported.operator_class(task)
+    cls.execute = function
 
 
 def _report_skips(task: Any, decision: dict[str, list[str]]) -> None:
@@ -203,69 +253,5 @@ def _expansion(dag: Any, node_id: str) -> tuple[Any, list[Any]]:
     else:
         group = dag.task_group.get_task_group_dict()[node_id]
         task, inputs = next(group.iter_tasks()), group._expand_input
-    lists = inputs.value.values() if isinstance(inputs, DictOfListsExpandInput) else [inputs.value]
-    return task, list(lists)
-
-
-def _count(task: Any, lists: list[Any], supervisor: Supervisor) -> int:
-    context = _begin(task, supervisor).get_template_context()
-    supervisor.xcoms.show_all_tasks()
-    return math.prod(_length(each, context, supervisor.xcoms) for each in lists)
-
-
-def _require_same_count(task: Any, supervisor: Supervisor) -> None:
-    """A retry with a newer DAG file reuses the count, although a list in the file may differ."""
-    if node := task if task.is_mapped else task.get_closest_mapped_task_group():
-        first, lists = _expansion(task.dag, node.node_id)
-        if all(isinstance(each, XComArg) for each in lists):
-            return
-        if (count := _count(first, lists, supervisor)) != supervisor.xcoms.count(task):
-            raise Unsupported(
-                f"{node.node_id} now has {count} items instead of {supervisor.xcoms.count(task)}."
-                f" Retry with --task {_imported.name(node.node_id)}-expand --downstream."
-            )
-
-
-def _expand(dag: Any, node_id: str, supervisor: Supervisor) -> int:
-    """Outputs the map indexes of a mapped task or group, and is skipped if there are none."""
-    task, lists = _expansion(dag, node_id)
-    count, xcoms = _count(task, lists, supervisor), supervisor.xcoms
-    if count > (limit := conf.getint("core", "max_map_length")):
-        raise Unsupported(f"{node_id} has {count} instances, but max_map_length is {limit}.")
-    xcoms.save_count(node_id, count)
-    set_output("indexes", list(range(count)))
-    return 0 if count and not _follows_skip_in_mapped_group(task, xcoms) else _imported.SKIPPED
-
-
-def _length(items: Any, context: Any, xcoms: XComStore) -> int:
-    if not isinstance(items, XComArg):
-        return len(items)
-    if not all(xcoms.instances(source.task_id) for source, _ in items.iter_references()):
-        return 0
-    source = getattr(items, "operator", None)
-    if source is not None and source.get_closest_mapped_task_group():
-        return len(xcoms.values(source.task_id, "return_value"))
-    return len(items.resolve(context))
-
-
-def _conf(dag: Any, task_id: str, supervisor: Supervisor) -> int:
-    """Outputs the rendered arguments of a TriggerDagRunOperator."""
-    instance = _begin(dag.get_task(task_id), supervisor)
-    task = instance.render_templates()
-    set_output("conf", json.loads(task.conf) if isinstance(task.conf, str) else task.conf or {})
-    if isinstance(task.logical_date, str | datetime):
-        set_output("tick", str(task.logical_date).replace(" ", "T"))
-    return 0
-
-
-def _callback(dag: Any, kind: str, supervisor: Supervisor) -> int:
-    """Calls the DAG's on_success_callback or on_failure_callback, with its last task's context."""
-    context = _begin(dag.topological_sort()[-1], supervisor).get_template_context()
-    context["reason"] = "success" if kind == "success" else "task_failure"
-    context["dag_run"].state = "success" if kind == "success" else "failed"
-    supervisor.xcoms.show_all_tasks()
-    callbacks = getattr(dag, f"on_{kind}_callback") or []
-    with set_current_context(context):
-        for callback in callbacks if isinstance(callbacks, list) else [callbacks]:
-            callback(context)
-    return 0
+    by_name = type(inputs).__name__ == "DictOfListsExpandInput"
+    return task, list(inputs.value.values() if by_name else [inputs.value])

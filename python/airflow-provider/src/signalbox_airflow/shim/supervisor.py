@@ -1,4 +1,4 @@
-"""Answers the requests that Airflow's task runner sends to its supervisor."""
+"""Answers the requests that Airflow 3's task runner sends to its supervisor."""
 
 import json
 import os
@@ -12,9 +12,9 @@ from airflow.sdk.exceptions import ErrorType
 from airflow.sdk.execution_time import comms
 from pydantic import TypeAdapter
 
-from signalbox_airflow import _imported
-from signalbox_airflow.shim import assets
-from signalbox_airflow.shim.xcom import Unsupported, XComStore
+from signalbox_airflow._imported import Lookups, Refused, Unsupported
+from signalbox_airflow.shim import assets, dag_run, history
+from signalbox_airflow.shim.xcom import XComStore
 
 # The runner also returns each outcome, and the rest is only for Airflow's UI.
 _IGNORED = {
@@ -41,22 +41,52 @@ def variable_result(key: str, value: str | None) -> Any:
     return comms.VariableResult(key=key, value=value)
 
 
-class NotPassed(BaseException):
-    """Not an Exception, which Airflow or the DAG would catch in order to use a default."""
+def asset_events(events: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    return [{key: each[key] for key in each.keys() - {"interval"}} for each in events]
+
+
+def _inlet_events(dag: Any, request: Any) -> Any:
+    def matches(event: dict[str, Any]) -> bool:
+        if isinstance(request, comms.GetAssetEventByAssetAlias):
+            return {"name": request.alias_name} in event["source_aliases"]
+        return bool(request.name == event["asset"]["name"] or request.uri == event["asset"]["uri"])
+
+    events = [
+        event | {"id": number, "created_dagruns": [], "asset": event["asset"] | {"group": "asset"}}
+        for number, event in enumerate(filter(matches, asset_events(assets.triggering_events(dag))))
+    ]
+    if not events or request.after or request.before:
+        raise Unsupported("inlet_events has only the events that have started the run.")
+    print("inlet_events has only the events that have started this run, and no earlier ones.")
+    ordered = events if request.ascending else events[::-1]
+    return comms.AssetEventsResult.model_validate({"asset_events": ordered[: request.limit]})
+
+
+def _previous_success(current: dag_run.Run) -> Any:
+    history.warn_of_limit()
+    limit = current.logical_date or current.run_after
+    successes = [each for each in history.other_runs(current) if each.state == "success"]
+    for each in reversed(successes):
+        if (each.run.logical_date or each.run.run_after) < limit:
+            return comms.PrevSuccessfulDagRunResult(
+                data_interval_start=each.run.interval[0],
+                data_interval_end=each.run.interval[1],
+                start_date=each.start_date,
+                end_date=each.end_date,
+            )
+    return comms.PrevSuccessfulDagRunResult()
 
 
 class Supervisor:
-    """`xcoms` and `instance` are set once the DAG is loaded."""
+    """The attributes are set once the DAG is loaded."""
 
     xcoms: XComStore
     instance: Any
-    refused: NotPassed | None = None
+    run: dag_run.Run
 
-    def __init__(self) -> None:
+    def __init__(self, lookups: Lookups) -> None:
+        self._lookups = lookups
         self.task_state = json.loads(os.environ.get("SIGNALBOX_AIRFLOW_TASK_STATE") or "{}")
-        self._undefined = {key for key, value in os.environ.items() if value == _imported.UNDEFINED}
-        for key in self._undefined:
-            del os.environ[key]
 
     async def asend(self, msg: Any) -> Any:
         return self.send(msg)
@@ -70,35 +100,31 @@ class Supervisor:
             return self._task_state(msg)
         match msg:
             case comms.GetConnection(conn_id=key):
-                text = self._setting(_imported.connection_variable(key), f"connection {key}")
-                return connection_result(key, text)
+                return connection_result(key, self._lookups.connection(key))
             case comms.GetVariable(key=key):
-                text = self._setting(_imported.variable_variable(key), f"variable {key}")
-                return variable_result(key, text)
+                return variable_result(key, self._lookups.variable(key))
+            case comms.PutVariable() | comms.DeleteVariable():
+                self._lookups.set_variable(msg.key, getattr(msg, "value", None))
+                return comms.OKResponse(ok=True)
+            case comms.GetPrevSuccessfulDagRun() if history.has_runs():
+                return _previous_success(self.run)
             case comms.ValidateInletsAndOutlets():
                 return comms.InactiveAssetsResult(inactive_assets=[])
             case comms.GetAssetsByAlias():
                 # Only the asset state store asks, and it fails when it is used.
                 return comms.AssetsByAliasResult(assets=[])
             case comms.GetAssetByName() | comms.GetAssetByUri():
-                return assets.find(self.xcoms.task.dag, msg)
+                field = "name" if isinstance(msg, comms.GetAssetByName) else "uri"
+                asset = assets.find(self.xcoms.task.dag, field, getattr(msg, field))
+                return comms.AssetResult(**asset)
             case comms.GetAssetEventByAsset() | comms.GetAssetEventByAssetAlias():
-                return assets.inlet_events(self.xcoms.task.dag, msg)
+                return _inlet_events(self.xcoms.task.dag, msg)
             case comms.GetTaskRescheduleStartDate():
                 return comms.TaskRescheduleStartDate(start_date=self.instance.start_date)
             case comms.GetTICount(task_ids=[task_id], run_ids=[run_id], states=None):
                 self._require_this_run(msg.dag_id, run_id)
                 return comms.TICount(count=self.xcoms.count(self.xcoms.task.dag.get_task(task_id)))
-        raise Unsupported(f"The task's request {msg.type} needs Airflow's database.")
-
-    def _setting(self, variable: str, what: str) -> str | None:
-        if variable not in os.environ and variable not in self._undefined:
-            self.refused = NotPassed(
-                f"The job does not pass the {what}. Add {variable} to its secrets or env,"
-                f" with the value {_imported.UNDEFINED} if it does not exist."
-            )
-            raise self.refused
-        return os.environ.get(variable)
+        raise Unsupported(f"The request {msg.type} needs Airflow's database.")
 
     def _require_this_run(self, dag_id: str, run_id: str | None) -> None:
         if (dag_id, run_id) != (self.instance.dag_id, self.instance.run_id):
@@ -106,7 +132,8 @@ class Supervisor:
 
     def _xcom(self, msg: Any) -> Any:
         prior = getattr(msg, "include_prior_dates", False)
-        self._require_this_run(msg.dag_id, None if prior else msg.run_id)
+        is_own = prior and history.has_xcom() and msg.task_id == self.instance.task_id
+        self._require_this_run(msg.dag_id, None if prior and not is_own else msg.run_id)
         if isinstance(msg, comms.SetXCom | comms.DeleteXCom):
             if msg.task_id != self.instance.task_id:
                 raise Unsupported("A task can change only its own XCom values.")
@@ -116,6 +143,13 @@ class Supervisor:
             return None
         by_index = self.xcoms.values(msg.task_id, msg.key)
         values = list(by_index.values())
+        if is_own:
+            history.check_xcom_query(self.run, msg.key)
+            earlier = [
+                each[msg.key] for _, each in history.earlier_xcom(self.run) if msg.key in each
+            ]
+            values = earlier + values
+            by_index = {self.instance.map_index: values[-1]} if values else {}
         match msg:
             case comms.GetXCom():
                 index = -1 if msg.map_index is None else msg.map_index
@@ -164,7 +198,7 @@ class Supervisor:
                     frame = comms._ResponseFrame(
                         number, result and result.model_dump(by_alias=True)
                     )
-                except NotPassed as error:
+                except Refused as error:
                     print(error)
                     denial = comms.ErrorResponse(error=ErrorType.PERMISSION_DENIED)
                     frame = comms._ResponseFrame(number, denial.model_dump())

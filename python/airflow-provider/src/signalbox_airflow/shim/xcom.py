@@ -3,21 +3,32 @@
 import functools
 import json
 import os
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from airflow.sdk._shared.secrets_masker import redact
-
 from signalbox_airflow import _imported
+from signalbox_airflow._airflow import redact
+from signalbox_airflow._imported import Unsupported, is_mapped
 
 # A run's outputs are limited to 1 MiB, so each task takes only a share of half of that.
 _RUN_BYTES = 512 * 1024
 _TASK_BYTES = 4096
-_RESERVED_OUTPUTS = ("skip_", "skipmixin_key", "signalbox_", "task_state", "state", "_link_")
-
-
-class Unsupported(Exception):
-    """The task uses something that an imported DAG does not have."""
+_RESERVED_OUTPUTS = (
+    "skip_",
+    "skipmixin_key",
+    "signalbox_",
+    "task_state",
+    "earlier_xcom",
+    "state",
+    "_link_",
+)
+_VALUE_PREFIXES = (
+    "AIRFLOW_CONN_",
+    "AIRFLOW_VAR_",
+    "SIGNALBOX_AIRFLOW_CONN_",
+    "SIGNALBOX_AIRFLOW_VAR_",
+)
 
 
 def set_output(name: str, value: object) -> None:
@@ -25,28 +36,46 @@ def set_output(name: str, value: object) -> None:
         file.write(f"{name}:={json.dumps(value, separators=(',', ':'))}\n")
 
 
+def task_states() -> dict[str, str]:
+    """The Signalbox states of the upstream tasks, if the job passes them."""
+    pairs = os.environ.get("SIGNALBOX_AIRFLOW_STATES", "").splitlines()
+    return {task_id: state for task_id, _, state in (pair.rpartition("=") for pair in pairs)}
+
+
 class XComStore:
     """The values of the upstream tasks, and those of one task instance, in serialized form."""
 
-    def __init__(self, task: Any, map_index: int) -> None:
+    def __init__(self, root: Path, task: Any, map_index: int) -> None:
         self.task = task
         self.map_index = map_index
         self.own: dict[str, Any] = {}
-        self._root = Path.cwd()
-        self._visible = task.get_flat_relative_ids(upstream=True) | {task.task_id}
+        self._root = root
+        self.earlier = task.get_flat_relative_ids(upstream=True)
+        """The tasks that have ended before this one."""
         self.instances = functools.cache(self._read_instances)
+        self.unsuccessful = functools.cache(self._read_unsuccessful)
 
     def show_all_tasks(self) -> None:
-        self._visible = set(self.task.dag.task_ids)
+        self.earlier = set(self.task.dag.task_ids)
+
+    def check_readable(self, task_id: str) -> None:
+        """A downstream task has no values yet, but one beside this task may have any."""
+        task = self.task
+        if task_id == task.task_id or task_id not in task.dag.task_dict:
+            return
+        if task_id not in self.earlier | task.get_flat_relative_ids(upstream=False):
+            raise Unsupported(
+                f"{task.task_id} reads the XCom of {task_id}, which is not upstream of it."
+                " Add the dependency to the DAG, and import it again."
+            )
+        if task_states().get(task_id) == "failed" and not self.unsuccessful(task_id):
+            print(f"WARNING {task_id} has failed, and any XCom values that it pushed are missing.")
 
     def values(self, task_id: str, key: str) -> dict[int, Any]:
         """By map index, in its order."""
-        if task_id not in self._visible and task_id in self.task.dag.task_dict:
-            raise Unsupported(
-                f"{self.task.task_id} reads the XCom of {task_id}, which is not upstream of it."
-                " Add the dependency to the DAG, and import it again."
-            )
-        instances = self.instances(task_id)
+        self.check_readable(task_id)
+        ended = {index: each["values"] for index, each in self.unsuccessful(task_id).items()}
+        instances = dict(sorted((ended | self.instances(task_id)).items()))
         if task_id == self.task.task_id and self.own:
             instances = {self.map_index: self.own}
         return {index: each[key] for index, each in instances.items() if key in each}
@@ -58,20 +87,36 @@ class XComStore:
             return {
                 -1: {"return_value": line.read_bytes().decode(errors="backslashreplace").rstrip()}
             }
-        files = {-1 if f.stem == "value" else int(f.stem): f for f in directory.glob("*.json")}
-        return {index: json.loads(files[index].read_text()) for index in sorted(files)}
+        return _by_index(directory.glob("*.json"))
+
+    def _read_unsuccessful(self, task_id: str) -> dict[int, dict[str, Any]]:
+        """The `state` and the `values` of the instances that have failed or were skipped."""
+        return _by_index(self._directory(task_id).glob("*.ended"))
 
     def count(self, task: Any) -> int:
         """The number of instances of a task."""
-        node = task if task.is_mapped else task.get_closest_mapped_task_group()
-        return 1 if node is None else int((self._directory(node.node_id) / "count").read_text())
+        node = task if is_mapped(task) else task.get_closest_mapped_task_group()
+        if node is None:
+            return 1
+        file = self._directory(node.node_id) / "count"
+        return int(file.read_text()) if file.exists() else 0
+
+    def own_file(self, suffix: str) -> Path:
+        """A file in this instance's artifacts."""
+        stem = "value" if self.map_index < 0 else self.map_index
+        self._directory(self.task.task_id).mkdir(parents=True, exist_ok=True)
+        return self._directory(self.task.task_id) / f"{stem}{suffix}"
 
     def save_count(self, node_id: str, count: int) -> None:
-        self._write(node_id, "count", count)
+        self._directory(node_id).mkdir(parents=True, exist_ok=True)
+        (self._directory(node_id) / "count").write_text(str(count))
 
-    def save(self) -> None:
-        stem = "value" if self.map_index < 0 else self.map_index
-        self._write(self.task.task_id, f"{stem}.json", self.own)
+    def save(self, state: str) -> None:
+        if state != "success":
+            ended = {"state": "skipped" if state == "skipped" else "failed", "values": self.own}
+            self.own_file(".ended").write_text(json.dumps(ended))
+            return
+        self.own_file(".json").write_text(json.dumps(self.own))
         room = min(_TASK_BYTES, _RUN_BYTES // len(self.task.dag.tasks) // self.count(self.task))
         for key, value in self.own.items():
             size = 2 * len(key) + 16 + len(json.dumps(value))
@@ -82,15 +127,16 @@ class XComStore:
     def _directory(self, node_id: str) -> Path:
         return self._root / _imported.xcom_path(self.task.dag_id, node_id)
 
-    def _write(self, node_id: str, file: str, value: object) -> None:
-        self._directory(node_id).mkdir(parents=True, exist_ok=True)
-        (self._directory(node_id) / file).write_text(json.dumps(value))
+
+def _by_index(files: Iterable[Path]) -> dict[int, Any]:
+    found = {-1 if file.stem == "value" else int(file.stem): file for file in files}
+    return {index: json.loads(found[index].read_text()) for index in sorted(found)}
 
 
 def _can_be_output(key: str, value: Any) -> bool:
     text = json.dumps(value)
     # Signalbox fails a task whose output has a secret, and any of these may be one.
-    given = [v for k, v in os.environ.items() if k.startswith(("AIRFLOW_CONN_", "AIRFLOW_VAR_"))]
+    given = [v for k, v in os.environ.items() if k.startswith(_VALUE_PREFIXES)]
     given += [os.getenv(k, "") for k in os.getenv("SIGNALBOX_AIRFLOW_SECRETS", "").split()]
     lines = [
         json.dumps(line)[1:-1] for each in given for line in each.splitlines() if len(line) > 7

@@ -36,7 +36,14 @@ public final class CommitFiles {
   public static CommitFiles in(Path checkout) throws IOException {
     Path top = checkout.toRealPath();
     try (Stream<Path> all = Files.walk(top)) {
-      return new CommitFiles(top, all.collect(Collectors.toSet()));
+      return new CommitFiles(top, all.collect(Collectors.toCollection(HashSet::new)));
+    }
+  }
+
+  /** Counts a directory that the sync itself has written as a part of the commit. */
+  public void addGenerated(Path directory) throws IOException {
+    try (Stream<Path> all = Files.walk(directory.toRealPath())) {
+      all.forEach(paths::add);
     }
   }
 

@@ -127,12 +127,17 @@ public final class InputFile {
     Kind kind = kind(given);
     byte[] bytes = bytes(path, given, bytesMax);
     Path parent = path.getParent();
-    return new InputFile(
-        given,
-        sanitise(stem(String.valueOf(path.getFileName()))),
-        (parent == null ? context.directory() : parent).toString(),
-        kind,
-        bytes);
+    InputFile input =
+        new InputFile(
+            given,
+            sanitise(stem(String.valueOf(path.getFileName()))),
+            (parent == null ? context.directory() : parent).toString(),
+            kind,
+            bytes);
+    if (kind == Kind.JOB) {
+      ImportedSources.requireUnchanged(input);
+    }
+    return input;
   }
 
   /** The jobs of a Python file. A module that only has tasks or helpers has none. */

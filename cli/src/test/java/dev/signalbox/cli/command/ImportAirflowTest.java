@@ -24,13 +24,13 @@ class ImportAirflowTest {
   private static final String TWO = ONE.replace("one", "two");
 
   @TempDir Path directory;
-  private final ObjectNode answer = JSON.createObjectNode().put("version", 1);
+  private final ObjectNode answer = JSON.createObjectNode();
 
   @BeforeEach
   void prepare() throws IOException {
     Files.writeString(Files.createDirectory(directory.resolve("dags")).resolve("a.py"), "pass");
     List.of("jobs", "problems", "notes", "needs").forEach(answer::putArray);
-    python("echo \"$0 $*\" >called; cat >request; echo noise >&2; cat answer");
+    python("printf '%s\\n' $0 \"$@\" >called; cat >request; echo noise >&2; cat answer");
     Files.createSymbolicLink(
         Files.createDirectory(directory.resolve("venv")).resolve("python"),
         directory.resolve("python"));
@@ -74,13 +74,14 @@ class ImportAirflowTest {
   void pythonGetsAbsolutePathsAndADryRunLeavesNothing() throws IOException {
     dag("a", ONE);
     run(0, "--dry-run", "-n", "team", "--start", "2026-02-01", "--pools", "answer");
-    assertThat(directory.resolve("called"))
-        .hasContent(directory + "/venv/python -m signalbox_airflow.importer");
+    List<String> called = Files.readAllLines(directory.resolve("called"));
+    assertThat(called.getFirst()).isEqualTo(directory + "/venv/python");
+    assertThat(Path.of(called.getLast(), "signalbox_airflow/importer/__main__.py")).exists();
     assertThat(JSON.readTree(directory.resolve("request").toFile()))
         .isEqualTo(
             JSON.readTree(
                 """
-    {"dags": "D/dags", "to": "D/jobs", "namespace": "team", "worker_python": "",
+    {"dags": "D/dags", "to": "D/jobs", "namespace": "team", "worker_python": "", "version": "",
      "start": "2026-02-01T00:00:00Z", "connections": "", "variables": "", "pools": "D/answer"}
     """
                     .replace("D/", directory + "/")));
@@ -154,6 +155,24 @@ class ImportAirflowTest {
   }
 
   @Test
+  void aJobFileIsRefusedWhileItsSourcesAreNewer() throws IOException {
+    dag("a", ONE).putArray("sources").add("../dags/a.py");
+    Files.writeString(directory.resolve("dags/a.py"), "one\n");
+    run(0);
+    Files.writeString(job("a"), Files.readString(job("a")) + "# mine\n");
+    Files.writeString(directory.resolve("dags/a.py"), "one\r\n");
+    assertThat(new Sessions(directory).run("validate", "jobs").code()).isZero();
+
+    Files.writeString(directory.resolve("dags/a.py"), "two\n");
+
+    assertThat(new Sessions(directory).run("validate", "jobs").toString())
+        .contains("a.yaml is out of date", "../dags/a.py", "import airflow again");
+    assertThat(run(0).out()).contains("edited, kept");
+    assertThat(new Sessions(directory).run("validate", "jobs").code()).isZero();
+    assertThat(job("a")).content().endsWith("# mine\n");
+  }
+
+  @Test
   void foreignFilesAndThoseOfDeletedDagsAreKept() throws IOException {
     dag("old", ONE);
     run(0);
@@ -193,12 +212,9 @@ class ImportAirflowTest {
       textBlock =
           """
     echo noise >&2; echo bad export >&2; exit 2            | SB-CLI-400: bad export
-    echo "No module named 'signalbox_airflow'" >&2; exit 1 | python -m pip install
-    echo "No module named 'airflow.sdk'" >&2; exit 1       | lacks Airflow 3
     echo Traceback >&2; echo hunter2; exit 1               | Traceback
     echo hunter2                                           | is not a translation
     exit 0                                                 | is not a translation
-    echo '{"version": 2}'                                  | another Signalbox release
     cat answer                                             | no DAG was found in dags
     """)
   void failuresOfPythonAreExplained(String script, String message) throws IOException {

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command.importer;
 
+import dev.signalbox.cli.source.ImportedSources;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.jobfile.JobFile;
@@ -29,6 +30,12 @@ record AirflowFile(String text, String dag, String checksum, String body) {
     return parse(HEADER.formatted(Cells.printable(dag.id()), checksumOf(body)) + "\n" + body);
   }
 
+  /** The same text with a comment on its sources after the header, in place of an earlier one. */
+  String withSources(String comment) {
+    Matcher header = HEADER_LINE.matcher(ImportedSources.without(text));
+    return header.replaceFirst(line -> Matcher.quoteReplacement(line.group() + comment));
+  }
+
   /** Editors and git may change the line endings and the encoding, which is not an edit. */
   static AirflowFile read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -43,7 +50,11 @@ record AirflowFile(String text, String dag, String checksum, String body) {
   private static AirflowFile parse(String text) {
     Matcher header = HEADER_LINE.matcher(text);
     return header.find()
-        ? new AirflowFile(text, header.group(1), header.group(2), header.replaceFirst(""))
+        ? new AirflowFile(
+            text,
+            header.group(1),
+            header.group(2),
+            ImportedSources.without(header.replaceFirst("")))
         : new AirflowFile(text, "", "", text);
   }
 

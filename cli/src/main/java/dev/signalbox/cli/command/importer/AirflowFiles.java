@@ -3,6 +3,7 @@ package dev.signalbox.cli.command.importer;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.signalbox.cli.command.importer.AirflowTranslation.Dag;
 import dev.signalbox.cli.command.importer.AirflowTranslation.Finding;
+import dev.signalbox.cli.source.ImportedSources;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.source.JobDirectory;
 import dev.signalbox.core.text.LineDifference;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +55,7 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
   Result update(AirflowTranslation translation) throws IOException {
     Map<String, Dag> dags = byFile(translation.jobs());
     Map<String, AirflowFile> existing = existing();
-    Map<String, List<String>> invalid = validate(dags, existing);
+    Map<String, List<String>> invalid = validate(dags, existing, translation.shim());
     List<Item> items = new ArrayList<>();
     for (Dag dag : dags.values()) {
       List<String> reasons = invalid.get(dag.file());
@@ -98,20 +100,25 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
    * overwritten. Returns the problems of the translated files, by file name.
    */
   private Map<String, List<String>> validate(
-      Map<String, Dag> dags, Map<String, AirflowFile> existing) throws IOException {
+      Map<String, Dag> dags, Map<String, AirflowFile> existing, String shim) throws IOException {
     Map<String, AirflowFile> kept = new TreeMap<>(existing);
     List<Dag> written =
         dags.values().stream().filter(dag -> !isKept(dag, existing.get(dag.file()))).toList();
     written.forEach(dag -> kept.remove(dag.file()));
     JobSetCheck check = new JobSetCheck();
-    kept.forEach(
-        (name, file) ->
-            InputFile.unwritten(directory.resolve(name), file.text())
-                .documents()
-                .forEach(job -> check.add(name, job)));
     // Asset paths are resolved in the job's directory, so even a dry run creates it temporarily.
     Deque<Path> created = new ArrayDeque<>();
     try {
+      Path program = directory.resolve(AirflowTranslation.SHIM);
+      if (!shim.isEmpty() && !(dryRun && Files.exists(program))) {
+        createParents(program, created);
+        created.push(Files.write(program, Base64.getDecoder().decode(shim)));
+      }
+      kept.forEach(
+          (name, file) ->
+              InputFile.unwritten(directory.resolve(name), file.text())
+                  .documents()
+                  .forEach(job -> check.add(name, job)));
       for (Dag dag : written) {
         Path file = directory.resolve(dag.file());
         createParents(file, created);
@@ -157,8 +164,11 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
   private Item accept(Dag dag, @Nullable AirflowFile old) throws IOException {
     AirflowFile next = AirflowFile.of(dag);
     Status status = status(old, next);
-    if (status == Status.NEW || status == Status.UPDATED) {
-      write(dag.file(), next);
+    String sources = ImportedSources.comment(directory, dag.sources());
+    if (old == null || status == Status.UPDATED) {
+      write(dag.file(), next.withSources(sources));
+    } else if (status != Status.CONFLICT && !old.text().equals(old.withSources(sources))) {
+      write(dag.file(), old.withSources(sources));
     }
     if (!dryRun) {
       Files.deleteIfExists(directory.resolve(dag.file() + INVALID_SUFFIX));
@@ -173,20 +183,20 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
     String diff =
         (old == null || status == Status.EDITED || status == Status.UNCHANGED)
             ? ""
-            : LineDifference.unified(old.text(), next.text());
+            : LineDifference.unified(old.withSources(""), next.text());
     return new Item(dag.id(), dag.file(), status, dag.tasks(), dag.nativeTasks(), diff);
   }
 
   private Item reject(Dag dag, List<String> reasons) throws IOException {
     reasons.forEach(reason -> problem(dag, "the job is invalid: " + reason));
     String file = dag.file() + INVALID_SUFFIX;
-    write(file, AirflowFile.of(dag));
+    write(file, AirflowFile.of(dag).text());
     return new Item(dag.id(), file, Status.INVALID, dag.tasks(), dag.nativeTasks(), "");
   }
 
-  private void write(String name, AirflowFile file) throws IOException {
+  private void write(String name, String text) throws IOException {
     if (!dryRun) {
-      Files.writeString(directory.resolve(name), file.text());
+      Files.writeString(directory.resolve(name), text);
     }
   }
 

@@ -28,7 +28,7 @@ final class AirflowImport {
       names = "--python",
       paramLabel = "PATH",
       required = true,
-      description = "The Python of an environment with Airflow and the Signalbox provider.")
+      description = "The Python of the environment in which Airflow runs the DAGs.")
   private String python = "";
 
   @Option(
@@ -43,6 +43,12 @@ final class AirflowImport {
       paramLabel = "PATH",
       description = "The Python of that environment on the workers. Default: as --python.")
   private String workerPython = "";
+
+  @Option(
+      names = "--airflow-version",
+      paramLabel = "2|3",
+      description = "The Airflow that the DAGs run on today, if the project does not show it.")
+  private String version = "";
 
   @Option(
       names = "--start",
@@ -87,6 +93,9 @@ final class AirflowImport {
     if (dags.isEmpty()) {
       throw CliException.invalid("DAGS_DIR", dags, "a directory");
     }
+    if (!version.matches("[23]?")) {
+      throw CliException.invalid("--airflow-version", version, "2 or 3");
+    }
     Map<String, String> request = request(context, namespace, directory);
     AirflowTranslation translation = new AirflowTranslator(context, python).translate(request);
     if (translation.jobs().isEmpty() && translation.problems().isEmpty()) {
@@ -124,6 +133,8 @@ final class AirflowImport {
         directory.toString(),
         "namespace",
         namespace,
+        "version",
+        version,
         "worker_python",
         workerPython,
         "start",

@@ -8,17 +8,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of the provider's module {@code signalbox_airflow.importer}.
+ * The output of the Python module {@code signalbox_airflow.importer}.
  *
  * @param problems what was not translated
  * @param notes what was translated, but behaves differently
+ * @param shim the file {@link #SHIM} in Base64; empty if no job needs it
  */
 record AirflowTranslation(
-    List<Dag> jobs, List<Finding> problems, List<Finding> notes, List<Need> needs) {
-  static final int VERSION = 1;
+    List<Dag> jobs, List<Finding> problems, List<Finding> notes, List<Need> needs, String shim) {
+  /** The program in the output directory that runs the tasks which need Airflow. */
+  static final String SHIM = "airflow-shim.pyz";
 
-  /** A job file. Its path is relative to the output directory. */
-  record Dag(String id, String file, String text, int tasks, int nativeTasks) {}
+  /** A job file, and the files that it is derived from, relative to the output directory. */
+  record Dag(
+      String id, String file, String text, int tasks, int nativeTasks, List<String> sources) {}
 
   /**
    * A problem or note. The DAG and the task may be empty. If a file fails to load, {@code dag}
@@ -50,7 +53,8 @@ record AirflowTranslation(
         list(json, "jobs", AirflowTranslation::dag),
         list(json, "problems", AirflowTranslation::finding),
         list(json, "notes", AirflowTranslation::finding),
-        list(json, "needs", AirflowTranslation::need));
+        list(json, "needs", AirflowTranslation::need),
+        json.path("shim").asText(""));
   }
 
   private static <T> List<T> list(JsonNode json, String field, Function<JsonNode, T> item) {
@@ -65,7 +69,8 @@ record AirflowTranslation(
         json.required("file").asText(),
         json.required("text").asText(),
         json.path("tasks").asInt(),
-        json.path("native").asInt());
+        json.path("native").asInt(),
+        json.path("sources").valueStream().map(JsonNode::asText).toList());
   }
 
   private static Finding finding(JsonNode json) {

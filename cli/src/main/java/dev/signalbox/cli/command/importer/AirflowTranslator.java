@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command.importer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
@@ -10,23 +9,28 @@ import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Runs the provider's importer in the user's Python environment. */
+/** Runs the importer, which the CLI carries, in the user's unchanged Python environment. */
 record AirflowTranslator(ProcessContext context, String python) {
   private static final String MODULE = "signalbox_airflow.importer";
   private static final int BAD_INPUT = 2;
   private static final int ERROR_LINES_MAX = 40;
-  private static final Pattern NOT_INSTALLED =
-      Pattern.compile("No module named '?(signalbox_airflow|signalbox|airflow)\\b");
+  private static final String PACKAGE_FILE = "/signalbox_airflow/__init__.py";
+
+  /** Puts the first argument on the module path, in place of the working directory. */
+  private static final String START =
+      "import runpy, sys; sys.path[:] = [sys.argv.pop()] + list(filter(None, sys.path)); runpy.run_module('%s', run_name='__main__')"
+          .formatted(MODULE);
 
   AirflowTranslation translate(Map<String, String> request) throws InterruptedException {
     Process process = start();
@@ -53,7 +57,9 @@ record AirflowTranslator(ProcessContext context, String python) {
     // packages.
     String program = python.contains("/") ? context.directory().resolve(python).toString() : python;
     ProcessBuilder builder =
-        new ProcessBuilder(program, "-m", MODULE).directory(context.directory().toFile());
+        new ProcessBuilder(program, "-c", START, location())
+            .directory(context.directory().toFile());
+    builder.environment().clear();
     builder.environment().putAll(context.environment());
     try {
       return builder.start();
@@ -65,6 +71,15 @@ record AirflowTranslator(ProcessContext context, String python) {
                   + "; set --python to the Python of your Airflow environment, such as venv/bin/python"),
           e);
     }
+  }
+
+  /** A directory, or one inside a jar, from which Python imports too. */
+  private static String location() {
+    String url =
+        Objects.requireNonNull(AirflowTranslator.class.getResource("/airflow" + PACKAGE_FILE))
+            .toString();
+    String file = Path.of(URI.create(url.replaceFirst("^jar:(.*)!/", "$1/"))).toString();
+    return file.substring(0, file.length() - PACKAGE_FILE.length());
   }
 
   private static void send(Map<String, String> request, Process process) {
@@ -92,43 +107,24 @@ record AirflowTranslator(ProcessContext context, String python) {
 
   private CliException failure(int code, List<String> errors) {
     String last = errors.isEmpty() ? "" : errors.getLast();
-    Matcher missing = NOT_INSTALLED.matcher(last);
-    if (missing.find()) {
-      return notInstalled(
-          python
-              + " lacks "
-              + (missing.group(1).equals("airflow")
-                  ? "Airflow 3"
-                  : "the Signalbox provider's importer"));
-    }
     if (code == BAD_INPUT && !last.isEmpty()) {
       return CliException.usage(ErrorCode.CLI_USAGE, last);
     }
     errors.forEach(line -> context.terminal().printErr(line + "\n"));
     return CliException.usage(
         ErrorCode.CLI_USAGE,
-        "%s -m %s failed with exit code %d; nothing was imported".formatted(python, MODULE, code));
+        "the importer failed in %s with exit code %d; nothing was imported"
+            .formatted(python, code));
   }
 
   private AirflowTranslation parse(byte[] output) {
     try {
-      JsonNode json = new ObjectMapper().readTree(output);
-      if (json.required("version").asInt() != AirflowTranslation.VERSION) {
-        throw notInstalled(python + " has the provider of another Signalbox release");
-      }
-      return AirflowTranslation.of(json);
+      return AirflowTranslation.of(new ObjectMapper().readTree(output));
     } catch (IOException | IllegalArgumentException _) {
       throw CliException.usage(
           ErrorCode.CLI_USAGE,
-          "the output of %s -m %s is not a translation; check that the program is Python, and prints nothing when it starts"
-              .formatted(python, MODULE));
+          "the output of %s is not a translation; check that the program is Python, and prints nothing when it starts"
+              .formatted(python));
     }
-  }
-
-  private CliException notInstalled(String what) {
-    return CliException.usage(
-        ErrorCode.CLI_USAGE,
-        "%s. To install the provider with Airflow, run in this release's source directory: %s -m pip install ./python/signalbox ./python/airflow-provider"
-            .formatted(what, python.contains("/") ? context.directory().resolve(python) : python));
   }
 }

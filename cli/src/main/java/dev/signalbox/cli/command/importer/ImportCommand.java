@@ -123,11 +123,11 @@ public final class ImportCommand extends CommandGroup {
       name = "airflow",
       sortOptions = false,
       description = {
-        "Convert Airflow 3 DAGs to job files.",
+        "Convert Airflow DAGs to job files.",
         "",
-        "The DAGs are loaded in your Airflow environment, which needs the Signalbox provider but no",
-        "running Airflow. The jobs start paused. Importing again shows the differences, and keeps",
-        "the files that you have edited. See docs/guides/import-airflow.md.",
+        "The DAGs are loaded in your Python environment of Airflow 2.7 to 2.11 or 3.3, which is not",
+        "changed. The jobs start paused. Importing again shows the differences, and keeps the files",
+        "that you have edited. See docs/guides/from-airflow.md.",
         ""
       },
       footer = {

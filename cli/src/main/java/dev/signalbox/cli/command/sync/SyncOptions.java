@@ -36,7 +36,8 @@ public final class SyncOptions {
   @Option(
       names = "--path",
       paramLabel = "PATH",
-      description = "The directory of the job files. Default: the whole repository.")
+      description =
+          "The directory of the job files, or the DAG folder. Default: the whole repository.")
   private String path = ".";
 
   @Option(
@@ -82,6 +83,28 @@ public final class SyncOptions {
       description = "Alert channels, besides those of the namespace.")
   private List<String> alerts = new ArrayList<>();
 
+  @Option(
+      names = "--airflow-python",
+      paramLabel = "PATH",
+      description =
+          "Import the Airflow DAGs of each commit with this Python, which all servers and workers have.")
+  private String airflowPython = "";
+
+  @Option(
+      names = "--airflow-version",
+      paramLabel = "2|3",
+      description = "The Airflow that the DAGs run on today, if the project does not show it.")
+  private String airflowVersion = "";
+
+  @Option(
+      names = "--accept-problems",
+      description = "Deploy DAGs even if the import reports features that it cannot translate.")
+  private boolean acceptProblems;
+
+  boolean importsDags() {
+    return !airflowPython.isEmpty();
+  }
+
   public String name() {
     GitSync sync = checked();
     if (!name.isEmpty()) {
@@ -96,11 +119,16 @@ public final class SyncOptions {
   /**
    * Generates the job file. An omitted option must not silently remove the existing job's interval
    * or replace another sync.
+   *
+   * @param importSecrets the names of the secrets that DAG files may read while they load
    */
-  String document(ProcessContext context, String job, Optional<KeptJob> existing) {
+  String document(
+      ProcessContext context, String job, Optional<KeptJob> existing, List<String> importSecrets) {
     GitSync sync = checked();
     String text =
-        task(context, job, sync) + (alerts.isEmpty() ? "" : "alerts: {to: " + list(alerts) + "}\n");
+        task(context, job, sync)
+            + importVariables(importSecrets)
+            + (alerts.isEmpty() ? "" : "alerts: {to: " + list(alerts) + "}\n");
     if (existing.isPresent()) {
       String before = existing.get().getDocument().getText();
       GitSync old =
@@ -150,7 +178,32 @@ public final class SyncOptions {
     if (!(key + knownHosts).isEmpty() && !sync.isSsh()) {
       throw SyncTask.invalid("--ssh-key-secret and --known-hosts need an SSH URL");
     }
+    if (importsDags() && !airflowPython.matches("/[^$]*")) {
+      throw CliException.invalid("--airflow-python", airflowPython, "an absolute path");
+    }
+    if (!airflowVersion.matches("[23]?")) {
+      throw CliException.invalid("--airflow-version", airflowVersion, "2 or 3");
+    }
+    if (!importsDags() && (acceptProblems || !airflowVersion.isEmpty())) {
+      throw SyncTask.invalid("--airflow-version and --accept-problems need --airflow-python");
+    }
     return sync;
+  }
+
+  private String importVariables(List<String> secrets) {
+    if (!importsDags()) {
+      return "";
+    }
+    StringBuilder text =
+        new StringBuilder(variable(SyncTask.AIRFLOW_PYTHON, airflowPython))
+            .append(variable(SyncTask.AIRFLOW_VERSION, airflowVersion))
+            .append(variable(SyncTask.ACCEPT_PROBLEMS, acceptProblems ? "true" : ""))
+            .append(variable(SyncTask.IMPORTED_SINCE, "${state.imported_since}"))
+            .append(variable("SYNC_SECRETS", String.join(" ", secrets)));
+    for (int i = 0; i < secrets.size(); i++) {
+      text.append(variable("SYNC_SECRET_" + i, "${secrets." + secrets.get(i) + "}"));
+    }
+    return text + "    reads-vars: \"*\"\n";
   }
 
   /** The names of the secrets that the sync needs. */
@@ -170,7 +223,7 @@ public final class SyncOptions {
         runs-on: server
         timeout: 10m
         artifacts: [%s]
-        state: {applied: none}
+        state: {applied: none%s}
         env:
     """
             .formatted(
@@ -178,7 +231,8 @@ public final class SyncOptions {
                 quoted(FullName.name(job)),
                 quoted("Deploys " + sync.path() + " of " + url + " at " + ref),
                 list(List.of(Action.Sync.PROGRAM, url, ref, sync.path())),
-                GitSync.PACK)
+                GitSync.PACK,
+                importsDags() ? ", imported_since: none" : "")
         + variable(SyncTask.APPLIED, "${state.applied}")
         + variable(SyncTask.RUN_KIND, "${run.kind}")
         + variable(GitRemote.TOKEN, token.isEmpty() ? "" : "${secrets." + token + "}")

@@ -29,6 +29,7 @@ import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.GitSync;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -81,8 +82,16 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
     if (existing.filter(KeptJob::getPaused).isPresent()) {
       throw SyncTask.invalid(job + " is paused; resume it first with: signalbox job resume " + job);
     }
+    List<String> importSecrets =
+        options.importsDags()
+            ? secretNames().stream()
+                .filter(name -> name.matches("airflow-(conn|var|env)-.+"))
+                .toList()
+            : List.of();
     var document =
-        JobDocument.newBuilder().setName(job).setText(options.document(context, job, existing));
+        JobDocument.newBuilder()
+            .setName(job)
+            .setText(options.document(context, job, existing, importSecrets));
     options.secrets().forEach(this::requireSecret);
     var request =
         ApplyJobsRequest.newBuilder()
@@ -101,19 +110,21 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
    * place of the name must be neither stored nor shown.
    */
   private void requireSecret(String name) {
-    String namespace = FullName.namespace(job);
-    var secrets =
-        session.list(
-            SecretServiceGrpc.getListMethod(),
-            ListValuesRequest.newBuilder().setNamespace(namespace).build(),
-            ListValuesResponse::getValuesList);
-    if (name.contains("/")
-        || secrets.stream()
-            .noneMatch(secret -> secret.getName().equals(FullName.in(namespace, name)))) {
+    if (!secretNames().contains(name)) {
       throw SyncTask.invalid(
           "the namespace has no secret of the given name; create it with: signalbox secret set NAME -n "
-              + namespace);
+              + FullName.namespace(job));
     }
+  }
+
+  /** The secrets of the sync's namespace, without that namespace. */
+  private List<String> secretNames() {
+    var request = ListValuesRequest.newBuilder().setNamespace(FullName.namespace(job)).build();
+    return session
+        .list(SecretServiceGrpc.getListMethod(), request, ListValuesResponse::getValuesList)
+        .stream()
+        .map(secret -> FullName.name(secret.getName()))
+        .toList();
   }
 
   private Optional<KeptJob> find() {

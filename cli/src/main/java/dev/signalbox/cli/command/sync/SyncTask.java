@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.sync;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.cli.command.importer.CommitImport;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.source.CommitFiles;
 import dev.signalbox.cli.source.JobFiles;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,15 @@ public record SyncTask(ProcessContext context, GitSync sync) {
   static final String APPLIED = "SYNC_APPLIED";
 
   static final String RUN_KIND = "SYNC_RUN_KIND";
+
+  /** With a Python, the path is a DAG folder to import. */
+  static final String AIRFLOW_PYTHON = "SYNC_AIRFLOW_PYTHON";
+
+  static final String AIRFLOW_VERSION = "SYNC_AIRFLOW_VERSION";
+  static final String ACCEPT_PROBLEMS = "SYNC_ACCEPT_PROBLEMS";
+
+  /** The task's state: the time of its first import. A later one must not move the cutover. */
+  static final String IMPORTED_SINCE = "SYNC_IMPORTED_SINCE";
 
   public void run(boolean allowLocal) throws IOException, InterruptedException {
     Optional<String> problem = sync.problem();
@@ -51,6 +62,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();
     String commit = head.commit();
+    String since = importedSince();
     List<String> outputs = new ArrayList<>();
     if (context.variable(RUN_KIND, "").equals("scheduled")
         && context.variable(APPLIED, "").equals(identity(commit))) {
@@ -66,11 +78,14 @@ public record SyncTask(ProcessContext context, GitSync sync) {
       Files.write(
           scratch.resolve(GitSync.REQUEST),
           ApplyJobsRequest.newBuilder()
-              .addAllDocuments(documents(checkout, commit))
+              .addAllDocuments(documents(checkout, commit, since))
               .build()
               .toByteArray());
     }
     outputs.addAll(List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
+    if (importsDags()) {
+      outputs.add("imported_since=" + since);
+    }
     Files.write(Path.of(context.variable("SIGNALBOX_VALUES", "")), outputs);
   }
 
@@ -78,7 +93,19 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     return commit + ":" + sync.path();
   }
 
-  private List<JobDocument> documents(Path checkout, String commit) throws IOException {
+  private boolean importsDags() {
+    return !context.variable(AIRFLOW_PYTHON, "").isEmpty();
+  }
+
+  private String importedSince() {
+    String stored = context.variable(IMPORTED_SINCE, "none");
+    return stored.equals("none")
+        ? context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString()
+        : stored;
+  }
+
+  private List<JobDocument> documents(Path checkout, String commit, String since)
+      throws IOException, InterruptedException {
     var inCheckout =
         new ProcessContext(
             forRepositoryCode(),
@@ -89,11 +116,22 @@ public record SyncTask(ProcessContext context, GitSync sync) {
             List.of(),
             context.nodes());
 
+    String namespace = FullName.namespace(context.variable("SIGNALBOX_JOB", ""));
+    CommitFiles files = CommitFiles.in(checkout);
     try {
+      if (importsDags()) {
+        new CommitImport(
+                context.variable(AIRFLOW_PYTHON, ""),
+                context.variable(AIRFLOW_VERSION, ""),
+                since,
+                !context.variable(ACCEPT_PROBLEMS, "").isEmpty())
+            .run(inCheckout, sync.path(), namespace, this::log);
+        files.addGenerated(checkout.resolve(CommitImport.JOBS));
+      }
       return JobFiles.confined(
           inCheckout,
-          new JobFiles.Checkout(sync.path(), CommitFiles.in(checkout)),
-          FullName.namespace(context.variable("SIGNALBOX_JOB", "")),
+          new JobFiles.Checkout(importsDags() ? CommitImport.JOBS : sync.path(), files),
+          namespace,
           this::store,
           this::log);
 

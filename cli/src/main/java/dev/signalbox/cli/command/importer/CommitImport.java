@@ -1,0 +1,78 @@
+package dev.signalbox.cli.command.importer;
+
+import dev.signalbox.cli.command.importer.AirflowTranslation.Finding;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Imports the DAGs of a commit for a git sync. The importer finds the namespace's variables and
+ * secrets in its environment.
+ *
+ * @param version 2 or 3, or empty if the project shows it
+ * @param start the cutover time
+ * @param acceptProblems whether to deploy although some features are not translated
+ */
+public record CommitImport(String python, String version, String start, boolean acceptProblems) {
+  /** The directory in the checkout that gets the job files. */
+  public static final String JOBS = ".signalbox-imported";
+
+  /** Writes the job files into the checkout, which is the context's directory. */
+  public void run(ProcessContext context, String dags, String namespace, Consumer<String> log)
+      throws IOException, InterruptedException {
+    Path checkout = context.directory().toRealPath();
+    Path folder = checkout.resolve(dags);
+    Path jobs = checkout.resolve(JOBS);
+    if (!Files.isDirectory(folder) || !folder.toRealPath().startsWith(checkout)) {
+      throw invalid("the repository has no directory " + dags);
+    }
+    if (Files.exists(jobs, LinkOption.NOFOLLOW_LINKS)) {
+      throw invalid("the repository must not have " + JOBS);
+    }
+    Map<String, String> request = new TreeMap<>();
+    request.put("dags", folder.toString());
+    request.put("to", jobs.toString());
+    request.put("namespace", namespace);
+    request.put("version", version);
+    request.put("start", start);
+    request.put("synced", "true");
+    AirflowTranslation translation = new AirflowTranslator(context, python).translate(request);
+    List<Finding> problems = new ArrayList<>(translation.problems());
+    AirflowFiles.Result files = new AirflowFiles(jobs, false, problems::add).update(translation);
+    var needs = new AirflowNeeds(translation.needs(), namespace).items();
+    new AirflowReport(JOBS, false, files.jobs(), List.of(), problems, translation.notes(), needs)
+        .text()
+        .lines()
+        .forEach(log);
+    List<String> complete =
+        files.jobs().stream()
+            .filter(job -> job.status() != AirflowFiles.Status.INVALID)
+            .map(AirflowFiles.Item::dag)
+            .toList();
+    for (Finding problem : problems) {
+      // The sync would delete the job of a DAG that is missing.
+      boolean hasJob = complete.contains(problem.dag());
+      if (!hasJob || !acceptProblems) {
+        throw invalid(
+            "%s: %s%s"
+                .formatted(
+                    (problem.dag() + " " + problem.task()).strip(),
+                    problem.message(),
+                    hasJob ? ". To deploy it anyway, sync with --accept-problems" : ""));
+      }
+    }
+  }
+
+  private static CliException invalid(String problem) {
+    return CliException.usage(ErrorCode.CLI_USAGE, problem);
+  }
+}

@@ -1,0 +1,78 @@
+"""The names that differ between Airflow 2 and 3, for the importer and the shim."""
+
+import importlib
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import airflow
+
+VERSION = tuple(int(part) for part in airflow.__version__.split(".")[:2])
+V2 = VERSION[0] == 2
+
+
+class _Missing:
+    """Stands for a class that this version of Airflow lacks."""
+
+
+def find(in_2: str, in_3: str) -> Any:
+    """The object with a dotted name below `airflow`."""
+    module, _, name = (in_2 if V2 else in_3).rpartition(".")
+    return getattr(importlib.import_module("airflow." + module), name, _Missing)
+
+
+DAG = find("models.dag.DAG", "sdk.DAG")
+BaseOperator = find("models.baseoperator.BaseOperator", "sdk.BaseOperator")
+BaseHook = find("hooks.base.BaseHook", "sdk.BaseHook")
+BaseNotifier = find("notifications.basenotifier.BaseNotifier", "sdk.BaseNotifier")
+XComArg = find("models.xcom_arg.XComArg", "sdk.XComArg")
+Asset = find("datasets.Dataset", "sdk.Asset")
+AssetAlias = find("datasets.DatasetAlias", "sdk.AssetAlias")
+AssetAll = find("datasets.DatasetAll", "sdk.AssetAll")
+AssetAny = find("datasets.DatasetAny", "sdk.AssetAny")
+SkipException = find("exceptions.AirflowSkipException", "sdk.exceptions.AirflowSkipException")
+
+MASKER = "utils.log.secrets_masker" if V2 else "sdk._shared.secrets_masker"
+redact: Callable[..., Any] = find(f"{MASKER}.redact", f"{MASKER}.redact")
+is_hidden: Callable[[str], bool] = importlib.import_module(
+    "airflow." + MASKER
+).should_hide_value_for_key
+
+_DagBag = find("models.dagbag.DagBag", "dag_processing.dagbag.BundleDagBag")
+# Most DAGs need this, so a preloaded process should have it.
+find("decorators.python.python_task", "providers.standard.decorators.python.python_task")
+
+
+def load_file(folder: Path, file: str) -> Any:
+    """A `DagBag` with the DAGs of one file."""
+    if V2:
+        return _DagBag(folder / file, include_examples=False, safe_mode=False)
+    return _DagBag(folder / file, bundle_path=folder, safe_mode=False, load_op_links=False)
+
+
+def asset_name(asset: Any) -> str:
+    """A dataset of Airflow 2 has only a URI."""
+    return str(asset.uri if V2 and isinstance(asset, Asset) else asset.name)
+
+
+def asset_condition(dag: Any) -> Any:
+    """The condition on assets in a DAG's schedule, or None."""
+    if VERSION < (2, 9):
+        return _AllDatasets(dag.dataset_triggers) if dag.dataset_triggers else None
+    if VERSION == (2, 9):
+        return dag.dataset_triggers
+    return getattr(dag.timetable, "dataset_condition" if V2 else "asset_condition", None)
+
+
+class _AllDatasets:
+    def __init__(self, datasets: list[Any]) -> None:
+        self.objects = list(datasets)
+
+
+def parts_of(condition: Any) -> tuple[str, list[Any]] | None:
+    """`all` or `any` with the parts of a combined condition. None for a single asset or alias."""
+    if type(condition).__name__ == "_DatasetAliasCondition":
+        return "any", [AssetAlias(condition.name)]
+    if isinstance(condition, AssetAll | AssetAny | _AllDatasets):
+        return ("any" if isinstance(condition, AssetAny) else "all"), list(condition.objects)
+    return None

@@ -1,0 +1,195 @@
+# mypy: disable-error-code="attr-defined,import-not-found,import-untyped,unused-ignore"
+"""Gives Airflow 2 a private database, because its tasks cannot run without one.
+
+The database has only the current run. A query about anything else would find nothing and mislead
+the task, so user code may reach it only through the functions that are known to be answerable.
+"""
+
+import atexit
+import contextlib
+import functools
+import json
+import os
+import sqlite3
+import sys
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import airflow.models
+import sqlalchemy
+from airflow import settings
+from airflow.exceptions import AirflowNotFoundException
+from airflow.models import Connection, Variable
+from airflow.models.base import Base
+from airflow.utils.log.secrets_masker import mask_secret
+
+from signalbox_airflow._imported import Lookups, Refused
+
+# Modules in Airflow's package that run on behalf of a task, like its own code.
+_TASK_MODULES = tuple(
+    f"airflow.{name}." for name in ("operators", "sensors", "providers", "triggers", "example_dags")
+)
+_PLUMBING = {
+    "sqlalchemy",
+    "lazy_object_proxy",
+    "contextlib",
+    "functools",
+    "collections",
+    "tenacity",
+}
+_ANSWERABLE = {
+    *("xcom_pull", "xcom_push", "get_one", "resolve", "skip", "skip_all_except", "get_dagrun"),
+    *("get_template_context", "render_templates", "render_template", "render_template_fields"),
+    *("refresh_from_db", "get_triggering_events", "expand_alias_to_datasets"),
+    # A relationship or an attribute of a row that the task already has.
+    *("_load_for_state", "_load_expired"),
+}
+_XCOM_MODULES = {"airflow.models.xcom", "airflow.utils.db"}
+CHECKED = "signalbox_checked"
+"""The execution option of a query that is known to be answerable."""
+_EARLIER_RUNS = {
+    "find",
+    "get_last_dagrun",
+    "get_previous_dagrun",
+    "get_active_runs",
+    "get_num_active_runs",
+}
+_TASK_STATES = {"get_task_instance", "get_task_instances", "current_state"}
+# Only Airflow's UI, or the task itself, reads these.
+_HARMLESS_TABLES = ("rendered_task_instance_fields", "task_reschedule", "INTO log ")
+
+
+@functools.cache
+def schema() -> str:
+    """The statements that create an empty database. Compute them before forking."""
+    airflow.models.import_all_models()  # type: ignore[no-untyped-call]
+    if "ab_user" not in Base.metadata.tables:
+        user = sqlalchemy.Column("id", sqlalchemy.Integer, primary_key=True)
+        sqlalchemy.Table("ab_user", Base.metadata, user)
+    sqlalchemy.orm.configure_mappers()
+    connection = sqlite3.connect(":memory:")
+    Base.metadata.create_all(sqlalchemy.create_engine("sqlite://", creator=lambda: connection))
+    return "\n".join(connection.iterdump())
+
+
+class Database:
+    """The one database of this process."""
+
+    run_id = ""
+    """The run whose task instances have their real states."""
+    dag_id = ""
+    """The DAG whose earlier runs it has."""
+    on_history: Callable[[], None] = staticmethod(lambda: None)
+    refused: Refused | None = None
+
+    def __init__(self, lookups: Lookups) -> None:
+        descriptor, self._file = tempfile.mkstemp(prefix="airflow-", suffix=".db")
+        os.close(descriptor)
+        atexit.register(self.delete)
+        self._connect().executescript(schema())
+        engine = sqlalchemy.create_engine("sqlite://", creator=self._connect, future=True)
+        sqlalchemy.event.listen(engine, "before_cursor_execute", self._check)
+        settings.engine = engine
+        settings.Session.remove()  # type: ignore[union-attr]
+        settings.Session.configure(bind=engine)  # type: ignore[union-attr]
+        _answer_lookups(lookups)
+
+    def clear(self) -> None:
+        with contextlib.closing(self._connect()) as connection, connection:
+            names = connection.execute("SELECT name FROM sqlite_master WHERE type = 'table'")
+            for (table,) in names.fetchall():
+                connection.execute(f'DELETE FROM "{table}"')
+
+    def delete(self) -> None:
+        Path(self._file).unlink(missing_ok=True)
+
+    def _connect(self) -> sqlite3.Connection:
+        connection = sqlite3.connect(self._file, check_same_thread=False)
+        connection.executescript("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY")
+        return connection
+
+    def _check(
+        self, _connection: Any, _cursor: Any, statement: str, parameters: Any, context: Any, _: Any
+    ) -> None:
+        if context.execution_options.get(CHECKED) or any(
+            each in statement for each in _HARMLESS_TABLES
+        ):
+            return
+        functions: set[str] = set()
+        frame: Any = sys._getframe(1)
+        while frame and not (module := frame.f_globals.get("__name__", "")).startswith(
+            "signalbox_airflow."
+        ):
+            if module == "airflow.operators.subdag":
+                # It checks its pool while the DAG loads, and never runs here.
+                return
+            if module.partition(".")[0] not in ("airflow", *_PLUMBING) or module.startswith(
+                _TASK_MODULES
+            ):
+                if self._can_answer(functions, statement, parameters):
+                    return
+                place = f"{Path(frame.f_code.co_filename).name}, line {frame.f_lineno}"
+                self.refused = Refused(f"The code in {place} needs Airflow's database.")
+                raise self.refused
+            functions |= {frame.f_code.co_name, module}
+            frame = frame.f_back
+
+    def _can_answer(self, functions: set[str], statement: str, parameters: Any) -> bool:
+        """`functions` has Airflow's functions and modules between the task's code and the query."""
+        if functions & (_ANSWERABLE | _XCOM_MODULES):
+            return True
+        if functions & _TASK_STATES:
+            return bool(self.run_id) and self.run_id in parameters
+        is_history = functions & _EARLIER_RUNS and "FROM dag_run" in statement
+        if (
+            is_history
+            and self.dag_id
+            and ("get_previous_scheduled_dagrun" in functions or self.dag_id in parameters)
+        ):
+            self.on_history()
+            return True
+        return False
+
+
+def _answer_lookups(lookups: Lookups) -> None:
+    """A secrets backend that the job configures still comes first."""
+    from airflow.configuration import get_custom_secret_backend
+
+    backend = get_custom_secret_backend()
+
+    def variable(key: str) -> str | None:
+        found = backend.get_variable(key) if backend else None
+        return lookups.variable(key) if found is None else found
+
+    def connection(conn_id: str) -> Any:
+        if found := backend and backend.get_connection(conn_id):
+            return found
+        if (text := lookups.connection(conn_id)) is None:
+            raise AirflowNotFoundException(f"The conn_id `{conn_id}` isn't defined")
+        if text.lstrip().startswith("{"):
+            return Connection.from_json(text, conn_id=conn_id)
+        return Connection(conn_id=conn_id, uri=text)
+
+    def store(
+        key: str, value: Any, description: Any = None, serialize_json: bool = False, **_: Any
+    ) -> None:
+        text = json.dumps(value, indent=2) if serialize_json else str(value)
+        mask_secret(text, key)
+        lookups.set_variable(key, text)
+
+    def update(key: str, value: Any, serialize_json: bool = False, **_: Any) -> None:
+        if variable(key) is None:
+            raise KeyError(f"Variable {key} does not exist")
+        store(key, value, serialize_json=serialize_json)
+
+    def delete(key: str, **_: Any) -> int:
+        existed = variable(key) is not None
+        lookups.set_variable(key, None)
+        return int(existed)
+
+    replacements: dict[str, Any] = {"set": store, "update": update, "delete": delete}
+    for name, function in (replacements | {"get_variable_from_secrets": variable}).items():
+        setattr(Variable, name, staticmethod(function))
+    Connection.get_connection_from_secrets = staticmethod(connection)  # type: ignore[method-assign,assignment]

@@ -1,0 +1,120 @@
+"""Decides which files the jobs take along, and where their tasks find them."""
+
+import base64
+import contextlib
+import importlib.resources
+import io
+import json
+import os
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+from airflow import settings
+
+from signalbox_airflow import _imported
+from signalbox_airflow.importer.model import Keys, Options
+
+_DIRECTORY_BYTES_MAX = 50 << 20
+_NEVER_SENT = {"logs", "airflow.cfg", "airflow.db", "webserver_config.py"}
+
+
+class Layout:
+    """The DAG folder, and the other parts of its project that a DAG uses."""
+
+    def __init__(self, options: Options, used: set[Path]) -> None:
+        self._options = options
+        plugins = Path(str(settings.PLUGINS_FOLDER)).resolve()
+        self._plugins = plugins if any(plugins.rglob("*.py")) else None
+        paths = [each for each in os.getenv("PYTHONPATH", "").split(os.pathsep) if each]
+        if policies := sys.modules.get("airflow_local_settings"):
+            paths.append(os.path.dirname(str(policies.__file__)))
+        self._paths = [
+            p for p in dict.fromkeys(Path(e).resolve() for e in paths) if p != options.dags
+        ]
+        wanted = used | set(self._paths) | {self._plugins or options.dags}
+        parts = {part for path in wanted if (part := self._part(path))}
+        self.others = sorted(p for p in parts if not parts & set(p.parents) and _has_files(p))
+        """What is sent besides the DAG folder."""
+        inside = [each for each in self._paths if self._is_sent(each)]
+        self._root = Path(os.path.commonpath([options.dags, options.to, *self.others, *inside]))
+        self.external = [p for p in (self._plugins, *self._paths) if p and not self._is_sent(p)]
+        """The directories of modules that the workers must have."""
+
+    def assets(self) -> Keys:
+        sent = (self._options.dags, *self.others, self._options.to / _imported.SHIM)
+        return {
+            "root": os.path.relpath(self._root, self._options.to),
+            "paths": [self.relative(each) for each in sent],
+            "exclude": ["__pycache__/", ".env", "!" + _imported.SHIM],
+            "archive": True,
+        }
+
+    def env(self) -> Keys:
+        env = {"SIGNALBOX_AIRFLOW_FOLDER": self.relative(self._options.dags)}
+        if inside := [self.relative(each) for each in self._paths if self._is_sent(each)]:
+            env["SIGNALBOX_AIRFLOW_PATH"] = json.dumps(inside)
+        if outside := [str(each) for each in self._paths if each in self.external]:
+            env["PYTHONPATH"] = os.pathsep.join(outside)
+        if self._plugins in self.external:
+            env["AIRFLOW__CORE__PLUGINS_FOLDER"] = str(self._plugins)
+        elif self._plugins:
+            env["SIGNALBOX_AIRFLOW_PLUGINS"] = self.relative(self._plugins)
+        return env
+
+    def relative(self, path: Path) -> str:
+        return os.path.relpath(path, self._root)
+
+    def _is_sent(self, path: Path) -> bool:
+        dags = self._options.dags
+        is_above = dags.is_relative_to(path) and path.is_relative_to(self._options.project)
+        return is_above or any(path.is_relative_to(each) for each in (dags, *self.others))
+
+    def _part(self, path: Path) -> Path | None:
+        """The largest directory around the path that is neither too large nor holds the DAGs."""
+        options = self._options
+        if not options.may_send(path) or path.is_relative_to(options.dags):
+            return None
+        around = [p for p in (path, *path.parents) if not options.dags.is_relative_to(p)]
+        if not around or around[-1].name in _NEVER_SENT or around[-1].name.startswith("."):
+            return None
+        fitting = (p for p in reversed(around) if options.to != p and not _is_large(p))
+        return next(fitting, None)
+
+
+def _is_large(path: Path) -> bool:
+    total = path.stat().st_size
+    for file in path.rglob("*"):
+        if (total := total + file.lstat().st_size) > _DIRECTORY_BYTES_MAX:
+            break
+    return total > _DIRECTORY_BYTES_MAX
+
+
+def _has_files(path: Path) -> bool:
+    """Whether git does not ignore all of it."""
+    with contextlib.suppress(OSError, subprocess.CalledProcessError):
+        command = ["git", "ls-files", "--cached", "--others", "--exclude-standard", "--", path.name]
+        return bool(
+            subprocess.run(command, cwd=path.parent, capture_output=True, check=True).stdout
+        )
+    return path.is_file() or any(e.is_file() and e.suffix != ".pyc" for e in path.rglob("*"))
+
+
+def shim(variables: dict[str, str]) -> str:
+    """The shim as a zip application in Base64. The same input always gives the same bytes."""
+    package = importlib.resources.files("signalbox_airflow")
+    modules = ("__init__", "_airflow", "_database", "_imported", "_timetables")
+    names = [f"{each}.py" for each in modules]
+    names += sorted(
+        f"shim/{e.name}" for e in (package / "shim").iterdir() if e.name.endswith(".py")
+    )
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as archive:
+        archive.writestr(zipfile.ZipInfo("__main__.py"), "import signalbox_airflow.shim.__main__\n")
+        archive.writestr(zipfile.ZipInfo(_imported.SHIM_VARIABLES), json.dumps(variables))
+        for name in names:
+            archive.writestr(
+                zipfile.ZipInfo("signalbox_airflow/" + name), (package / name).read_bytes()
+            )
+    return base64.b64encode(data.getvalue()).decode()

@@ -1,0 +1,150 @@
+"""Fills the private database of Airflow 2 with what an attempt knows."""
+
+import base64
+import importlib
+import json
+from typing import Any
+
+from signalbox_airflow import _imported
+from signalbox_airflow.shim import dag_run, history
+from signalbox_airflow.shim.xcom import XComStore, task_states
+
+_models: Any = importlib.import_module("airflow.models")
+_datasets: Any = importlib.import_module("airflow.models.dataset")
+_TaskMap: Any = importlib.import_module("airflow.models.taskmap").TaskMap
+_XCom: Any = importlib.import_module("airflow.models.xcom").BaseXCom
+_PICKLE = "__pickle__"
+_STATES = {"succeeded": "success", "cancelled": "failed"}
+_STOPPED_BY_FAILURE = ("all_success", "none_failed", "one_success")
+
+
+def stored(data: bytes) -> Any:
+    """The JSON form of a value in the table xcom, which may be a pickle."""
+    try:
+        return json.loads(data)
+    except ValueError:
+        return {_PICKLE: base64.b64encode(data).decode()}
+
+
+class Rows:
+    def __init__(self, session: Any, xcoms: XComStore, run: dag_run.Run) -> None:
+        self._session, self._xcoms, self._run = session, xcoms, run
+        self._dag = xcoms.task.dag
+        self._runs: dict[tuple[str, Any], Any] = {}
+        """By DAG and logical date, which is unique there."""
+
+    def add_all(self) -> None:
+        row = self._add_run(self._dag.dag_id, self._run)
+        self._add_history()
+        self._add_events(row)
+        states = self._upstream_states()
+        for task in self._dag.tasks:
+            self._add_instances(row, task, states.get(task.task_id))
+
+    def _add_run(self, dag_id: str, run: dag_run.Run, state: str = "running") -> Any:
+        if (dag_id, run.logical_date) not in self._runs:
+            row = self._runs[dag_id, run.logical_date] = _models.DagRun(
+                dag_id=dag_id,
+                run_id=run.run_id,
+                execution_date=run.logical_date,
+                start_date=run.run_after,
+                external_trigger=run.is_triggered or not self._dag.timetable.can_be_scheduled,
+                conf=run.conf,
+                state=state,
+                run_type=run.run_type,
+                data_interval=run.interval,
+            )
+            self._session.add(row)
+            self._session.flush()
+        return self._runs[dag_id, run.logical_date]
+
+    def _add_history(self) -> None:
+        # Of two runs with one logical date, the later one counts.
+        for each in sorted(history.other_runs(self._run), key=lambda e: e.start_date, reverse=True):
+            if (self._dag.dag_id, each.run.logical_date) not in self._runs:
+                row = self._add_run(self._dag.dag_id, each.run, each.state)
+                row.start_date, row.end_date = each.start_date, each.end_date
+        for date, values in history.earlier_xcom(self._run):
+            run = dag_run.Run(
+                f"earlier__{date.isoformat()}", "manual", date, date, (date, date), {}, []
+            )
+            row = self._add_run(self._dag.dag_id, run, "success")
+            for key, value in values.items():
+                self._add_value(row, self._xcoms.task.task_id, self._xcoms.map_index, key, value)
+
+    def _add_events(self, row: Any) -> None:
+        datasets: dict[str, Any] = {}
+        sources = set()
+        for event in self._run.events:
+            uri, time = event["asset"]["uri"], dag_run.utc(event["timestamp"])
+            if uri not in datasets:
+                datasets[uri] = _datasets.DatasetModel(uri=uri, extra=event["asset"]["extra"] or {})
+                self._session.add(datasets[uri])
+                self._session.flush()
+            dag_id, run_id = event["source_dag_id"], event["source_run_id"]
+            if dag_id and run_id and run_id not in sources:
+                sources.add(run_id)
+                start, end = map(dag_run.utc, event["interval"])
+                logical = time if (dag_id, start) in self._runs else start
+                self._add_run(
+                    dag_id, dag_run.Run(run_id, "manual", end, logical, (start, end), {}, [])
+                )
+            names = (
+                "extra",
+                "source_dag_id",
+                "source_task_id",
+                "source_run_id",
+                "source_map_index",
+            )
+            fields = {name: event[name] for name in names}
+            row.consumed_dataset_events.append(
+                _datasets.DatasetEvent(dataset_id=datasets[uri].id, timestamp=time, **fields)
+            )
+
+    def _upstream_states(self) -> dict[str, str]:
+        given, states = task_states(), dict[str, str]()
+        for task in self._dag.topological_sort():
+            if state := given.get(task.task_id):
+                failures = {"failed", "upstream_failed"} & set(
+                    map(states.get, task.upstream_task_ids)
+                )
+                stopped = failures and _imported.trigger_rule(task).startswith(_STOPPED_BY_FAILURE)
+                is_blocked = stopped and state == "skipped"
+                states[task.task_id] = (
+                    "upstream_failed" if is_blocked else _STATES.get(state, state)
+                )
+        return states
+
+    def _add_instances(self, row: Any, task: Any, state: str | None) -> None:
+        xcoms, has_ended = self._xcoms, task.task_id in self._xcoms.earlier
+        ended = dict(xcoms.unsuccessful(task.task_id)) if has_ended else {}
+        for index, values in xcoms.instances(task.task_id).items() if has_ended else ():
+            ended[index] = {"state": "success", "values": values}
+        expands = _imported.is_mapped(task) or task.get_closest_mapped_task_group()
+        indexes = {*(range(xcoms.count(task)) if expands else ()), *ended}
+        indexes |= {xcoms.map_index} if task is xcoms.task else set()
+        for index in sorted(indexes) or [-1]:
+            instance = _models.TaskInstance(task, run_id=row.run_id, map_index=index)
+            own = ended.get(index, {"state": state or "skipped", "values": {}})
+            instance.state = own["state"] if has_ended else None
+            self._session.add(instance)
+            for key, value in own["values"].items():
+                added = self._add_value(row, task.task_id, index, key, value)
+                is_input = key == "return_value" and own["state"] == "success"
+                if (
+                    is_input
+                    and not _imported.is_mapped(task)
+                    and next(task.iter_mapped_dependants(), None)
+                ):
+                    items = _models.XCom.deserialize_value(added)
+                    self._session.add(_TaskMap.from_task_instance_xcom(instance, items))
+
+    def _add_value(self, run: Any, task_id: str, index: int, key: str, value: Any) -> Any:
+        is_pickle = isinstance(value, dict) and _PICKLE in value
+        data = base64.b64decode(value[_PICKLE]) if is_pickle else json.dumps(value).encode()
+        place = {"dag_run_id": run.id, "dag_id": run.dag_id, "run_id": run.run_id}
+        row = _XCom(**place, task_id=task_id, map_index=index, key=key, value=data)
+        self._session.add(row)
+        self._session.flush()
+        self._session.expunge(row)
+        return row

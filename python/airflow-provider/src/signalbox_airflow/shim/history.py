@@ -1,0 +1,110 @@
+"""What a DAG's tasks know of its earlier runs, if they ask for that.
+
+Two hooks record the starts and the ends of runs, each in a variable of its own, so that neither
+overwrites the other. A task keeps its own earlier XCom values in its task state.
+"""
+
+import functools
+import json
+import os
+from datetime import datetime, timezone
+from typing import Any, NamedTuple
+
+from signalbox_airflow._imported import Unsupported
+from signalbox_airflow.shim import dag_run
+from signalbox_airflow.shim.xcom import set_output, task_states
+
+_RUNS_MAX = 50
+_XCOM_RUNS_MAX = 5
+# A task's outputs have 16 KiB in all.
+_XCOM_BYTES_MAX = 8 * 1024
+
+
+class EarlierRun(NamedTuple):
+    run: dag_run.Run
+    state: str
+    start_date: datetime
+    end_date: datetime | None
+
+
+def has_runs() -> bool:
+    return "SIGNALBOX_AIRFLOW_HISTORY" in os.environ
+
+
+def record(run: dag_run.Run, event: str) -> None:
+    """`event` is `started` or `ended`."""
+    failed = {"failed", "cancelled"} & set(task_states().values())
+    state = "running" if event == "started" else "failed" if failed else "success"
+    times = (run.logical_date or run.run_after, *run.interval, datetime.now(timezone.utc))
+    entry = [run.run_id, run.run_type, state, *(each and each.isoformat() for each in times)]
+    entries = [each for each in _entries(event) if each[0] != run.run_id] + [entry]
+    entries.sort(key=lambda each: dag_run.utc(each[3]))
+    older = [each for each in entries[:-_RUNS_MAX] if each[2] == "success"]
+    set_output("signalbox_vars", {_variable(event): older[-1:] + entries[-_RUNS_MAX:]})
+
+
+def other_runs(current: dag_run.Run) -> list[EarlierRun]:
+    """The recorded runs besides this one, by logical date."""
+    started, ended = ({each[0]: each for each in _entries(e)} for e in ("started", "ended"))
+    found = []
+    for run_id in (started.keys() | ended.keys()) - {current.run_id}:
+        first, last = started.get(run_id), ended.get(run_id)
+        # A retry starts a run again.
+        entry = max(filter(None, (first, last)), key=lambda each: dag_run.utc(each[6]))
+        logical, start, end, time = (each and dag_run.utc(each) for each in entry[3:])
+        run = dag_run.Run(run_id, entry[1], end or logical, logical, (start, end), {}, [])
+        began = dag_run.utc(first[6]) if first else time
+        found.append(EarlierRun(run, entry[2], began, time if entry is last else None))
+    return sorted(found, key=lambda each: each.run.logical_date or each.run.run_after)
+
+
+@functools.cache
+def warn_of_limit() -> None:
+    print(
+        f"WARNING The task sees only the last {_RUNS_MAX} runs on Signalbox, and none of Airflow's."
+    )
+
+
+def has_xcom() -> bool:
+    return "SIGNALBOX_AIRFLOW_EARLIER_XCOM" in os.environ
+
+
+def earlier_xcom(run: dag_run.Run) -> list[tuple[datetime, dict[str, Any]]]:
+    """The task's values in runs with an earlier logical date, oldest first."""
+    entries = [(dag_run.utc(date), values) for date, values in _stored_xcom()["runs"]]
+    return [each for each in entries if each[0] < (run.logical_date or run.run_after)]
+
+
+def check_xcom_query(run: dag_run.Run, key: str | None) -> None:
+    """A value that is missing may only have been dropped."""
+    if not any(key is None or key in values for _, values in earlier_xcom(run)):
+        if _stored_xcom()["dropped"]:
+            raise Unsupported("The XCom values of the runs before this one are no longer stored.")
+        print(f"WARNING No earlier run on Signalbox has pushed {key}. Airflow's are not imported.")
+
+
+def save_xcom(values: dict[str, Any], run: dag_run.Run) -> None:
+    if not has_xcom() or not values:
+        return
+    stored, date = _stored_xcom(), run.logical_date or run.run_after
+    entries = [each for each in stored["runs"] if dag_run.utc(each[0]) != date]
+    entries = sorted([*entries, [date.isoformat(), values]], key=lambda each: dag_run.utc(each[0]))
+    kept = entries[-_XCOM_RUNS_MAX:]
+    while len(json.dumps(kept)) > _XCOM_BYTES_MAX:
+        del kept[0]
+    set_output("earlier_xcom", {"runs": kept, "dropped": stored["dropped"] or kept != entries})
+
+
+def _stored_xcom() -> dict[str, Any]:
+    stored = json.loads(os.environ.get("SIGNALBOX_AIRFLOW_EARLIER_XCOM", "{}"))
+    return {"runs": [], "dropped": False} | dict(stored)
+
+
+def _variable(event: str) -> str:
+    return f"{os.environ['SIGNALBOX_AIRFLOW_HISTORY']}_{event}"
+
+
+def _entries(event: str) -> list[list[Any]]:
+    return (
+        list(json.loads(os.getenv("SIGNALBOX_VAR_" + _variable(event), "[]"))) if has_runs() else []
+    )
