@@ -97,7 +97,6 @@ nav:
           - guides/argo.md
       - Migration and integrations:
           - guides/migrating.md
-          - guides/import-airflow.md
           - guides/airflow.md
           - guides/optimus.md
           - guides/openlineage.md
