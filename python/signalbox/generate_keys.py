@@ -71,8 +71,11 @@ def source(schema: dict[str, Any]) -> str:
     tables.update({name: table["properties"] for name, table in schema["$defs"].items()})
     options = {key: each for key, each in tables["task"].items() if key not in ACTIONS}
     options["name"] = {"type": "string"}
-    own = ("params", "for-each", "into", "setup", "parallel", "retry", "wait")
-    text = HEAD + "".join(typed_dict(class_name(name), keys) for name, keys in tables.items())
+    own = ("params", "for-each", "into", "setup", "parallel", "retry", "wait", "separate")
+    text = HEAD
+    text += "".join(typed_dict(class_name(name), tables[name]) for name in tables if name != "task")
+    beyond_hook = {key: each for key, each in tables["task"].items() if key not in tables["hook"]}
+    text += typed_dict("Task", beyond_hook, "Hook")
     text += typed_dict("FunctionKeys", {key: options[key] for key in options if key not in own})
     text += typed_dict("Options", {key: options[key] for key in own}, "FunctionKeys")
     text += "\n\nNESTED: dict[str, dict[str, str]] = {\n"

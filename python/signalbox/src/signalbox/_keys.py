@@ -348,63 +348,6 @@ class SqlFile(TypedDict, total=False):
     file: str
 
 
-class Task(TypedDict, total=False):
-    needs: object
-    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
-    tears_down: object
-    optional: bool
-    if_: object
-    for_each: object
-    at_most: int
-    item_of: str | float
-    command: Sequence[object]
-    script: str
-    python: str
-    dbt: Dbt
-    requirements: str
-    sql: str | SqlFile
-    load: str | Load
-    into: Into
-    datasource: str
-    setup: str
-    parallel: bool
-    retry: Literal["program", "statement"]
-    fake: str
-    job: str | float
-    params: Mapping[str, object]
-    wait: bool
-    separate: bool
-    wait_for: WaitFor
-    env: Mapping[str, object]
-    secrets: Sequence[str] | Mapping[str, str]
-    secret_files: Sequence[str] | Mapping[str, str]
-    workdir: str
-    artifacts: str | Sequence[str]
-    artifacts_from: object
-    artifacts_always: bool
-    retries: int | Retries
-    timeout: str | timedelta
-    on_timeout: Literal["fail", "skip", "succeed"]
-    exit_codes: ExitCodes
-    repeat: Repeat
-    state: Mapping[str, object]
-    state_key: str
-    renamed_from: str | float
-    produces: str | Sequence[str]
-    reads: str | Sequence[str]
-    checks: Mapping[str, Sequence[Check]]
-    descriptions: Mapping[str, str]
-    sends: str | Sequence[str]
-    reads_vars: str | Sequence[str]
-    sets_vars: str | Sequence[str]
-    pool: str | float | Pool
-    priority: int
-    grace: str | timedelta
-    limits: Limits
-    runs_on: str | Sequence[str]
-    container: str | Container
-
-
 class WaitFor(TypedDict, total=False):
     file: str
     url: str
@@ -436,6 +379,16 @@ class Window(TypedDict, total=False):
     model: Literal["calendar", "optimus-1", "optimus-2"]
 
 
+class Task(Hook, total=False):
+    needs: object
+    when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
+    tears_down: object
+    for_each: object
+    at_most: int
+    item_of: str | float
+    renamed_from: str | float
+
+
 class FunctionKeys(TypedDict, total=False):
     needs: object
     when: Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"] | Sequence[Literal["all-succeeded", "all-done", "any-failed", "none-failed", "always", "all-failed", "all-skipped", "any-succeeded", "none-skipped", "first-succeeded", "first-failed", "first-done"]]
@@ -446,7 +399,6 @@ class FunctionKeys(TypedDict, total=False):
     item_of: str | float
     requirements: str
     datasource: str
-    separate: bool
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
@@ -486,6 +438,7 @@ class Options(FunctionKeys, total=False):
     parallel: bool
     retry: Literal["program", "statement"]
     wait: bool
+    separate: bool
 
 
 NESTED: dict[str, dict[str, str]] = {

@@ -1,6 +1,6 @@
 package dev.signalbox.cli.command.importer;
 
-import dev.signalbox.cli.command.job.ExtendedProblems;
+import dev.signalbox.cli.source.ExtendedProblems;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.level.FeatureLevel;

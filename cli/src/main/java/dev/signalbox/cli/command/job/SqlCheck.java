@@ -3,6 +3,7 @@ package dev.signalbox.cli.command.job;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.cli.render.GraphView;
+import dev.signalbox.cli.source.ExtendedProblems;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;

@@ -11,6 +11,7 @@ import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.source.Deprecations;
+import dev.signalbox.cli.source.ExtendedProblems;
 import dev.signalbox.cli.source.ImportCheck;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.source.JobDirectory;

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 public enum TaskKind {
   COMMAND(TaskKeys.COMMAND, "", Group.PROGRAM, "requirements", "datasource requirements"),
   SCRIPT(TaskKeys.SCRIPT, "", Group.PROGRAM, "requirements", "datasource requirements"),
-  DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "", ""),
+  DETACHED_JOB(TaskKeys.JOB, "wait: false", Group.CALL, "wait", ""),
   AWAITED_JOB(
       TaskKeys.JOB,
       "separate: true",
       Group.CALL,
       "separate retries timeout on-timeout",
       "retries timeout"),
-  NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "separate repeat on-timeout", ""),
+  NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "wait separate repeat on-timeout", ""),
   PYTHON(TaskKeys.PYTHON, "", Group.PROGRAM, "requirements params", ""),
   DBT(TaskKeys.DBT, "", Group.PROGRAM, "requirements params", ""),
   SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container"),
@@ -68,7 +68,7 @@ public enum TaskKind {
         "datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
-    CALL("params wait", "\"job\"; set it in the tasks of that job"),
+    CALL("params", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
     DELAY("tears-down runs-on", "a delay");
 

@@ -38,7 +38,9 @@ class TutorialsTest {
   void anImportedDagGivesAirflowsResultAndIsSwitchedOver() throws Exception {
     Path airflow =
         Pytest.environment(
-            "python/airflow-provider/make-airflow-2", "testing/e2e/target/airflow/2.11.2", "2.11.2");
+            "python/airflow-provider/make-airflow-2",
+            "testing/e2e/target/airflow/2.11.2",
+            "2.11.2");
     follow("from-airflow.md", Launcher.root().resolve("bin") + ":" + airflow.resolve("bin"));
   }
 

@@ -1,4 +1,4 @@
-package dev.signalbox.cli.command.job;
+package dev.signalbox.cli.source;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
@@ -26,7 +26,7 @@ public final class ExtendedProblems {
   private ExtendedProblems() {}
 
   /** The first problem of each statement. A message ends with an excerpt of the program. */
-  static List<Problem> of(String text, SplitProgram program, Dialect dialect) {
+  public static List<Problem> of(String text, SplitProgram program, Dialect dialect) {
     List<Problem> problems = new ArrayList<>();
     for (Statement statement : program.statements()) {
       try {
