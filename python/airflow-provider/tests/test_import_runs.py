@@ -387,6 +387,29 @@ def test_a_run_knows_the_last_success_and_its_tasks_own_values(version, deploy, 
     assert "Airflow's are not imported" in log(runs[0])
 
 
+@pytest.mark.parametrize("version", ["3", *AIRFLOW_2])
+def test_callbacks_read_xcom_and_link_to_the_run(version, deploy, admin):
+    name = "alerts" + version.replace(".", "_")
+    source = f"""
+        def alert(context):
+            ti = context["ti"]
+            rows = ti.xcom_pull(task_ids=ti.task_id, map_indexes=ti.map_index, key="rows")
+            print("alert:", rows, context["exception"], ti.log_url.rpartition("/")[2])
+        with DAG("{name}", schedule=None, start_date=START):
+            @task(on_retry_callback=alert, on_failure_callback=alert, retries=1, retry_delay=1)
+            def check(ti=None):
+                ti.xcom_push("rows", 7)
+                raise ValueError("too few")
+            check()
+        """
+    assert deploy(source, version=version)["problems"] == []
+
+    run = admin.run_job(name)
+    run.wait(TIMEOUT_S, check=False)
+
+    assert log(run).count(f"alert: 7 too few {run.id}") == 2, log(run)
+
+
 def test_a_retry_does_not_keep_the_count_of_a_list_that_has_changed(
     deploy, admin, cluster, tmp_path
 ):

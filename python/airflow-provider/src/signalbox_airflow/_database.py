@@ -10,6 +10,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import sqlite3
 import sys
 import tempfile
@@ -57,6 +58,9 @@ _EARLIER_RUNS = {
     "get_num_active_runs",
 }
 _TASK_STATES = {"get_task_instance", "get_task_instances", "current_state"}
+_ATTEMPT_RECORD = re.compile(
+    r"(INSERT INTO|UPDATE) (task_fail|task_instance|task_instance_history) "
+)
 # Only Airflow's UI, or the task itself, reads these.
 _HARMLESS_TABLES = ("rendered_task_instance_fields", "task_reschedule", "INTO log ")
 
@@ -140,6 +144,9 @@ class Database:
         """`functions` has Airflow's functions and modules between the task's code and the query."""
         if functions & (_ANSWERABLE | _XCOM_MODULES):
             return True
+        if {"flush", "airflow.utils.session", "wrapper"} <= functions:
+            # A callback's call into Airflow commits what Airflow has recorded about the attempt.
+            return bool(_ATTEMPT_RECORD.match(statement))
         if functions & _TASK_STATES:
             return bool(self.run_id) and self.run_id in parameters
         is_history = functions & _EARLIER_RUNS and "FROM dag_run" in statement

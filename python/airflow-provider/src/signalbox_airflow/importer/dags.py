@@ -19,7 +19,7 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     job.head = _head(dag, job, options)
     job.shim = {
         "env": _shim_env(dag, job),
-        "exit-codes": {"skip": _imported.SKIPPED, "no-retry": _imported.NO_RETRY},
+        "exit-codes": {"skip": _imported.SKIPPED},
     }
     translator = tasks.Tasks(dag, job, options, loaded)
     translator.translate()

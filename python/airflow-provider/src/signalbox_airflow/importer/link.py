@@ -3,7 +3,7 @@
 import json
 import os
 
-from signalbox_airflow._imported import SHIM, name
+from signalbox_airflow._imported import NO_RETRY, SHIM, SKIPPED, name
 from signalbox_airflow.importer import needs, project, writing
 from signalbox_airflow.importer.model import Job, Keys, Options, Remark, Start, Wait
 
@@ -25,6 +25,7 @@ def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
             _link_start(job, start, by_name)
         if used := [a for a in assets.values() if {a["name"], a["uri"]} & job.references]:
             job.shim["env"]["SIGNALBOX_AIRFLOW_ASSETS"] = json.dumps(used)
+        _add_exit_codes(job)
         job.head["assets"] = layout.assets()
         if job.uses_shim:
             job.shim["env"] |= layout.env()
@@ -48,6 +49,15 @@ def response(jobs: list[Job], problems: list[Remark], options: Options) -> Keys:
         "needs": _needs(jobs, options),
         "shim": project.shim(needs.loaded_variables(jobs)) if jobs else "",
     }
+
+
+def _add_exit_codes(job: Job) -> None:
+    """Only a task with retries may have `no-retry`, or else the job file gets a hint."""
+    groups = (job.tasks, job.hooks, *job.groups.values())
+    in_shim = [keys for tasks in groups for keys in tasks.values() if keys.get("<<") is job.shim]
+    retried = [keys for keys in in_shim if keys.get("retries")]
+    for keys in [job.shim] if len(retried) == len(in_shim) else retried:
+        keys["exit-codes"] = {"skip": SKIPPED, "no-retry": NO_RETRY}
 
 
 def _needs(jobs: list[Job], options: Options) -> list[Keys]:

@@ -84,6 +84,10 @@ final class RunDisplay {
     }
     RunFollowing.Ended ended = following.follow(spec);
     if (!json) {
+      if (!shape.format().isForPrograms()
+          && spec.getTasksList().stream().anyMatch(TaskSpec::hasJob)) {
+        new AwaitedLogs(session, screen).print(accepted.getId());
+      }
       String took = Durations.show(Duration.ofNanos(System.nanoTime() - startedAt));
       summary(screen, accepted.getId(), ended, took);
       if (Outcomes.exitCode(ended.status()) == ExitCode.FAILED) {

@@ -100,6 +100,13 @@ class DocumentedJobsRunTest {
       Launcher.Result run = Launcher.run("run", "--server", address, "nightly");
       assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
       assertThat(run.out()).contains("north: 12 rows", "south: 12 rows", "both regions are loaded");
+
+      String caller = "tasks: {all: {job: nightly, separate: true}}";
+      Path file = Files.writeString(temp.resolve("caller.yaml"), caller);
+      Launcher.Result separate = Launcher.run("run", "--server", address, file.toString());
+      assertThat(separate.exitCode()).as(separate.out() + separate.err()).isZero();
+      assertThat(separate.err()).contains("all ran r3 nightly");
+      assertThat(separate.out()).contains("both regions are loaded");
     }
   }
 
