@@ -55,7 +55,7 @@ def compare(jobs, passing, client):
         return {k: v for k, v in zip(passing, pool.map(run_one, passing), strict=True) if v}
 
 
-@pytest.mark.parametrize(("version", "at_least"), [("2.11.2", 60), ("3", 85)])
+@pytest.mark.parametrize(("version", "at_least"), [("2.11.2", 55), ("3", 85)])
 def test_the_examples_end_as_in_airflow_or_are_reported(version, at_least, tmp_path):
     env = prepare(tmp_path, version)
     results = reference(tmp_path / "dags", env, version)

@@ -410,6 +410,60 @@ def test_callbacks_read_xcom_and_link_to_the_run(version, deploy, admin):
     assert log(run).count(f"alert: 7 too few {run.id}") == 2, log(run)
 
 
+def test_a_failed_rerun_withdraws_the_success_that_a_sensor_waits_for(deploy, admin):
+    deploy("""
+        from airflow.providers.standard.sensors.external_task import ExternalTaskSensor as Wait
+        yearly = {"schedule": "0 3 1 1 *", "start_date": START}
+        with DAG("reloaded", params={"rows": 1}, **yearly):
+            task(lambda params=None: 1 / params["rows"], task_id="load")()
+        with DAG("reader", **yearly):
+            Wait(task_id="wait", external_dag_id="reloaded", external_task_id="load", timeout=3)
+        """)
+
+    def states(rows):
+        for job, params in (("reloaded", {"rows": rows}), ("reader", {})):
+            run = admin.run_job(job, params=params | {"tick": "2026-01-01"})
+            run.wait(TIMEOUT_S, check=False)
+            yield run.info().state
+
+    assert [set(states(rows)) for rows in (1, 0, 1)] == [{"SUCCEEDED"}, {"FAILED"}, {"SUCCEEDED"}]
+
+
+def test_a_file_or_variable_that_cannot_arrive_whole_fails_its_task(deploy, admin):
+    report = deploy("""
+        from pathlib import Path
+        HERE = Path(__file__).parent
+        with DAG("shares", schedule=None):
+            @task
+            def append(text, name):
+                with open(HERE / name, "a") as file:
+                    file.write(text)
+            @task
+            def read(name):
+                return (HERE / name).read_text()
+            @task
+            def store():
+                Variable.set("page_token", "x" * 20_000)
+            @task.sensor(timeout=0)
+            def poll():
+                return Variable.get("page_token", "") is not None
+            parts = append.partial(name="parts").expand(text=["a", "b"])
+            parts >> append("a", "chain") >> append("b", "chain") >> read("chain")
+            parts >> read.override(task_id="lost")("parts")
+            store(), poll()
+        """)
+    assert [each["task"] for each in report["problems"]] == ["poll"]
+
+    run = admin.run_job("shares")
+    run.wait(TIMEOUT_S, check=False)
+
+    failed = {task.name: task.message for task in run.info().tasks if task.state == "FAILED"}
+    assert failed.keys() == {"lost", "store"}, log(run)
+    assert "one change is lost" in failed["lost"]
+    assert "page_token is too large" in failed["store"]
+    assert run.outputs()["read"]["return_value"] == "ab"
+
+
 def test_a_retry_does_not_keep_the_count_of_a_list_that_has_changed(
     deploy, admin, cluster, tmp_path
 ):

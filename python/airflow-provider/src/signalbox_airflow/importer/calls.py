@@ -16,6 +16,7 @@ from signalbox_airflow.importer.model import Job, Keys, Start, Wait, duration
 
 OPERATORS = {"ExternalTaskSensor", "TriggerDagRunOperator"}
 _RUN_PARAMS = ("conf", "dag_run", "window_start", "window_end")
+_IDENTIFYING = ("logical_date", "execution_date", "trigger_run_id")
 # The arguments that decide which tasks the job has.
 _FIXED = (
     *("trigger_dag_id", "wait_for_completion", "allowed_states", "external_dag_id"),
@@ -74,12 +75,12 @@ def start(job: Job, task: Any, before: str, request: Keys) -> Keys:
             )
     else:
         keys["wait"] = False
-    dated = any(
-        isinstance(arguments.value(task, key), str)
-        for key in ("logical_date", "execution_date", "trigger_run_id")
-    )
-    if dated and not arguments.value(task, "reset_dag_run"):
-        job.note(task.task_id, "starts a run even if one has the same id or logical date")
+    mapped = str(task._get_specified_expand_input().value) if is_mapped(task) else ""
+    if any(isinstance(arguments.value(task, e), str) or e in mapped for e in _IDENTIFYING):
+        job.note(
+            task.task_id,
+            "starts a new run even if one with the same id or logical date exists or is active",
+        )
     job.starts.append(Start(task.task_id, request, {dag_id: keys}))
     return keys
 

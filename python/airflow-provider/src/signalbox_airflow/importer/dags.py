@@ -6,7 +6,7 @@ from typing import Any
 from signalbox_airflow import _airflow, _imported
 from signalbox_airflow._airflow import V2, Asset
 from signalbox_airflow.importer import arguments, native, needs, params, schedules, tasks
-from signalbox_airflow.importer.code import TRIGGERED, Code
+from signalbox_airflow.importer.code import SET, TRIGGERED, Code
 from signalbox_airflow.importer.loaded import LoadedFile
 from signalbox_airflow.importer.model import Job, Keys, Options, duration
 from signalbox_airflow.shim import assets
@@ -44,10 +44,12 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     if translator.in_shim or job.hooks:
         job.uses_shim = True
         job.lookups |= loaded.lookups
+        job.read_while_loading = {name for kind, name in loaded.lookups if kind == "variable"}
         needs.collect(job, "", shared, options)
         for task in translator.in_shim:
             code = translator.code[task.task_id]
             needs.collect(job, task.task_id, code, options)
+            job.polled_variables |= {(task.task_id, e) for e in _polled(task, translator.code)}
             if (
                 "email" in native.hooks(task)
                 or code.mentions(r"\bsend_email\(")
@@ -62,6 +64,15 @@ def translate(dag: Any, file: str, options: Options, loaded: LoadedFile) -> Job:
     _describe_for_others(dag, job)
     _report(dag, job)
     return job
+
+
+def _polled(task: Any, code: dict[str, Code]) -> set[str]:
+    """The variables that a sensor may wait for: not those set before it, after it or by itself."""
+    own = code[task.task_id]
+    if "BaseSensorOperator" not in _imported.base_names(task) or not own.mentions(r"Variable\.get"):
+        return set()
+    ordered = {task.task_id, *task.get_flat_relative_ids(True), *task.get_flat_relative_ids(False)}
+    return own.names("variable").difference(*(code[each].names(SET) for each in ordered))
 
 
 def _head(dag: Any, job: Job, options: Options) -> Keys:

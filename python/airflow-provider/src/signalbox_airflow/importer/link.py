@@ -106,6 +106,12 @@ def _link_wait(job: Job, wait: Wait, other: Job | None, options: Options) -> Non
             "artifacts-from": [],
             "produces": [dataset],
         }
+        # Once a run has produced anything, its failure withdraws an earlier run's success.
+        other.tasks["signal-started"] = other.tasks["signal-" + label] | {
+            "needs": None,
+            "when": None,
+            "produces": [name(f"{other.dag}.started")],
+        }
         wait.keys["wait-for"] = {"dataset": dataset} | wait.keys["wait-for"]
         _set_variable(job, wait.request, "OFFSET", str(offset))
         runs = {each.logical for each in other.samples}

@@ -140,6 +140,9 @@ class Job:
     """The start of the names of the variables that have its earlier runs, if it reads those."""
     deletes_variables: bool = False
     set_while_loading: dict[str, str | None] = field(default_factory=dict)
+    read_while_loading: set[str] = field(default_factory=set)
+    polled_variables: set[tuple[str, str]] = field(default_factory=set)
+    """Each sensor, with each variable that its code reads."""
     sources: set[Path] = field(default_factory=set)
     """The files of the project that its file has read while it loaded."""
     paths: set[Path] = field(default_factory=set)

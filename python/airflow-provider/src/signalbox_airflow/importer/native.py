@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from signalbox_airflow import _imported
-from signalbox_airflow._airflow import BaseOperator
+from signalbox_airflow._airflow import V2, BaseOperator
 from signalbox_airflow.importer import arguments, needs, schedules
 from signalbox_airflow.importer.code import Code
 from signalbox_airflow.importer.loaded import LoadedFile
@@ -86,6 +86,8 @@ class Native:
             e.get_closest_mapped_task_group() for e in (task, *task.upstream_list)
         ) or _imported.is_mapped(task):
             raise NeedsAirflow("it is mapped, or follows a mapped group")
+        if V2 and (task.inlets or task.outlets):
+            raise NeedsAirflow("Airflow 2 passes inlets and outlets to later tasks in XCom")
         return translate() | {"artifacts-from": []}
 
     def _empty(self) -> Keys:

@@ -10,6 +10,7 @@ from signalbox_airflow.importer.code import SET, Code
 from signalbox_airflow.importer.model import Job, Options, secret_name
 
 _SENSITIVE = re.compile(r"(?i)passw|_pwd|secret|token|credential|webhook|(?<![a-z])key|[a-z]key\b")
+_CURSOR = re.compile(r"(?i)(page|next|cursor|continuation|delta|resume|sync).?token")
 _PASSED_KINDS = {"connection", "variable", environment.KIND, settings.KIND}
 _WHOLE_EXPORT_MAX = 200
 _VALUE_BYTES_MAX = 64 * 1024
@@ -141,11 +142,22 @@ class Declarations:
         for name in sorted(job.set_while_loading):
             job.note("", f"the variable {name}, which its file sets while it loads, is not stored")
         if job.sets:
-            job.note("", "other tasks see a variable that a task sets once that task has ended")
+            job.note(
+                "",
+                "a variable that a task sets reaches only the tasks that start after it has ended",
+            )
+        for name in sorted(job.read_while_loading & self._set):
+            job.note(
+                "",
+                f"its file reads the variable {name}, which a task sets; if that changes the DAG's tasks, they fail until the next import",
+            )
         for name in sorted(job.sets - {"*"}):
             if self._is_secret("variable", name):
                 job.problem("", f"the variable {name} is a secret here, which a task cannot set")
         plain = {e for e in job.sets if e == "*" or not self._is_secret("variable", e)}
+        for task_id, name in sorted(job.polled_variables):
+            add = job.problem if name in self._set else job.note
+            add(task_id, f"while it waits, it does not see a change of the variable {name}")
         return {"*"} if "*" in plain else set(map(_imported.identifier, plain))
 
     def _value(self, kind: str, name: str) -> str | None:
@@ -156,7 +168,7 @@ class Declarations:
         if kind == "connection" or (stored is not None and value is not None):
             return kind == "connection" or secret_name(kind, name) in (stored or ())
         if kind == "variable" and name in {*self._set, *self._job.set_while_loading}:
-            return _airflow.is_hidden(name)
+            return _airflow.is_hidden(name) and not _CURSOR.search(name)
         return is_sensitive(name, value or "")
 
     def _lookup(self, kind: str, name: str, exact: bool) -> None:

@@ -19,6 +19,8 @@ def _imported_variables() -> dict[str, str]:
 
 # Read at once: a preloaded process outlives the attempt whose copy of the shim it runs.
 _IMPORTED = _imported_variables()
+# A task's outputs have 16 KiB, of which XCom values may take 4.
+_STORED_BYTES_MAX = 12_000
 
 
 class AttemptLookups:
@@ -62,6 +64,10 @@ class AttemptLookups:
             self._refuse(
                 f"The task cannot set the variable {key}. Secrets cannot be set, and other"
                 " variables need a Variable.set call that the import can find."
+            )
+        if len(json.dumps(self._to_store | {name: value})) > _STORED_BYTES_MAX:
+            self._refuse(
+                f"The variable {key} is too large: a task can set {_STORED_BYTES_MAX} bytes in all."
             )
         self._to_store[name] = value
 

@@ -13,14 +13,18 @@ from typing import Any
 import airflow.settings
 
 from signalbox_airflow import _imported
+from signalbox_airflow._imported import Refused
 
 _IGNORED_DIRECTORIES = {"__pycache__", _imported.XCOM_DIRECTORY}
 # An Airflow that a task starts creates these in its home.
 _AIRFLOW_FILES = ("airflow.cfg", "webserver_config.py", "logs/")
 _NAMES_SHOWN = 5
+_ORIGINAL = "original"
 
 
 class Project:
+    refused: Refused | None = None
+
     def __init__(self) -> None:
         self.root = Path.cwd()
         folder = os.environ.get("SIGNALBOX_AIRFLOW_FOLDER")
@@ -28,7 +32,9 @@ class Project:
         self.passes_files = folder is not None
         """Job files of release 0.4 declare no artifact for them."""
         self._home = self.dags.parent if self.dags != self.root else self.root
-        self._generation = self._restore()
+        self._versions: dict[str, str] = {}
+        self._conflicts: dict[str, str] = {}
+        self._restore()
         self._configure()
         self._before = self._listing()
 
@@ -62,22 +68,46 @@ class Project:
             os.environ["AIRFLOW__CORE__PLUGINS_FOLDER"] = settings.PLUGINS_FOLDER
             sys.path.append(settings.PLUGINS_FOLDER)
 
-    def _restore(self) -> int:
-        """Applies the changes of the upstream tasks in their order, and returns their number."""
+    def _restore(self) -> None:
+        """Applies the changes of the upstream tasks, each after those that its task has seen."""
         changes = []
         for file in (self.root / _imported.XCOM_DIRECTORY).glob("*/*/*.zip"):
             with zipfile.ZipFile(file) as archive:
                 changes.append((int(archive.comment), file))
+        self._generation = len(changes)
         for _, file in sorted(changes):
             with zipfile.ZipFile(file) as archive:
                 for member in archive.infolist():
-                    if member.comment == b"deleted":
-                        (self.root / member.filename).unlink(missing_ok=True)
-                    else:
-                        os.chmod(
-                            archive.extract(member, self.root), member.external_attr >> 16 & 0o777
-                        )
-        return len(changes)
+                    self._apply(archive, member, file.parent.name)
+        for message in self._conflicts.values():
+            print("WARNING", message)
+        if self._conflicts:
+            sys.addaudithook(self._refuse_conflict)
+
+    def _apply(self, archive: zipfile.ZipFile, member: zipfile.ZipInfo, task_id: str) -> None:
+        path, (kind, base) = self.root / member.filename, member.comment.decode().split()
+        version = "deleted" if kind == "deleted" else str(member.CRC)
+        current = self._versions.get(member.filename, _ORIGINAL)
+        self._versions[member.filename] = version
+        if base == current:
+            self._conflicts.pop(str(path), None)
+        elif version != current:
+            self._conflicts[str(path)] = (
+                f"{task_id} and a task beside it have each changed their own copy of"
+                f" {member.filename}, so one change is lost. Give them separate files, or an order."
+            )
+        if kind == "deleted":
+            path.unlink(missing_ok=True)
+        else:
+            os.chmod(archive.extract(member, self.root), member.external_attr >> 16 & 0o777)
+
+    def _refuse_conflict(self, event: str, arguments: tuple[Any, ...]) -> None:
+        if event == "open" and isinstance(arguments[0], str | os.PathLike):
+            message = self._conflicts.get(os.path.abspath(arguments[0]))
+            if message and not arguments[2] & os.O_TRUNC:
+                self.refused = Refused(message)
+                raise self.refused
+            self._conflicts.pop(os.path.abspath(arguments[0]), None)
 
     def _listing(self) -> dict[str, tuple[int, int]]:
         """The time and size of each file, and zeros for each directory."""
@@ -96,6 +126,7 @@ class Project:
 
     def save_changes(self, target: Path) -> None:
         """Stores the files that the task has written or deleted, for the tasks after it."""
+        self._conflicts.clear()
         now = self._listing()
         written = sorted(name for name, state in now.items() if self._before.get(name) != state)
         deleted = sorted(name for name in self._before.keys() - now if self._before[name] != (0, 0))
@@ -103,11 +134,14 @@ class Project:
             with zipfile.ZipFile(target, "w", strict_timestamps=False) as archive:
                 archive.comment = b"%d" % self._generation
                 for name in deleted:
-                    member = zipfile.ZipInfo(name)
-                    member.comment = b"deleted"
-                    archive.writestr(member, b"")
+                    archive.writestr(name, b"")
                 for name in written:
                     archive.write(self.root / name, name)
+                for member in archive.infolist():
+                    # The kind of change, and the version that it was made to.
+                    kind = "deleted" if member.filename in deleted else "written"
+                    base = self._versions.get(member.filename, _ORIGINAL)
+                    member.comment = f"{kind} {base}".encode()
         if files := [name for name in (*written, *deleted) if now.get(name) != (0, 0)]:
             more = f" and {len(files) - _NAMES_SHOWN} more" * (len(files) > _NAMES_SHOWN)
             readers = (

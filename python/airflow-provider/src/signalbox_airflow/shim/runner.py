@@ -139,13 +139,13 @@ class _Attempt:
         dag = bag.dags[dag_id]
         if os.environ.get("SIGNALBOX_AIRFLOW_GRAPH") not in (None, _imported.graph_hash(dag)):
             raise Unsupported(
-                f"The tasks or dependencies of {dag_id} have changed. Run signalbox import airflow again."
+                f"The tasks or dependencies of {dag_id} have changed. Run signalbox import airflow again, or run its git sync."
             )
         return dag
 
     def _require_no_refusal(self) -> None:
         """A bare `except`, or a subprocess, may have continued with a default."""
-        if refused := self.lookups.refused or self._runtime.refused:
+        if refused := self.lookups.refused or self._runtime.refused or self._project.refused:
             raise refused
 
     def _begin(self, task: Any, retries: int | None = None, sees_all: bool = False) -> Any:

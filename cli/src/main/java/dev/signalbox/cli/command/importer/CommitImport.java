@@ -52,6 +52,9 @@ public record CommitImport(String python, String version, String start, boolean 
     new AirflowReport(JOBS, false, files.jobs(), List.of(), problems, translation.notes(), needs)
         .text()
         .lines()
+        // Each import starts without files, so only the sync knows which jobs are new.
+        .filter(line -> !line.startsWith("+ "))
+        .map(line -> line.replaceFirst("^(\\d+ jobs?) \\(\\d+ new\\)", "$1"))
         .forEach(log);
     List<String> complete =
         files.jobs().stream()
