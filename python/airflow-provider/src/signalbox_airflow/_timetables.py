@@ -32,14 +32,18 @@ def of(dag: Any) -> Any:
 def runs(timetable: Any, earliest: datetime) -> Iterator[Any]:
     """A `DagRunInfo` for each run whose logical date is not before `earliest`."""
     restriction = TimeRestriction(pendulum.instance(earliest).in_tz("UTC"), None, catchup=True)
-    last = None
-    while info := timetable.next_dagrun_info(
-        last_automated_data_interval=last, restriction=restriction
-    ):
-        if info.data_interval == last:
-            return
-        yield info
-        last = info.data_interval
+    is_cron, last = type(timetable).__name__ == "CronDataIntervalTimetable", None
+    # At some clock changes that timetable stalls: Airflow 2 repeats an interval, and 3 raises.
+    with contextlib.suppress(*[ValueError] * is_cron):
+        while info := timetable.next_dagrun_info(
+            last_automated_data_interval=last, restriction=restriction
+        ):
+            if info.data_interval == last:
+                break
+            yield info
+            last = info.data_interval
+    if is_cron and last:
+        yield from runs(timetable, max(earliest, last.end) + timedelta(hours=1))
 
 
 def interval(timetable: Any, time: datetime, previous: datetime | None = None) -> Any:

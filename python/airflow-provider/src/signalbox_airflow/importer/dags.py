@@ -71,7 +71,11 @@ def _polled(task: Any, code: dict[str, Code]) -> set[str]:
     own = code[task.task_id]
     if "BaseSensorOperator" not in _imported.base_names(task) or not own.mentions(r"Variable\.get"):
         return set()
-    ordered = {task.task_id, *task.get_flat_relative_ids(True), *task.get_flat_relative_ids(False)}
+    ordered = {
+        task.task_id,
+        *task.get_flat_relative_ids(upstream=True),
+        *task.get_flat_relative_ids(upstream=False),
+    }
     return own.names("variable").difference(*(code[each].names(SET) for each in ordered))
 
 
