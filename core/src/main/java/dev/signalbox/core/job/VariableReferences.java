@@ -1,5 +1,6 @@
 package dev.signalbox.core.job;
 
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -28,6 +29,12 @@ public final class VariableReferences {
       Pattern.compile("(?<![A-Za-z0-9_.])vars(?:\\.|\\[['\"])" + NAME);
 
   private VariableReferences() {}
+
+  /** Whether each attempt of the task gets the variable's current value, not that of its run. */
+  public static boolean isReadByAttempt(TaskSpec task, String name) {
+    List<String> names = task.get(TaskOption.READS_VARS);
+    return names.contains("*") || names.contains(name);
+  }
 
   /** Adds those that a file reads, as a script or as a template. */
   static void inFile(String text, Set<String> names) {

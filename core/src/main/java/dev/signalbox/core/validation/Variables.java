@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
@@ -226,6 +227,11 @@ public record Variables(Values values, String problem) {
         names.add(ValueNames.nameOfVariable(name));
       }
     }
-    VariableReferences.inAction(task.action(), exact, names);
+    Set<String> inCode = new TreeSet<>();
+    VariableReferences.inAction(task.action(), exact, inCode);
+    if (task.action() instanceof Action.Script) {
+      inCode.removeIf(name -> VariableReferences.isReadByAttempt(task, name));
+    }
+    names.addAll(inCode);
   }
 }

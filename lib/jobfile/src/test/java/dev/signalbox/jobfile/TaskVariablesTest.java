@@ -30,7 +30,7 @@ class TaskVariablesTest {
         namespace: team
         tasks:
           set: {script: x, sets-vars: [mark, list, gone]}
-          some: {script: x, needs: set, when: all-done, reads-vars: [mark, list, gone]}
+          some: {script: echo $SIGNALBOX_VAR_mark, needs: set, when: all-done, reads-vars: [mark, list, gone]}
           all: {script: x, needs: set, when: all-done, reads-vars: "*"}
         """);
 

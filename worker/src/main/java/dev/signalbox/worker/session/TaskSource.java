@@ -13,6 +13,7 @@ import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
@@ -127,6 +128,14 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   AttemptOrder applyTo(AttemptOrder resolved) {
     Map<String, String> env = new TreeMap<>(resolved.task().env());
+    // A variable may have been deleted since the run was created.
+    String prefix = VariableReferences.ENVIRONMENT;
+    env.keySet()
+        .removeIf(
+            key ->
+                key.startsWith(prefix)
+                    && VariableReferences.isReadByAttempt(
+                        resolved.task(), key.substring(prefix.length())));
     env.putAll(attempt.environment());
     TaskSpec task = resolved.task().withEnv(env);
     AttemptOrder order = resolved.withTask(task);

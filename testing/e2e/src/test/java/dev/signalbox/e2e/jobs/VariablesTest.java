@@ -45,8 +45,8 @@ class VariablesTest {
   void whatTheDocumentShowsWorks() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/guides/variables.md"));
     List<String> blocks = BLOCK.matcher(text).results().map(block -> block.group(2)).toList();
-    assertThat(blocks).hasSize(2);
-    Files.writeString(temp.resolve("upload.yaml"), blocks.getLast());
+    assertThat(blocks).hasSize(3);
+    Files.writeString(temp.resolve("upload.yaml"), blocks.get(1));
     assertThat(shell("signalbox run upload.yaml").output())
         .contains("SB-VARIABLE-404", "signalbox variable set bucket VALUE");
     assertThat(shell(blocks.getFirst()).output()).contains("bucket is set", "s3://reports");
@@ -58,6 +58,9 @@ class VariablesTest {
     assertThat(shell("signalbox status upload; signalbox retry upload").output())
         .contains("vars.bucket=s3://reports", "south goes to s3://others");
     assertThat(shell("signalbox diff r1 r2").output()).contains("vars.bucket", "s3://others");
+
+    Files.writeString(temp.resolve("rates.yaml"), blocks.getLast());
+    assertThat(shell("signalbox run rates.yaml").output()).containsPattern("use +\\| 1\\.08");
   }
 
   @Test
