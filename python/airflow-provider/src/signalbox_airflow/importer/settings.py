@@ -1,6 +1,7 @@
 """Finds the settings of the user's Airflow that tasks must have too."""
 
 import contextlib
+import importlib
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -9,6 +10,7 @@ from unittest import mock
 
 from airflow.configuration import conf
 
+from signalbox_airflow._airflow import V2
 from signalbox_airflow._imported import ISOLATING_SETTINGS
 
 KIND = "setting"
@@ -71,6 +73,11 @@ def variable(section: str, key: str) -> str:
 def changed() -> tuple[dict[str, str], set[str]]:
     """The values that are not defaults, by environment variable, and those that all jobs need."""
     values, general = {}, set()
+    if V2:
+        # Without this, the providers' defaults in airflow.cfg would look like changes.
+        importlib.import_module(
+            "airflow.providers_manager"
+        ).ProvidersManager().initialize_providers_configuration()
     sections: Any = conf.as_dict(display_sensitive=True, display_source=True)
     for section, keys in sections.items():
         for key, (value, source) in keys.items():
@@ -82,10 +89,11 @@ def changed() -> tuple[dict[str, str], set[str]]:
     return values, general
 
 
-def _default(section: str, key: str) -> Any:
+def _default(section: str, key: str) -> str:
     described: Any = conf.configuration_description or {}
     default = described.get(section, {}).get("options", {}).get(key, {}).get("default")
-    return conf.get_default_value(section, key, fallback=default) or ""
+    value = conf.get_default_value(section, key, fallback=default)
+    return "" if value is None else str(value)
 
 
 @contextlib.contextmanager

@@ -250,7 +250,8 @@ def _log_to_output() -> None:
     logger = logging.getLogger("airflow.task")
     handler = logging.StreamHandler(sys.stdout)
     handler.setFormatter(logging.Formatter("%(levelname)s %(message)s"))
-    handler.addFilter(lambda record: not str(record.msg).startswith(("::", "Exporting env vars")))
     logger.handlers, logger.propagate = [handler], False
+    for each in (handler, *logging.getLogger().handlers):
+        each.addFilter(lambda record: not str(record.msg).startswith(("::", "Exporting env vars")))
     logging.getLogger("airflow.models.dagbag").setLevel(logging.WARNING)
     logging.getLogger("airflow.models.crypto").setLevel(logging.ERROR)
