@@ -106,12 +106,14 @@ final class MainTest {
 
   @Test
   void theTimeOfAClassIncludesProcessesThatItOrphans() throws Exception {
-    // The orphan is killed when it has used two seconds of CPU. Its end closes the pipe to cat.
+    // The orphan ends when it has used two seconds of CPU, which closes the pipe to cat. It cannot
+    // use "ulimit -t": that limit counts whole timer ticks, and so ends a preempted process early.
     sample(
         "ATest",
         """
         @Test void a() throws Exception {
-          new ProcessBuilder("bash", "-c", "(ulimit -t 2; while :; do :; done &) | cat").start().waitFor();
+          String spin = "until read -a stat </proc/self/stat; ((stat[13] + stat[14] >= 200)); do :; done";
+          new ProcessBuilder("bash", "-c", "(" + spin + " &) | cat").start().waitFor();
         }""");
     assertThat(run(false, "e2e")).isTrue();
     assertThat(Result.readAll(root.resolve("target/test-reports")))
