@@ -26,20 +26,32 @@ public record S3Config(
     Optional<Path> caFile,
     boolean pathStyle) {
   private static final String NONE = "none";
+  private static final String AUTO = "auto";
   private static final String REGION = "us-east-1";
   private static final String ACCESS_KEY = "env:AWS_ACCESS_KEY_ID";
   private static final String SECRET_KEY = "env:AWS_SECRET_ACCESS_KEY";
 
   static S3Config from(Settings settings) {
+    return from(settings, System.getenv());
+  }
+
+  static S3Config from(Settings settings, Map<String, String> variables) {
+    String accessKey =
+        settings.oneUnshown("s3.access-key", ACCESS_KEY, DataSourceConfig::passwordReference);
+    // The variable's token belongs to the variable's key, and would invalidate any other.
+    String automatic = accessKey.equals(ACCESS_KEY) ? sessionTokenIn(variables) : "";
     return new S3Config(
         settings.oneUnshown("s3.endpoint", NONE, text -> given(text).map(S3Config::parseEndpoint)),
         settings.one("s3.region", REGION, S3Config::parseRegion),
-        settings.oneUnshown("s3.access-key", ACCESS_KEY, DataSourceConfig::passwordReference),
+        accessKey,
         settings.oneUnshown("s3.secret-key", SECRET_KEY, DataSourceConfig::passwordReference),
         settings.oneUnshown(
             "s3.session-token",
-            NONE,
-            text -> given(text).map(DataSourceConfig::passwordReference).orElse("")),
+            AUTO,
+            text ->
+                text.equals(AUTO)
+                    ? automatic
+                    : given(text).map(DataSourceConfig::passwordReference).orElse("")),
         settings.one("s3.ca-file", NONE, text -> given(text).map(ServerConfig::path)),
         settings.one("s3.path-style", "true", ServerConfig::yesOrNo));
   }
@@ -60,9 +72,13 @@ public record S3Config(
         variable(variables, "AWS_REGION", S3Config::parseRegion).orElse(REGION),
         ACCESS_KEY,
         SECRET_KEY,
-        variables.getOrDefault("AWS_SESSION_TOKEN", "").isEmpty() ? "" : "env:AWS_SESSION_TOKEN",
+        sessionTokenIn(variables),
         variable(variables, "AWS_CA_BUNDLE", ServerConfig::path),
         true);
+  }
+
+  private static String sessionTokenIn(Map<String, String> variables) {
+    return variables.getOrDefault("AWS_SESSION_TOKEN", "").isEmpty() ? "" : "env:AWS_SESSION_TOKEN";
   }
 
   private static <T> Optional<T> variable(

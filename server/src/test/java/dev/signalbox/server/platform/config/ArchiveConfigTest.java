@@ -34,6 +34,20 @@ class ArchiveConfigTest {
         .hasMessageContaining("AWS_ENDPOINT_URL");
   }
 
+  private static String sessionToken(String variable, String key, String value) {
+    var settings = new Settings(List.of(new Settings.Given(key, List.of(value), false, "test")));
+    return S3Config.from(settings, Map.of("AWS_SESSION_TOKEN", variable)).sessionToken();
+  }
+
+  @Test
+  void theSessionTokenOfTheEnvironmentGoesWithItsKey() {
+    assertThat(sessionToken("token", "s3.region", "eu")).isEqualTo("env:AWS_SESSION_TOKEN");
+    assertThat(sessionToken("", "s3.region", "eu")).isEmpty();
+    assertThat(sessionToken("token", "s3.access-key", "file:/key")).isEmpty();
+    assertThat(sessionToken("token", "s3.session-token", "none")).isEmpty();
+    assertThat(sessionToken("token", "s3.session-token", "file:/token")).isEqualTo("file:/token");
+  }
+
   @Test
   void credentialsAreOnlyLocations() {
     ConfigResult result =
