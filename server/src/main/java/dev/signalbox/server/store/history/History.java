@@ -13,10 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -34,15 +35,16 @@ public final class History implements AutoCloseable {
   private final Readers readers;
   private final HistoryWriter writer;
   private final SealedIndexes indexes;
-  private final List<String> damages;
+  private final Map<Long, String> damages;
   private final ReentrantLock expiring = new ReentrantLock();
 
-  private History(Segments segments, Readers readers, HistoryWriter writer, List<String> damages) {
+  private History(
+      Segments segments, Readers readers, HistoryWriter writer, Map<Long, String> damages) {
     this.segments = segments;
     this.readers = readers;
     this.writer = writer;
     this.indexes = new SealedIndexes(segments, number -> rows(new Readers.Key(number, true)));
-    this.damages = new CopyOnWriteArrayList<>(damages);
+    this.damages = damages;
   }
 
   /**
@@ -55,9 +57,9 @@ public final class History implements AutoCloseable {
   public static History open(Path dir, HistoryConfig config) throws IOException {
     Files.createDirectories(dir);
     SqliteLibrary.keepIn(dir.resolveSibling("lib"));
-    List<String> damages = new ArrayList<>();
+    Map<Long, String> damages = new ConcurrentSkipListMap<>();
     Segments segments = Segments.load(dir, damages);
-    for (String damage : damages) {
+    for (String damage : damages.values()) {
       LOG.warn("history is damaged problem={}", damage);
     }
     OpenSegment open = openSegment(segments);
@@ -147,7 +149,20 @@ public final class History implements AutoCloseable {
 
   /** What keeps the history from being written, or what of it cannot be read; empty if nothing. */
   public Optional<String> problem() {
-    return writer.problem().or(() -> damages.stream().findFirst());
+    return writer.problem().or(() -> damages.values().stream().findFirst());
+  }
+
+  /** Names a segment that cannot be read, until it has expired. */
+  Optional<String> damage() {
+    return damages.entrySet().stream()
+        .filter(each -> segments.view().has(each.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
+
+  /** Whether opening has moved a sealed segment aside, of which no record remains. Ask at once. */
+  boolean hasLostSegment() {
+    return !damages.keySet().stream().allMatch(segments.view()::has);
   }
 
   /** How many runs there are. Expired ones count until {@link #expire} has gone over them. */
@@ -282,9 +297,7 @@ public final class History implements AutoCloseable {
             e);
       }
       // One bad file must not hide all others; the node's health shows it.
-      String damage = file + " is damaged or missing";
-      if (!damages.contains(damage)) {
-        damages.add(damage);
+      if (damages.putIfAbsent(key.number(), file + " is damaged or missing") == null) {
         LOG.warn("history segment is damaged file={}", file, e);
       }
       return gone;

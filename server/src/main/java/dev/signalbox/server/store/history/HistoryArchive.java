@@ -61,9 +61,11 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     this.assets = new RunAssets(dir.resolveSibling("history-assets"));
     this.gap = dir.resolveSibling(DataDir.HISTORY_GAP);
     this.retained = new RetainedRuns(dir.resolve("retained.db"), history);
-    if (!retained.load()) {
+    if (!retained.load() || history.hasLostSegment()) {
       Files.writeString(gap, "");
     }
+    // After the gap, so that a crash cannot erase the last trace of a loss.
+    retained.updateMarker();
     this.lacksRuns = Files.exists(gap);
   }
 
@@ -159,6 +161,11 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   @Override
   public boolean lacksRuns() {
     return lacksRuns;
+  }
+
+  /** Names a file whose runs cannot be read. Some damage shows only after a read has met it. */
+  public Optional<String> damage() {
+    return history.damage();
   }
 
   /** How often runs have come to be missing. */

@@ -29,6 +29,10 @@ final class RetainedRuns implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RetainedRuns.class);
 
   private final Path file;
+
+  /** Exists beside the file, so that a lost file differs from one that was never needed. */
+  private final Path marker;
+
   private final History history;
   private final NavigableMap<Long, RunRow> rows = new ConcurrentSkipListMap<>();
   private @Nullable OpenSegment writer;
@@ -54,14 +58,18 @@ final class RetainedRuns implements AutoCloseable {
 
   RetainedRuns(Path file, History history) {
     this.file = file;
+    this.marker = file.resolveSibling("retained.used");
     this.history = history;
   }
 
-  /** Returns false if the file was damaged, and has been moved aside. */
+  /** Returns false if the file is lost, or was damaged and has been moved aside. */
   synchronized boolean load() throws IOException {
     try {
-      if (Files.exists(file)) {
+      if (hasFile()) {
         reader().rows().forEach(row -> rows.put(row.id(), row));
+      } else if (Files.exists(marker)) {
+        LOG.warn("history segment is missing or empty file={}", file);
+        return false;
       }
       return true;
     } catch (SQLException e) {
@@ -72,6 +80,23 @@ final class RetainedRuns implements AutoCloseable {
       LOG.warn("history segment is damaged, moved aside file={}", file, e);
       Segments.moveAside(file);
       return false;
+    }
+  }
+
+  private boolean hasFile() {
+    return file.toFile().length() > 0;
+  }
+
+  /** A failure is only logged, because a server with a full disk must still start. */
+  synchronized void updateMarker() {
+    try {
+      if (!hasFile()) {
+        Files.deleteIfExists(marker);
+      } else if (!Files.exists(marker)) {
+        Files.createFile(marker);
+      }
+    } catch (IOException e) {
+      LOG.warn("history marker was not updated file={}", marker, e);
     }
   }
 
@@ -106,6 +131,7 @@ final class RetainedRuns implements AutoCloseable {
     }
     runs.forEach(run -> rows.put(run.id(), RunSummaries.row(run)));
     hidden = null;
+    updateMarker();
   }
 
   synchronized void delete(long[] ids) throws IOException {

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,11 @@ final class Segments {
    *
    * @param open the number of the segment being written; -1 while there is none
    */
-  record View(Catalog catalog, long open) {}
+  record View(Catalog catalog, long open) {
+    boolean has(long number) {
+      return open == number || catalog.sealed().stream().anyMatch(each -> each.number() == number);
+    }
+  }
 
   private final Path dir;
   private volatile View view;
@@ -42,9 +47,9 @@ final class Segments {
   /**
    * Finds the sealed segments.
    *
-   * @param damages what is missing or bad is added to it
+   * @param damages receives what is missing or bad, by segment number
    */
-  static Segments load(Path dir, List<String> damages) throws IOException {
+  static Segments load(Path dir, Map<Long, String> damages) throws IOException {
     List<Long> numbers = numbers(dir);
     Catalog catalog;
     try {
@@ -59,16 +64,16 @@ final class Segments {
     for (Sealed segment : catalog.sealed()) {
       Path file = file(dir, segment.number());
       if (!Files.exists(file)) {
-        damages.add(file + " is missing");
+        damages.put(segment.number(), file + " is missing");
       } else if (Files.size(file) != segment.bytes()) {
-        damages.add(file + " has changed in size since it was closed");
+        damages.put(segment.number(), file + " has changed in size since it was closed");
       }
     }
     return new Segments(dir, catalog);
   }
 
   /** All but the newest are sealed; that one is left to the writer. */
-  private static Catalog scan(Path dir, List<Long> numbers, List<String> damages)
+  private static Catalog scan(Path dir, List<Long> numbers, Map<Long, String> damages)
       throws IOException {
     List<Sealed> sealed = new ArrayList<>();
     for (long number : numbers.subList(0, Math.max(0, numbers.size() - 1))) {
@@ -78,7 +83,7 @@ final class Segments {
         sealed.add(new Sealed(info, Files.size(file), Long.MIN_VALUE, 0));
       } catch (SQLException e) {
         LOG.warn("history segment is damaged, moved aside file={}", file, e);
-        damages.add(file + " is damaged");
+        damages.put(number, file + " is damaged");
         moveAside(file);
       }
     }

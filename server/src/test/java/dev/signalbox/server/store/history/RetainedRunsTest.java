@@ -126,6 +126,70 @@ class RetainedRunsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"deleted", "", "not a database"})
+  void aLostFileOfRetainedRunsIsAGapUntilTheyAreCopied(String content) throws Exception {
+    try (HistoryArchive archive = open(100)) {
+      append(archive, 5, 6);
+      expire(archive, 9, 1, 0);
+    }
+    Path file = temp.resolve("history/retained.db");
+    Files.delete(file);
+    if (!content.equals("deleted")) {
+      Files.writeString(file, content);
+    }
+    try (HistoryArchive archive = open(100)) {
+      assertThat(archive.lacksRuns()).isTrue();
+    }
+    try (HistoryArchive archive = open(100)) {
+      assertThat(archive.lacksRuns()).isTrue();
+      archive.restored(archive.gaps());
+    }
+    try (HistoryArchive archive = open(100)) {
+      assertThat(archive.lacksRuns()).isFalse();
+    }
+  }
+
+  @Test
+  void releasingTheLastRetainedRunIsNoLoss() throws Exception {
+    try (HistoryArchive archive = open(100)) {
+      append(archive, 5, 6);
+      expire(archive, 9, 1, 0);
+      expire(archive, 9, 0, 0);
+    }
+    try (HistoryArchive archive = open(100)) {
+      assertThat(archive.lacksRuns()).isFalse();
+    }
+  }
+
+  private Path firstSealedSegment() throws IOException {
+    try (HistoryArchive archive = open(4)) {
+      append(archive, 1, 4);
+      append(archive, 5, 8);
+      append(archive, 9, 9);
+    }
+    return temp.resolve("history/00000001.db");
+  }
+
+  @Test
+  void aMissingSegmentIsDamageUntilItHasExpired() throws Exception {
+    Files.delete(firstSealedSegment());
+    try (HistoryArchive archive = open(4)) {
+      assertThat(archive.damage()).hasValueSatisfying(text -> assertThat(text).contains("01.db"));
+      expire(archive, 9, 0, 0);
+      assertThat(archive.damage()).isEmpty();
+    }
+  }
+
+  @Test
+  void aSegmentThatIsLostWithTheCatalogIsAGap() throws Exception {
+    Files.writeString(firstSealedSegment(), "not a database");
+    Files.delete(temp.resolve("history/catalog"));
+    try (HistoryArchive archive = open(4)) {
+      assertThat(archive.lacksRuns()).isTrue();
+    }
+  }
+
   @Test
   void aNewServerKeepsTheOldRunsThatItCopies() throws Exception {
     try (HistoryArchive archive = open(100)) {
