@@ -101,6 +101,7 @@ final class RecoveryProgram {
         return 0;
       }
       BackupFile backup = BackupFile.at(rest.getFirst(), identity);
+      System.err.print(backup.passedOver());
       switch (mode) {
         case "--verify-in" -> verify(backup, path);
         case "--extract-to" -> extract(backup, namespace, path);

@@ -24,6 +24,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -47,8 +48,10 @@ public final class BackupFile {
 
   private final String name;
   private final List<RecipientStanzaReader> keys;
+  private final List<String> passedOver;
 
-  private BackupFile(String name, List<RecipientStanzaReader> keys) {
+  private BackupFile(String name, List<RecipientStanzaReader> keys, List<String> passedOver) {
+    this.passedOver = passedOver;
     this.name = name;
     this.keys = keys;
   }
@@ -88,18 +91,30 @@ public final class BackupFile {
     List<RecipientStanzaReader> keys =
         identity.isEmpty() ? List.of() : Age.identities(Path.of(identity));
     if (!location.endsWith("/")) {
-      return new BackupFile(location, keys);
+      return new BackupFile(location, keys, List.of());
     }
-    Optional<String> newest;
+    BackupStore.Newest newest;
     try (BackupStore store = BackupStore.open(location, BackupFile::s3)) {
       newest = store.newest();
     } catch (IOException | IllegalArgumentException e) {
       throw unreadable(location, e);
     }
+    List<String> newer = newest.passedOver().stream().map(each -> location + each).toList();
+    String problem =
+        "has no complete backup; name a file"
+            + (newer.isEmpty() ? "" : ", such as " + newer.getFirst());
     return new BackupFile(
-        location
-            + newest.orElseThrow(() -> rejected(location, "has no complete backup; name a file")),
-        keys);
+        location + newest.complete().orElseThrow(() -> rejected(location, problem)), keys, newer);
+  }
+
+  /** Whole lines that name the newer backups which {@link #at} has passed over; may be empty. */
+  public String passedOver() {
+    return passedOver.isEmpty()
+        ? ""
+        : passedOver.stream()
+                .map(each -> "Passed over the newer backup " + each + "\n")
+                .collect(Collectors.joining())
+            + "To use an incomplete backup instead, name its file.\n";
   }
 
   private static S3Config s3() throws IOException {

@@ -5,7 +5,9 @@ import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.S3Config;
 import dev.signalbox.server.platform.disk.Disk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +30,7 @@ abstract class BackupStore implements AutoCloseable {
   /** The suffix of a note beside a backup that lacks something. Objects cannot be renamed. */
   static final String INCOMPLETE = ".incomplete.txt";
 
+  private static final int NOTE_BYTES_MAX = 64 << 10;
   private static final String MANUAL = "-manual";
   private static final String PREFIX = "signalbox-";
   private static final String NAME =
@@ -63,16 +67,43 @@ abstract class BackupStore implements AutoCloseable {
   /** In ascending order. */
   abstract List<String> names(String prefix) throws IOException;
 
+  abstract InputStream read(String name) throws IOException;
+
   abstract void delete(String name) throws IOException;
 
   @Override
   public void close() {}
 
-  Optional<String> newest() throws IOException {
-    List<String> all = names(PREFIX);
-    return all.reversed().stream()
-        .filter(name -> name.matches(NAME) && !all.contains(name + INCOMPLETE))
-        .findFirst();
+  /**
+   * The backup that a restore takes.
+   *
+   * @param complete the name of the newest complete one
+   * @param passedOver for each newer one, its name and what it lacks; newest first
+   */
+  record Newest(Optional<String> complete, List<String> passedOver) {}
+
+  Newest newest() throws IOException {
+    var all = new LinkedHashSet<>(names(PREFIX));
+    List<String> passedOver = new ArrayList<>();
+    for (String name : all.reversed()) {
+      if (name.matches(NAME)) {
+        if (!all.contains(name + INCOMPLETE)) {
+          return new Newest(Optional.of(name), passedOver);
+        }
+        passedOver.add(name + ", which " + lack(name));
+      }
+    }
+    return new Newest(Optional.empty(), passedOver);
+  }
+
+  /** An unreadable note must not prevent the restore of another backup. */
+  private String lack(String name) {
+    try (InputStream in = read(name + INCOMPLETE)) {
+      String note = new String(in.readNBytes(NOTE_BYTES_MAX), StandardCharsets.UTF_8);
+      return "lacks " + note.strip().replace("\n", "; ").replaceAll("\\p{Cc}", " ");
+    } catch (IOException e) {
+      return "is incomplete; its note cannot be read: " + Backups.reason(e);
+    }
   }
 
   /**
@@ -80,20 +111,29 @@ abstract class BackupStore implements AutoCloseable {
    * neither failures nor a caller with the role backup can displace the good ones.
    *
    * @param latest is retained even if the clock has gone back
+   * @throws IOException if one cannot be deleted, after the others have been tried
    */
   void prune(int keep, String latest) throws IOException {
     var all = new LinkedHashSet<>(names(PREFIX));
     all.addLast(latest);
     Map<String, Integer> counts = new HashMap<>();
+    List<IOException> refusals = new ArrayList<>();
     for (String name : all.reversed()) {
       String series =
           all.contains(name + INCOMPLETE) ? INCOMPLETE : name.contains(MANUAL) ? MANUAL : "";
       if (name.matches(NAME) && counts.merge(series, 1, Integer::sum) > keep) {
-        delete(name);
-        if (series.equals(INCOMPLETE)) {
-          delete(name + INCOMPLETE);
+        try {
+          delete(name);
+          if (series.equals(INCOMPLETE)) {
+            delete(name + INCOMPLETE);
+          }
+        } catch (IOException e) {
+          refusals.add(e);
         }
       }
+    }
+    if (!refusals.isEmpty()) {
+      throw refusals.getFirst();
     }
   }
 
@@ -112,6 +152,11 @@ abstract class BackupStore implements AutoCloseable {
     @Override
     List<String> names(String prefix) throws IOException {
       return bucket.list(prefix).stream().map(Bucket.Item::key).toList();
+    }
+
+    @Override
+    InputStream read(String name) throws IOException {
+      return bucket.open(name);
     }
 
     @Override
@@ -170,6 +215,11 @@ abstract class BackupStore implements AutoCloseable {
             .sorted()
             .toList();
       }
+    }
+
+    @Override
+    InputStream read(String name) throws IOException {
+      return Files.newInputStream(directory.resolve(name));
     }
 
     @Override

@@ -6,40 +6,57 @@ import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.files.FileProblem;
 import dev.signalbox.rows.sql.DatabaseFrame;
 import dev.signalbox.server.ops.backup.BackupFile.Parts;
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.worker.user.DefaultDatabases;
 import dev.signalbox.worker.user.OsUser;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Adds the databases of the namespaces with their own OS users to one backup. One that cannot be
- * read becomes a failure in the summary, so that no team can prevent the backup of the others.
+ * Adds the databases of the namespaces with their own OS users to one backup. One that may exist
+ * and was not copied becomes a failure in the summary, so that no team can prevent the backup of
+ * the others.
  */
 record NamespaceDatabases(
     DefaultDatabases databases, AuthState auth, BackupSummary.Builder summary) {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceDatabases.class);
+
   void write(Parts parts, Consumer<String> waiting) throws IOException {
     Set<String> namespaces = new TreeSet<>(databases.pendingNamespaces());
+    Map<String, String> unfound = new TreeMap<>();
     auth.all(NamespacePolicy.KIND)
         .filter(policy -> !policy.runsAsServer())
         .collect(Collectors.groupingBy(NamespacePolicy::user, TreeMap::new, Collectors.toList()))
-        .forEach((user, policies) -> namespaces.addAll(find(user, policies)));
+        .forEach((user, policies) -> namespaces.addAll(find(user, policies, unfound)));
+    for (String namespace : remember(namespaces)) {
+      unfound.putIfAbsent(
+          namespace,
+          "an earlier backup found it, but the account or home directory of %s no longer has it"
+              .formatted(user(namespace)));
+    }
+    unfound.keySet().removeAll(namespaces);
+    unfound.forEach((namespace, why) -> summary.addFailures(of(namespace) + ": " + why));
     for (String namespace : namespaces) {
       try (Copy copy = new Copy(namespace, parts, waiting)) {
         try {
-          databases.read(namespace, NamespacePolicy.effective(auth, namespace).user(), copy);
+          databases.read(namespace, user(namespace), copy);
           summary.addDatabases(namespace);
         } catch (IOException e) {
           summary.addFailures(of(namespace) + ": " + Backups.reason(e));
@@ -48,21 +65,50 @@ record NamespaceDatabases(
     }
   }
 
-  private List<String> find(String name, List<NamespacePolicy> policies) {
-    List<String> expected =
-        policies.stream()
-            .filter(NamespaceDatabases::allowsDefault)
-            .map(NamespacePolicy::namespace)
-            .toList();
-    String home = "";
+  /**
+   * Records the databases that were found, and returns them with the earlier ones whose policy
+   * still expects them. An unmounted home, or a UID whose account cannot be looked up, would
+   * otherwise look like a user without a database.
+   */
+  private Set<String> remember(Set<String> found) {
+    Path file = databases.shared().resolveSibling("backed-up");
+    List<String> before = Disk.lines(file);
+    Set<String> known = new TreeSet<>(found);
+    for (String line : before) {
+      String namespace = line.split(" ", 2)[0];
+      NamespacePolicy policy = NamespacePolicy.effective(auth, namespace);
+      if (line.equals(line(namespace)) && !policy.runsAsServer() && allowsDefault(policy)) {
+        known.add(namespace);
+      }
+    }
+    List<String> lines = known.stream().map(this::line).toList();
+    try {
+      if (!lines.equals(before)) {
+        Disk.replace(file, String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+      }
+    } catch (IOException e) {
+      // A full disk must not prevent a backup.
+      LOG.warn("event=backup-databases-not-recorded cause=\"{}\"", Backups.reason(e));
+    }
+    return known;
+  }
+
+  private String line(String namespace) {
+    return namespace + " " + user(namespace);
+  }
+
+  private String user(String namespace) {
+    return NamespacePolicy.effective(auth, namespace).user();
+  }
+
+  /** If the user's home cannot be listed, {@code unfound} gets the cause for each namespace. */
+  private List<String> find(
+      String name, List<NamespacePolicy> policies, Map<String, String> unfound) {
     try {
       OsUser user = OsUser.resolve(name);
-      home = user.home();
-      List<String> found = new ArrayList<>(home.isEmpty() ? List.of() : databases.namespaces(user));
-      List<String> unused =
-          found.stream()
-              .filter(each -> !NamespacePolicy.effective(auth, each).user().equals(name))
-              .toList();
+      List<String> found =
+          new ArrayList<>(user.home().isEmpty() ? List.of() : databases.namespaces(user));
+      List<String> unused = found.stream().filter(each -> !user(each).equals(name)).toList();
       if (found.removeAll(Set.copyOf(unused))) {
         summary.addOmitted(
             "unused databases in %s, whose namespaces have another OS user: %s"
@@ -70,14 +116,9 @@ record NamespaceDatabases(
       }
       return found;
     } catch (IOException e) {
-      for (String namespace : expected) {
-        // No task can use a database while its user has no account here.
-        if (home.isEmpty() && e instanceof FileProblem) {
-          summary.addOmitted(of(namespace) + ", if it has one: " + Backups.reason(e));
-        } else {
-          summary.addFailures(of(namespace) + ": " + Backups.reason(e));
-        }
-      }
+      policies.stream()
+          .filter(NamespaceDatabases::allowsDefault)
+          .forEach(policy -> unfound.put(policy.namespace(), Backups.reason(e)));
       return List.of();
     }
   }

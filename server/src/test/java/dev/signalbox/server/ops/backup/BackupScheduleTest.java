@@ -7,6 +7,7 @@ import dev.signalbox.core.backup.BackupPlan;
 import dev.signalbox.core.backup.BackupProgress;
 import dev.signalbox.server.platform.config.S3Config;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -108,7 +109,42 @@ class BackupScheduleTest {
           .hasMessage("broken");
       store.prune(1, name(6, false));
       assertThat(store.names("")).containsExactlyInAnyOrderElementsOf(kept);
-      assertThat(store.newest()).contains(name(4, true));
+      assertThat(store.newest().complete()).contains(name(4, true));
     }
+  }
+
+  @Test
+  void aBackupThatCannotBeDeletedKeepsNoOther(@TempDir Path temp) throws Exception {
+    Files.createFile(temp.resolve(name(1, false)));
+    Files.createDirectories(temp.resolve(name(2, false)).resolve("undeletable"));
+    Files.createFile(temp.resolve(name(3, false)));
+    try (BackupStore store =
+        BackupStore.open(temp.toString(), () -> S3Config.fromEnvironment(Map.of()))) {
+      assertThatThrownBy(() -> store.prune(1, name(3, false))).hasMessageContaining(name(2, false));
+      assertThat(store.names("")).containsExactly(name(2, false), name(3, false));
+    }
+  }
+
+  @Test
+  void aRestoreNamesTheNewerBackupsThatItPassesOver(@TempDir Path temp) throws Exception {
+    for (int second : List.of(1, 3, 4)) {
+      Files.createFile(temp.resolve(name(second, false)));
+    }
+    Files.writeString(temp.resolve(name(1, false) + BackupStore.INCOMPLETE), "a\n");
+    Files.writeString(temp.resolve(name(3, false) + BackupStore.INCOMPLETE), "b\nc\n");
+    Files.createDirectory(temp.resolve(name(4, false) + BackupStore.INCOMPLETE));
+    assertThatThrownBy(() -> BackupFile.at(temp + "/", ""))
+        .hasMessageContainingAll("has no complete backup", name(4, false));
+
+    Files.createFile(temp.resolve(name(2, true)));
+    BackupFile backup = BackupFile.at(temp + "/", "");
+    assertThat(backup.name()).endsWith(name(2, true));
+    assertThat(backup.passedOver())
+        .containsSubsequence(
+            name(4, false) + ", which is incomplete", name(3, false) + ", which lacks b; c\n")
+        .doesNotContain(name(1, false));
+
+    Files.createFile(temp.resolve(name(5, false)));
+    assertThat(BackupFile.at(temp + "/", "").passedOver()).isEmpty();
   }
 }
