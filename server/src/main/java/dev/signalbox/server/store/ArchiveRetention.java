@@ -1,36 +1,43 @@
 package dev.signalbox.server.store;
 
-import dev.signalbox.core.job.Assets;
-import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.run.Artifacts;
-import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.store.archive.ObjectKeys;
 import dev.signalbox.server.store.archive.OwnDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the objects that no run needs any more. It compares the bucket with the history, so it
- * also finds what an outage or a crash has left.
+ * One pass that deletes the objects which every server has confirmed to be unused. It starts from
+ * the bucket's listing, so it also finds what an outage or a crash has left.
  *
- * @param history must be complete
+ * <p>A pass stops with {@link References.UnprovenException} if a server cannot tell. If the bucket
+ * refuses a deletion, the pass fails only after it has tried the others.
  */
-record ArchiveRetention(OwnDirectory directory, RunHistory history, LiveBlobs live) {
-  private static final int RUNS_PER_PAGE = 500;
+final class ArchiveRetention {
+  private final OwnDirectory directory;
+  private final References own;
+  private final References others;
+  private volatile @Nullable BucketException refusal;
 
-  /** The blobs of the registered jobs and the live runs. */
-  @FunctionalInterface
-  interface LiveBlobs {
-    /** Returns false if the state may be stale. */
-    boolean forEach(Consumer<Blob> action);
+  ArchiveRetention(OwnDirectory directory, References own, References others) {
+    this.directory = directory;
+    this.own = own;
+    this.others = others;
+  }
+
+  /** For a single server whose history has no files that could be damaged. */
+  ArchiveRetention(OwnDirectory directory, RunHistory history, OwnReferences.LiveBlobs live) {
+    this(
+        directory,
+        new OwnReferences("this server", history, live, () -> true, Optional::empty),
+        keys -> keys);
   }
 
   /** Only objects from before the time are considered. Jobs may keep their runs for longer. */
@@ -38,31 +45,20 @@ record ArchiveRetention(OwnDirectory directory, RunHistory history, LiveBlobs li
     String end = ObjectKeys.outputsFrom(beforeMs);
     List<String> page = directory.page(ObjectKeys.OUTPUTS, "");
     while (!page.isEmpty()) {
-      Map<RunId, Boolean> expired = new HashMap<>();
-      List<String> deletions = new ArrayList<>();
-      for (String key : page) {
-        if (key.compareTo(end) < 0
-            && ObjectKeys.run(key)
-                .filter(run -> expired.computeIfAbsent(run, this::isExpired))
-                .isPresent()) {
-          deletions.add(key);
-        }
-      }
-      Archiver.inParallel(deletions, directory::delete);
+      List<String> old = page.stream().filter(key -> key.compareTo(end) < 0).toList();
+      delete(old, List.of());
       page =
-          page.getLast().compareTo(end) < 0
+          old.size() == page.size()
               ? directory.page(ObjectKeys.OUTPUTS, page.getLast())
               : List.of();
     }
+    reportRefusal();
   }
 
-  private boolean isExpired(RunId run) {
-    return history.find(run).isEmpty() && history.isComplete();
-  }
-
-  /** Runs share blobs, so this reads the whole history if any blob is from before the time. */
+  /** Only objects that were uploaded before the time are considered. */
   void expireBlobs(long beforeMs) throws IOException {
-    Map<String, String> old = new HashMap<>();
+    Map<String, String> latest = new HashMap<>();
+    List<String> superseded = new ArrayList<>();
     for (List<String> page = directory.page(ObjectKeys.BLOBS, "");
         !page.isEmpty();
         page = directory.page(ObjectKeys.BLOBS, page.getLast())) {
@@ -71,44 +67,41 @@ record ArchiveRetention(OwnDirectory directory, RunHistory history, LiveBlobs li
         // Of two old versions of a blob, only the later one is needed.
         String earlier =
             (uploadedMs >= 0 && uploadedMs < beforeMs)
-                ? old.put(ObjectKeys.stemOf(key), key)
+                ? latest.put(ObjectKeys.stemOf(key), key)
                 : null;
         if (earlier != null && ObjectKeys.version(earlier) < uploadedMs) {
-          directory.delete(earlier);
+          superseded.add(earlier);
         }
       }
     }
-    if (old.isEmpty()) {
-      return;
-    }
-    Consumer<Blob> keep = blob -> old.remove(ObjectKeys.stem(blob));
-    long newest = forEachBlob(0, keep);
-    // Meanwhile, a retry may have taken over the blobs of a run that has expired.
-    boolean current = live.forEach(keep);
-    var _ = forEachBlob(newest, keep);
-    if (current && history.isComplete()) {
-      Archiver.inParallel(List.copyOf(old.values()), directory::delete);
+    delete(List.copyOf(latest.values()), superseded);
+    reportRefusal();
+  }
+
+  /** No reader takes a superseded key, but it too stays while any server is in doubt. */
+  private void delete(List<String> candidates, List<String> superseded) throws IOException {
+    List<String> unused = candidates.isEmpty() ? candidates : own.unused(candidates);
+    if (!unused.isEmpty() || !superseded.isEmpty()) {
+      Archiver.inParallel(
+          Stream.concat(others.unused(unused).stream(), superseded.stream()).toList(),
+          this::deleteObject);
     }
   }
 
-  /** Visits the runs above an id, and returns the highest id. */
-  private long forEachBlob(long aboveId, Consumer<Blob> action) {
-    List<RunId> page = history.ids(Long.MAX_VALUE, RUNS_PER_PAGE);
-    Set<String> seen = new HashSet<>();
-    long newest = page.isEmpty() ? 0 : page.getFirst().value();
-    while (!page.isEmpty() && page.getFirst().value() > aboveId) {
-      for (RunId id : page) {
-        history.find(id).ifPresent(run -> Artifacts.forEachBlob(withNewAssets(run, seen), action));
-      }
-      page = history.ids(page.getLast().value(), RUNS_PER_PAGE);
+  private void deleteObject(String key) throws IOException {
+    try {
+      directory.delete(key);
+    } catch (BucketException e) {
+      // An outage ends the pass.
+      directory.requireExists();
+      refusal = new BucketException(key + ": " + e.getMessage(), e);
     }
-    return newest;
   }
 
-  /** Finished runs of registered jobs only refer to their assets, and many share them. */
-  private Run withNewAssets(Run run, Set<String> seen) {
-    int known = seen.size();
-    Assets.forEach(run.spec(), assets -> seen.add(assets.id()));
-    return seen.size() > known ? history.withAssets(run) : run;
+  private void reportRefusal() throws BucketException {
+    BucketException refused = refusal;
+    if (refused != null) {
+      throw refused;
+    }
   }
 }

@@ -2,7 +2,6 @@ package dev.signalbox.server.store;
 
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.backup.ArchiveOwner;
-import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.server.platform.bucket.BucketException;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.slf4j.Logger;
@@ -49,10 +47,15 @@ public final class Archiver {
   private final ComponentAlert alert;
   private final OutputMover outputs;
   private final BlobUpkeep blobs;
+  private final References ownReferences;
+  private final References otherReferences;
+  private final long roundMs;
+  private final ArchiveRetries retries;
   private final LongAdder uploadedBytes = new LongAdder();
   private volatile String problem = "";
-  private volatile String fileProblem = "";
+  private volatile String postponement = "";
   private volatile long expiredBeforeMs;
+  private boolean outage;
   private long failingSinceNs;
   private long outputsExpiredMs;
   private long blobsExpiredMs;
@@ -63,13 +66,19 @@ public final class Archiver {
       Replica replica,
       ArchivedObjects objects,
       OutputMover outputs,
-      BlobUpkeep blobs) {
+      BlobUpkeep blobs,
+      References ownReferences,
+      References otherReferences) {
     this.config = config;
     this.replica = replica;
     this.objects = objects;
     this.alert = new ComponentAlert(replica, "archive");
     this.outputs = outputs;
     this.blobs = blobs;
+    this.ownReferences = ownReferences;
+    this.otherReferences = otherReferences;
+    roundMs = Math.clamp(config.archive().after().toMillis() / 10, ROUND_MS_MIN, ROUND_MS_MAX);
+    retries = new ArchiveRetries(roundMs, System::nanoTime);
   }
 
   /**
@@ -82,26 +91,41 @@ public final class Archiver {
 
   /** Returns the milliseconds until the next round. */
   long round() {
-    long roundMs = Math.clamp(config.archive().after().toMillis() / 10, ROUND_MS_MIN, ROUND_MS_MAX);
     boolean complete = false;
     try {
-      fileProblem = "";
       complete = work();
-      report(fileProblem);
+      retries.endRound();
+      report(retries.problem(), false);
     } catch (IOException | RuntimeException e) {
-      report(e instanceof BucketException ? String.valueOf(e.getMessage()) : e.toString());
+      report(e instanceof BucketException ? String.valueOf(e.getMessage()) : e.toString(), true);
     }
+    reportPostponement(retries.postponement());
     return complete ? roundMs : Math.min(roundMs, RETRY_MS_MAX);
   }
 
-  private void report(String now) {
+  private void reportPostponement(String now) {
+    if (!now.equals(postponement)) {
+      if (now.isEmpty()) {
+        LOG.info("event=archive-deletion-resumed");
+      } else {
+        LOG.warn("event=archive-deletion-postponed reason=\"{}\"", now);
+      }
+    }
+    postponement = now;
+  }
+
+  /** An outage and the failure of single objects are both logged, also if one follows the other. */
+  private void report(String now, boolean nowOutage) {
     if (problem.isEmpty() && !now.isEmpty()) {
       failingSinceNs = System.nanoTime();
+    }
+    if (!now.isEmpty() && (problem.isEmpty() || outage != nowOutage)) {
       LOG.warn("event=archive-failing reason=\"{}\"", now);
     } else if (!problem.isEmpty() && now.isEmpty()) {
       LOG.info("event=archive-recovered");
     }
     problem = now;
+    outage = nowOutage;
     // As for a silent server, a failure that is shorter than the lease alerts nobody.
     boolean lasting = System.nanoTime() - failingSinceNs >= config.cluster().lease().toNanos();
     if ((now.isEmpty() || lasting) && replica.level().has(Feature.OBJECT_STORAGE)) {
@@ -126,8 +150,8 @@ public final class Archiver {
       move(outputs.due(directory, beforeMs), own.get());
     }
     move(blobs.due(beforeMs, nowMs - config.retention().toMillis() / 2), own.get());
-    if (replica.leads() && objects.catchUp() && replica.history().isComplete()) {
-      expire(new ArchiveRetention(own.get(), replica.history(), this::liveBlobs));
+    if (replica.leads()) {
+      expire(own.get());
     }
     return current;
   }
@@ -158,34 +182,39 @@ public final class Archiver {
     }
   }
 
-  private void move(Move move, OwnDirectory to) throws BucketException {
-    try {
-      uploadedBytes.add(move.action().run(to));
-    } catch (BucketException e) {
-      throw e;
-    } catch (IOException e) {
-      // One damaged file must not hold up the others.
-      fileProblem = "a file cannot move: " + e.getMessage();
-    }
+  private void move(Move move, OwnDirectory to) throws IOException {
+    retries.attempt(
+        "the upload of " + move.stem() + "*",
+        ArchiveRetries.DELAY_MS_MAX,
+        to,
+        () -> uploadedBytes.add(move.action().run(to)));
   }
 
-  private void expire(ArchiveRetention retention) throws IOException {
+  /** A failed pass is repeated no later than a successful one, so it delays no other deletion. */
+  private void expire(OwnDirectory directory) throws IOException {
     long beforeMs = expiredBeforeMs;
-    long everyMs = config.retention().toMillis() / 8;
-    if (beforeMs - outputsExpiredMs >= Math.min(everyMs, OUTPUT_EXPIRY_MS_MAX)) {
-      retention.expireOutputs(beforeMs);
-      outputsExpiredMs = beforeMs;
+    long blobsEveryMs = config.retention().toMillis() / 8;
+    long outputsEveryMs = Math.min(blobsEveryMs, OUTPUT_EXPIRY_MS_MAX);
+    if (beforeMs - outputsExpiredMs >= outputsEveryMs) {
+      retries.attempt(
+          "the deletion of expired output",
+          outputsEveryMs,
+          directory,
+          () -> {
+            new ArchiveRetention(directory, ownReferences, otherReferences).expireOutputs(beforeMs);
+            outputsExpiredMs = beforeMs;
+          });
     }
-    if (beforeMs - blobsExpiredMs >= everyMs) {
-      retention.expireBlobs(beforeMs);
-      blobsExpiredMs = beforeMs;
+    if (beforeMs - blobsExpiredMs >= blobsEveryMs) {
+      retries.attempt(
+          "the deletion of expired artifacts and assets",
+          outputsEveryMs,
+          directory,
+          () -> {
+            new ArchiveRetention(directory, ownReferences, otherReferences).expireBlobs(beforeMs);
+            blobsExpiredMs = beforeMs;
+          });
     }
-  }
-
-  private boolean liveBlobs(Consumer<Blob> action) {
-    boolean current = objects.catchUp();
-    replica.copyState().forEachBlob(action);
-    return current;
   }
 
   /** Requests to the bucket for one item. */
@@ -231,6 +260,14 @@ public final class Archiver {
       if (!last.isEmpty()) {
         return List.of(Checks.failed("archive", last, advice));
       }
+      String waiting = postponement;
+      if (!waiting.isEmpty()) {
+        return List.of(
+            Checks.warning(
+                "archive",
+                waiting,
+                "Start, upgrade or replace that server. The leader tries again within an hour."));
+      }
       return List.of(
           own.isPresent()
               ? Checks.ok("archive", "finished output moves to " + own.get())
@@ -249,8 +286,12 @@ public final class Archiver {
             && replica.state().settings().get(ArchiveOwner.KIND, ArchiveOwner.OWN).isPresent();
     scrape.gauge(
         "signalbox_archive_failing",
-        "Whether this server cannot use the archive's bucket.",
+        "Whether this server cannot use the archive's bucket, or cannot move or delete an object.",
         lacksSetting || !problem.isEmpty());
+    scrape.gauge(
+        "signalbox_archive_deletion_postponed",
+        "Whether expired objects stay because a server cannot confirm that they are unused.",
+        !postponement.isEmpty());
     scrape.counter(
         "signalbox_archive_uploaded_bytes_total",
         "Bytes that this server has moved to the bucket.",

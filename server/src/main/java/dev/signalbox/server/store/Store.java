@@ -1,5 +1,7 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.api.members.v1.MemberArchiveGrpc;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -7,6 +9,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.bucket.Bucket;
@@ -28,6 +31,7 @@ import dev.signalbox.server.store.output.OutputStore;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +48,7 @@ public final class Store {
   private final ClusterBlobs blobs;
   private final BlobUpkeep blobUpkeep;
   private final ArchivedObjects objects;
+  private final References references;
   private final Archiver archiver;
 
   /** The archive and this server's own outputs are opened earlier, because the log needs them. */
@@ -73,8 +78,22 @@ public final class Store {
     blobs = new ClusterBlobs(cluster.others(), blobStore, objects);
     blobUpkeep = new BlobUpkeep(replica, blobs, blobStore);
     archive.onEnded(blobUpkeep::ended);
+    references =
+        new OwnReferences(
+            cluster.others().self(),
+            replica.history(),
+            this::liveBlobs,
+            objects::catchUp,
+            archive::damage);
     archiver =
-        new Archiver(context.config(), replica, objects, outputs.mover(archive::find), blobUpkeep);
+        new Archiver(
+            context.config(),
+            replica,
+            objects,
+            outputs.mover(archive::find),
+            blobUpkeep,
+            references,
+            OtherReferences.of(cluster.others()));
     context.metrics().add(archiver::metrics);
   }
 
@@ -95,6 +114,12 @@ public final class Store {
     return objects.mayBeReplaying()
         ? archive.find(run).or(() -> history.find(run))
         : history.find(run);
+  }
+
+  private boolean liveBlobs(Consumer<Blob> action) {
+    boolean current = objects.catchUp();
+    replica.copyState().forEachBlob(action);
+    return current;
   }
 
   public Archiver archiver() {
@@ -123,6 +148,10 @@ public final class Store {
     history.register(table);
     outputs.register(table);
     new MemberBlobCalls(blobs).register(table);
+    MembersService.add(
+        table,
+        MemberArchiveGrpc.getFindUnusedMethod(),
+        request -> OtherReferences.answer(references, request));
   }
 
   /** Starts retention, indexing and copying. The log must have been replayed. */

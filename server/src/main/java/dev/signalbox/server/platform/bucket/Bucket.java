@@ -30,12 +30,18 @@ public interface Bucket extends AutoCloseable {
   }
 
   /**
-   * Creates or replaces an object of up to 500 GiB, with one part in memory at a time. Nothing is
+   * Creates or replaces an object of up to 625 GiB, with one part in memory at a time. Nothing is
    * stored if {@code content} throws.
    *
+   * @param bytesMax a bound of the size. A low one allows small parts
    * @return the object's size
    */
-  long put(String key, Content content) throws IOException;
+  long put(String key, long bytesMax, Content content) throws IOException;
+
+  /** The same for content of unknown size, which needs the largest parts. */
+  default long put(String key, Content content) throws IOException {
+    return put(key, Long.MAX_VALUE, content);
+  }
 
   Optional<Item> find(String key) throws IOException;
 

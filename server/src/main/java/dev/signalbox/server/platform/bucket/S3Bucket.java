@@ -1,13 +1,11 @@
 package dev.signalbox.server.platform.bucket;
 
+import com.google.protobuf.ByteString;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.config.S3Config;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -57,12 +55,6 @@ final class S3Bucket implements Bucket {
 
   /** Sockets have no timeout for writes. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
-
-  /** S3 allows 10,000 parts, so the later ones are larger. */
-  private static final int SMALL_PARTS = 2_000;
-
-  private static final int SMALL_PART_BYTES = 8 << 20;
-  private static final int LARGE_PART_BYTES = 64 << 20;
 
   private final BucketUrl url;
   private final String root;
@@ -142,11 +134,13 @@ final class S3Bucket implements Bucket {
   }
 
   @Override
-  public long put(String key, Content content) throws IOException {
+  public long put(String key, long bytesMax, Content content) throws IOException {
     Upload upload = new Upload(key);
     try {
-      content.writeTo(upload);
-      return upload.complete();
+      var parts = new EqualParts(url + "/" + key, EqualParts.partBytes(bytesMax), upload::sendPart);
+      content.writeTo(parts);
+      upload.complete(parts.last());
+      return parts.bytes();
     } catch (IOException | RuntimeException e) {
       upload.abort(e);
       throw e;
@@ -260,39 +254,16 @@ final class S3Bucket implements Bucket {
   }
 
   /** Becomes a multipart upload when the content exceeds one part. */
-  private final class Upload extends OutputStream {
+  private final class Upload {
     private final String key;
     private final List<CompletedPart> parts = new ArrayList<>();
-    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private String id = "";
-    private long bytes;
 
     Upload(String key) {
       this.key = key;
     }
 
-    @Override
-    public void write(int value) throws IOException {
-      write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] data, int offset, int length) throws IOException {
-      int done = 0;
-      while (done < length) {
-        int room =
-            (parts.size() < SMALL_PARTS ? SMALL_PART_BYTES : LARGE_PART_BYTES) - buffer.size();
-        if (room == 0) {
-          sendPart();
-        }
-        int count = Math.min(room, length - done);
-        buffer.write(data, offset + done, count);
-        done += count;
-      }
-      bytes += length;
-    }
-
-    private void sendPart() throws IOException {
+    void sendPart(ByteString data) throws IOException {
       if (id.isEmpty()) {
         id =
             call(
@@ -302,7 +273,6 @@ final class S3Bucket implements Bucket {
                             create -> create.bucket(url.bucket()).key(root + key)))
                 .uploadId();
       }
-      byte[] data = buffer.toByteArray();
       int number = parts.size() + 1;
       var part =
           UploadPartRequest.builder()
@@ -310,25 +280,23 @@ final class S3Bucket implements Bucket {
               .key(root + key)
               .uploadId(id)
               .partNumber(number)
-              .contentMD5(Md5Utils.md5AsBase64(data))
+              .contentMD5(Md5Utils.md5AsBase64(data.newInput()))
               .build();
       String tag = call(key, () -> client.uploadPart(part, body(data))).eTag();
       parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
-      buffer.reset();
     }
 
-    long complete() throws IOException {
+    void complete(ByteString data) throws IOException {
       if (id.isEmpty()) {
-        byte[] data = buffer.toByteArray();
         var put =
             PutObjectRequest.builder()
                 .bucket(url.bucket())
                 .key(root + key)
-                .contentMD5(Md5Utils.md5AsBase64(data))
+                .contentMD5(Md5Utils.md5AsBase64(data.newInput()))
                 .build();
         call(key, () -> client.putObject(put, body(data)));
       } else {
-        sendPart();
+        sendPart(data);
         var end =
             CompleteMultipartUploadRequest.builder()
                 .bucket(url.bucket())
@@ -338,7 +306,6 @@ final class S3Bucket implements Bucket {
                 .build();
         call(key, () -> client.completeMultipartUpload(end));
       }
-      return bytes;
     }
 
     void abort(Exception cause) {
@@ -353,9 +320,9 @@ final class S3Bucket implements Bucket {
       }
     }
 
-    private static RequestBody body(byte[] data) {
+    private static RequestBody body(ByteString data) {
       return RequestBody.fromContentProvider(
-          () -> new ByteArrayInputStream(data), data.length, "application/octet-stream");
+          data::newInput, data.size(), "application/octet-stream");
     }
   }
 }

@@ -5,9 +5,10 @@ import java.io.IOException;
 /**
  * A file that is due to move to the bucket.
  *
+ * @param stem of its key
  * @param bytes its size
  */
-public record Move(long bytes, Action action) {
+public record Move(String stem, long bytes, Action action) {
   /** Uploads the file unless the bucket has it, deletes it, and returns the uploaded bytes. */
   @FunctionalInterface
   public interface Action {

@@ -38,9 +38,10 @@ public record OwnDirectory(Bucket bucket, String id) {
         .orElse(-1);
   }
 
-  /** Returns the object's size. */
-  public long put(String stem, long version, Bucket.Content content) throws IOException {
-    return bucket.put(id + "/" + stem + version, content);
+  /** See {@link Bucket#put(String, long, Bucket.Content)}. */
+  public long put(String stem, long version, long bytesMax, Bucket.Content content)
+      throws IOException {
+    return bucket.put(id + "/" + stem + version, bytesMax, content);
   }
 
   /** See {@link Bucket#page}. */

@@ -114,11 +114,12 @@ public final class BlobUpkeep {
       long bytes = file.length();
       if (Blob.isValid(file.getName(), bytes) && file.lastModified() < beforeMs) {
         Blob blob = new Blob(file.getName(), bytes);
+        String stem = ObjectKeys.stem(blob);
         moves.add(
             new Move(
+                stem,
                 bytes,
                 to -> {
-                  String stem = ObjectKeys.stem(blob);
                   // A download fails if the file does not have its hash.
                   long uploaded =
                       to.version(stem) >= Math.max(0, freshMs)
@@ -126,6 +127,7 @@ public final class BlobUpkeep {
                           : to.put(
                               stem,
                               System.currentTimeMillis(),
+                              bytes,
                               out -> new Download(blobs, blob).transferTo(out));
                   store.expire(path, beforeMs);
                   return uploaded;

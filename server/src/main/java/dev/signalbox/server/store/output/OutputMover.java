@@ -52,7 +52,7 @@ public final class OutputMover {
                 .filter(
                     attempt -> ArchivedOutput.mayMove(attempt) && bytes <= ArchivedOutput.BYTES_MAX)
                 .map(attempt -> ObjectKeys.stem(id, output.task(), attempt))
-                .ifPresent(stem -> moves.add(new Move(bytes, to -> move(output, stem, to))));
+                .ifPresent(stem -> moves.add(new Move(stem, bytes, to -> move(output, stem, to))));
           }
         });
     return moves;
@@ -68,7 +68,9 @@ public final class OutputMover {
     try (ReadableFile whole = own.open(output).orElse(null)) {
       if (whole != null && whole.size() > archivedBytes) {
         archivedBytes = whole.size();
-        uploaded = to.put(stem, archivedBytes, out -> ArchivedOutput.write(whole, out));
+        // The index follows the frames.
+        long bytesMax = 2 * archivedBytes;
+        uploaded = to.put(stem, archivedBytes, bytesMax, out -> ArchivedOutput.write(whole, out));
       }
     }
     copies.release(output, archivedBytes);

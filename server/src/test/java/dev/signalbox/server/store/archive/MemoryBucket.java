@@ -6,10 +6,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A bucket with pages of two keys, which counts its reads. */
@@ -18,6 +20,9 @@ public final class MemoryBucket implements Bucket {
   public int reads;
   public boolean down;
 
+  /** The keys that cannot be deleted. */
+  public final Set<String> locked = new HashSet<>();
+
   private void request() throws BucketException {
     if (down) {
       throw new BucketException("down", null);
@@ -25,7 +30,7 @@ public final class MemoryBucket implements Bucket {
   }
 
   @Override
-  public long put(String key, Content content) throws IOException {
+  public long put(String key, long bytesMax, Content content) throws IOException {
     request();
     var out = new ByteArrayOutputStream();
     content.writeTo(out);
@@ -68,6 +73,9 @@ public final class MemoryBucket implements Bucket {
   @Override
   public void delete(String key) throws IOException {
     request();
+    if (locked.contains(key)) {
+      throw new BucketException("locked", null);
+    }
     objects.remove(key);
   }
 

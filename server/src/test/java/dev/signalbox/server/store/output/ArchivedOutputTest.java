@@ -52,7 +52,10 @@ class ArchivedOutputTest {
             .toList());
     local.buildIndex();
     try (ReadableFile file = local.store.open(OUTPUT).orElseThrow()) {
-      objects.own().orElseThrow().put("log.", file.size(), out -> ArchivedOutput.write(file, out));
+      objects
+          .own()
+          .orElseThrow()
+          .put("log.", file.size(), Long.MAX_VALUE, out -> ArchivedOutput.write(file, out));
     }
     return new ArchivedOutput(objects, objects.find("log.").orElseThrow());
   }
@@ -117,8 +120,8 @@ class ArchivedOutputTest {
     own.create();
     bucket.put("other/log.5", _ -> {});
     assertThat(objects.find("log.")).isEmpty();
-    own.put("log.", 10, _ -> {});
-    own.put("log.", 9, _ -> {});
+    own.put("log.", 10, 0, _ -> {});
+    own.put("log.", 9, 0, _ -> {});
     assertThat(objects.find("log.").orElseThrow().key()).isEqualTo("own/log.10");
   }
 }

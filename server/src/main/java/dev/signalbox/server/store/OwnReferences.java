@@ -1,0 +1,120 @@
+package dev.signalbox.server.store;
+
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.store.archive.ObjectKeys;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * What this server refers to. It can tell only with a current state and a whole history.
+ *
+ * @param server its name in messages
+ * @param catchUp passes the read barrier
+ * @param damage names a file of the history that cannot be read
+ */
+record OwnReferences(
+    String server,
+    RunHistory history,
+    LiveBlobs live,
+    BooleanSupplier catchUp,
+    Supplier<Optional<String>> damage)
+    implements References {
+  private static final int RUNS_PER_PAGE = 500;
+
+  /** The blobs of the registered jobs and the live runs. */
+  @FunctionalInterface
+  interface LiveBlobs {
+    /** Returns false if the state may be stale. */
+    boolean forEach(Consumer<Blob> action);
+  }
+
+  @Override
+  public List<String> unused(List<String> keys) throws UnprovenException {
+    try {
+      requireCurrent(catchUp.getAsBoolean());
+      requireWhole();
+      Set<String> blobs = unusedBlobs(keys);
+      Map<RunId, Boolean> gone = new HashMap<>();
+      List<String> unused =
+          keys.stream()
+              .filter(
+                  key ->
+                      ObjectKeys.run(key)
+                          .map(run -> gone.computeIfAbsent(run, id -> history.find(id).isEmpty()))
+                          .orElseGet(() -> blobs.contains(ObjectKeys.stemOf(key))))
+              .toList();
+      // Damage may show only when it is read, and then looks like a run that has expired.
+      requireWhole();
+      return unused;
+    } catch (RuntimeException e) {
+      throw new UnprovenException(server + " cannot read its history: " + e.getMessage(), e);
+    }
+  }
+
+  private void requireCurrent(boolean current) throws UnprovenException {
+    if (!current) {
+      throw new UnprovenException(server + " may lack the cluster's latest changes");
+    }
+  }
+
+  private void requireWhole() throws UnprovenException {
+    if (!history.isComplete()) {
+      throw new UnprovenException(
+          server + " lacks earlier runs, because it is new or has lost history files");
+    }
+    Optional<String> file = damage.get();
+    if (file.isPresent()) {
+      throw new UnprovenException(server + " has a damaged history: " + file.get());
+    }
+  }
+
+  /** Returns stems. Runs share blobs, so this reads the whole history if any key is a blob's. */
+  private Set<String> unusedBlobs(List<String> keys) throws UnprovenException {
+    Set<String> stems =
+        keys.stream()
+            .filter(key -> key.startsWith(ObjectKeys.BLOBS))
+            .map(ObjectKeys::stemOf)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (!stems.isEmpty()) {
+      Consumer<Blob> keep = blob -> stems.remove(ObjectKeys.stem(blob));
+      long newest = history.ids(Long.MAX_VALUE, 1).stream().mapToLong(RunId::value).sum();
+      forEachBlob(0, keep);
+      // Meanwhile, a retry may have taken over the blobs of a run that has expired.
+      forEachBlob(newest, keep);
+    }
+    return stems;
+  }
+
+  /** Visits the state before the runs above an id, so that a run that ends is in one of the two. */
+  private void forEachBlob(long aboveId, Consumer<Blob> action) throws UnprovenException {
+    requireCurrent(live.forEach(action));
+    List<RunId> page = history.ids(Long.MAX_VALUE, RUNS_PER_PAGE);
+    Set<String> seen = new HashSet<>();
+    while (!page.isEmpty() && page.getFirst().value() > aboveId) {
+      for (RunId id : page) {
+        history.find(id).ifPresent(run -> Artifacts.forEachBlob(withNewAssets(run, seen), action));
+      }
+      page = history.ids(page.getLast().value(), RUNS_PER_PAGE);
+    }
+  }
+
+  /** Finished runs of registered jobs only refer to their assets, and many share them. */
+  private Run withNewAssets(Run run, Set<String> seen) {
+    int known = seen.size();
+    Assets.forEach(run.spec(), assets -> seen.add(assets.id()));
+    return seen.size() > known ? history.withAssets(run) : run;
+  }
+}

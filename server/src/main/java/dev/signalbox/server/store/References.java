@@ -1,0 +1,24 @@
+package dev.signalbox.server.store;
+
+import java.io.IOException;
+import java.util.List;
+
+/** What the jobs and runs of one or more servers refer to in the bucket. */
+@FunctionalInterface
+interface References {
+  /** Returns the keys that nothing refers to. Even without keys, it fails if there is a doubt. */
+  List<String> unused(List<String> keys) throws UnprovenException;
+
+  /** A server cannot tell what it refers to. The message names it and the cause, for operators. */
+  final class UnprovenException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    UnprovenException(String doubt) {
+      super(doubt);
+    }
+
+    UnprovenException(String doubt, Throwable cause) {
+      super(doubt, cause);
+    }
+  }
+}
