@@ -10,6 +10,7 @@ import { html } from '../core/html.js';
 import { onRuns, useQuery } from '../core/query.js';
 import { href, hrefWith, useLocation } from '../core/router.js';
 import { labelsOf } from '../graph/labels.js';
+import { UsageCharts } from './usage.js';
 
 const COLUMNS = 30;
 const DATE_EVERY_COLUMNS = 4;
@@ -131,6 +132,7 @@ export function History({ job: { name = '' } }) {
         <${Grid} runs=${runs} rows=${allRows ? rows : notableRows(rows)} /><${Legend} rows=${rows} />
         ${buttons && html`<div class="card-footer row"><span class="muted">More tasks</span>${buttons}</div>`}
       <//>
+      <${UsageCharts} runs=${runs} />
       <${Card} title="Runs" actions=${html`<a href=${href('runs', { name })}>View all</a>`}>
         ${table(runs.slice(0, RUNS_LISTED), (run) => run.id, RUN_COLUMNS)}
       <//>`;

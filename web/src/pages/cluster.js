@@ -75,6 +75,7 @@ function Servers() {
                     ${problems.map((problem) => html`<div class="note">${problem}</div>`)}`,
               ],
               ['Tasks and slots', ({ running, slots }) => html`<${Usage} used=${running} total=${slots} />`],
+              ['Resources', resourcesOf, 'text wide'],
               ['Labels', ({ labels = [] }) => labels.map((label) => html`<${Tag}>${label}<//> `), 'text wide'],
               ['Version', ({ build }) => build?.version ?? '—', 'number wide'],
               [ACTIONS, drainButton, 'tight'],
@@ -199,6 +200,13 @@ function quotaUsage(format, used = 0, limit = 0) {
   return Number(used) < Number(limit) ? text : html`${text} <${Tag} tone="warn">At limit<//>`;
 }
 
+/** @param {{ resources?: Api.ResourceUsage[] }} holder a worker or a namespace */
+const resourcesOf = ({ resources = [] }) =>
+  resources.map(({ name, used = 0, max = 0 }) => {
+    const format = name === 'memory' ? bytes : String;
+    return html`<div key=${name}>${name} ${format(used)}${max > 0 && ` of ${format(max)}`}</div>`;
+  });
+
 function Namespaces() {
   return html`<${Card} title="Usage and quotas">
     ${loaded(useQuery(api.namespaces(), POLL_MS), ({ namespaces = [] }) =>
@@ -208,6 +216,8 @@ function Namespaces() {
             ['Running tasks', ({ runningTasks, tasksMax }) => quotaUsage(count, runningTasks, tasksMax), 'number'],
             ['Live runs', ({ liveRuns, runsMax }) => quotaUsage(count, liveRuns, runsMax), 'number'],
             ['Stored', ({ storedBytes, storedBytesMax }) => quotaUsage(bytes, storedBytes, storedBytesMax), 'number'],
+            ['State', ({ stateBytes, stateBytesMax }) => quotaUsage(bytes, stateBytes, stateBytesMax), 'number'],
+            ['Resources', resourcesOf],
           ])
         : html`<${Empty} title="No namespace is in use">A namespace appears with its first job or run.<//>`,
     )}

@@ -6,7 +6,7 @@ import { runHref } from '../components/runs.js';
 import { isLive, labelOf, State, StateIcon, stateOf } from '../components/state.js';
 import { Elapsed } from '../components/time.js';
 import { api } from '../core/api.js';
-import { dateTime } from '../core/format.js';
+import { bytes, dateTime, duration, durationMs } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRun, useQuery } from '../core/query.js';
 import { hrefWith, setParams, useLocation } from '../core/router.js';
@@ -38,6 +38,8 @@ function factsOf(id, { needs = [], stateRead = {} }, attempt) {
   return [
     ['Started', dateTime(attempt?.startTime)],
     ['Duration', attempt?.startTime && html`<${Elapsed} span=${attempt} />`],
+    ['CPU time', attempt?.cpuTime && duration(durationMs(attempt.cpuTime))],
+    ['Peak memory', Number(attempt?.peakMemoryBytes ?? 0) > 0 && bytes(Number(attempt?.peakMemoryBytes))],
     ['Exit code', attempt?.exitCode?.toString()],
     ['Signal', attempt?.signal],
     ['Worker', attempt?.worker],

@@ -74,9 +74,11 @@ class Job(TypedDict, total=False):
     sets_vars: str | Sequence[str]
     pool: str | float | Pool
     grace: str | timedelta
+    resources: Mapping[str, int]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
+    pod_template: str | float
 
 
 class After(TypedDict, total=False):
@@ -165,9 +167,11 @@ class Defaults(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
+    resources: Mapping[str, int]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
+    pod_template: str | float
 
 
 class ExitCodes(TypedDict, total=False):
@@ -221,9 +225,11 @@ class Hook(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
+    resources: Mapping[str, int]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
+    pod_template: str | float
 
 
 class Hooks(TypedDict, total=False):
@@ -424,9 +430,11 @@ class FunctionKeys(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
+    resources: Mapping[str, int]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
+    pod_template: str | float
     name: str
 
 

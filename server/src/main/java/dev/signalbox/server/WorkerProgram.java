@@ -17,6 +17,7 @@ import dev.signalbox.server.platform.runtime.FatalErrors;
 import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.worker.Containers;
 import dev.signalbox.server.worker.MachineCapabilities;
+import dev.signalbox.server.worker.MachineCapacity;
 import dev.signalbox.server.worker.SessionWorker;
 import dev.signalbox.server.worker.session.ServerSession;
 import dev.signalbox.worker.engine.process.Supervisors;
@@ -101,7 +102,8 @@ final class WorkerProgram {
             new QueueCommand.RegisterWorker(
                 new WorkerId(dataDir.member()),
                 config.worker().slots(),
-                Containers.labels(config.worker())),
+                Containers.labels(config.worker()),
+                MachineCapacity.of(config.worker())),
             new AtomicLong(),
             dataDir.dir("output"),
             new AtomicLong(),

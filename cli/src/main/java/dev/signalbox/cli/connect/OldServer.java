@@ -2,6 +2,7 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.BackfillRequest;
+import dev.signalbox.api.v1.ClearTaskStateRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.JobDocument;
@@ -63,10 +64,9 @@ public final class OldServer implements ClientInterceptor {
         if (!options.isEmpty() && supportedLevel(next) < FeatureLevel.L4.number()) {
           throw unsupported(options);
         }
-        if (request instanceof RunRequest run
-            && !run.getFromRun().isEmpty()
-            && supportedLevel(next) < FeatureLevel.L5.number()) {
-          throw unsupported(List.of("--from"));
+        List<String> newest = sinceLevel5(request);
+        if (!newest.isEmpty() && supportedLevel(next) < FeatureLevel.L5.number()) {
+          throw unsupported(newest);
         }
         super.sendMessage(request);
       }
@@ -133,6 +133,22 @@ public final class OldServer implements ClientInterceptor {
     } else if (request instanceof BackfillRequest backfill) {
       used.put("--only", backfill.getOnlyCount() > 0);
       used.put("--param", backfill.getParamsCount() > 0);
+    }
+    used.values().removeAll(List.of(false));
+    return List.copyOf(used.keySet());
+  }
+
+  private static List<String> sinceLevel5(Object request) {
+    Map<String, Boolean> used = new TreeMap<>();
+    if (request instanceof RunRequest run) {
+      used.put("--from", !run.getFromRun().isEmpty());
+    } else if (request instanceof ClearTaskStateRequest clear) {
+      used.put("--all", clear.getAll());
+    } else if (request instanceof Policy policy) {
+      used.put("--resources-max", policy.getResourcesMaxCount() > 0);
+      used.put("--default-resources", policy.getDefaultResourcesCount() > 0);
+      used.put("--state-max", policy.getStateBytesMax() > 0);
+      used.put("--pod-templates", policy.getPodTemplatesCount() > 0);
     }
     used.values().removeAll(List.of(false));
     return List.copyOf(used.keySet());

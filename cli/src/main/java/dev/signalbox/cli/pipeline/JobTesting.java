@@ -201,7 +201,11 @@ public final class JobTesting {
       return;
     }
     var plan =
-        new ServerPlan(submission.spec().name(), new Stubs(test.given()), TestCluster.labels(jobs));
+        new ServerPlan(
+            submission.spec().name(),
+            new Stubs(test.given()),
+            TestCluster.labels(jobs),
+            TestCluster.resources(jobs));
     try (TestNode node = nodes.apply(plan)) {
       node.prepare(idleJobs(submission.params().containsKey("tick")), values);
       runOn(node, submission);

@@ -13,12 +13,14 @@ import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.dataset.OffTimes;
 import dev.signalbox.core.dataset.TriggerReasons;
 import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.AlertEvent;
@@ -143,7 +145,9 @@ final class TestCluster {
                 .distinct()
                 .map(name -> new AlertChannel(name, List.of(), List.of(), false, 0))
                 .toList()));
-    apply(new QueueCommand.RegisterWorker(WORKER, PLENTY, labels(jobs)));
+    apply(
+        new QueueCommand.RegisterWorker(
+            WORKER, PLENTY, labels(jobs), new Capacity(resources(jobs))));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
     jobs.stream()
@@ -158,8 +162,19 @@ final class TestCluster {
     Stream<String> asked =
         jobs.stream()
             .flatMap(job -> job.spec().tasks().stream())
-            .flatMap(task -> task.runsOn().stream());
+            .flatMap(task -> Stream.of(Labels.asked(task).split(",", -1)))
+            .filter(label -> !label.isEmpty());
     return Stream.concat(Stream.of(Labels.SERVER, Engines.DOCKER), asked).distinct().toList();
+  }
+
+  /** Enough of each resource for all tasks at once. */
+  static Resources resources(List<JobDefinition> jobs) {
+    Map<String, Long> amounts = new TreeMap<>();
+    jobs.stream()
+        .flatMap(job -> job.spec().tasks().stream())
+        .flatMap(task -> task.get(TaskOption.RESOURCES).amounts().keySet().stream())
+        .forEach(name -> amounts.put(name, Long.MAX_VALUE / 2));
+    return Resources.of(amounts);
   }
 
   private void require(Command command) {

@@ -12,10 +12,12 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.text.ByteSizes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -264,23 +266,35 @@ public final class RunText {
   }
 
   private Table tasks(Run run) {
-    Table table = new Table("TASK", "STATE", "ATTEMPT", "EXIT", "TOOK", "MESSAGE");
+    List<String> head = new ArrayList<>(List.of("TASK", "STATE", "ATTEMPT", "EXIT", "TOOK"));
+    head.addAll(run.hasCpuTime() ? List.of("CPU", "MEMORY", "MESSAGE") : List.of("MESSAGE"));
+    Table table = new Table(head);
     for (Task task : withChildrenInPlace(run)) {
       if (task.getAttemptsCount() == 0) {
-        table.row(
-            task.getName(),
-            state(task),
-            Cell.right(""),
-            Cell.right(""),
-            Cell.right(""),
-            Cells.printable(task.getMessage()));
+        List<Cell> cells = new ArrayList<>(List.of(Cell.left(task.getName()), state(task)));
+        cells.addAll(Collections.nCopies(head.size() - cells.size() - 1, Cell.right("")));
+        cells.add(Cell.left(Cells.printable(task.getMessage())));
+        table.add(cells);
       }
       for (int i = 0; i < task.getAttemptsCount(); i++) {
         boolean last = i == task.getAttemptsCount() - 1;
-        table.add(attempt(task, task.getAttempts(i), last));
+        List<Cell> cells = new ArrayList<>(attempt(task, task.getAttempts(i), last));
+        if (run.hasCpuTime()) {
+          cells.addAll(cells.size() - 1, usage(task.getAttempts(i)));
+        }
+        table.add(cells);
       }
     }
     return table;
+  }
+
+  private static List<Cell> usage(Attempt attempt) {
+    var cpu =
+        Duration.ofSeconds(attempt.getCpuTime().getSeconds(), attempt.getCpuTime().getNanos());
+    long bytes = attempt.getPeakMemoryBytes();
+    return List.of(
+        Cell.right(attempt.hasCpuTime() ? Durations.show(cpu) : ""),
+        Cell.right(bytes > 0 ? ByteSizes.text(bytes) : ""));
   }
 
   private static String approval(Run run, Task task) {

@@ -1,7 +1,9 @@
 package dev.signalbox.core.access;
 
+import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import java.util.List;
 
 /**
  * A value that all jobs of a namespace may use.
@@ -13,6 +15,8 @@ import dev.signalbox.core.job.FullName;
  * @param timeMs and when
  */
 public record SharedValue(Kind kind, String name, String text, String author, long timeMs) {
+  private static final long ENTRY_BYTES = 150;
+
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Kind {
     SECRET,
@@ -26,5 +30,10 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
   public SharedValue {
     FullName.require("value", name);
     author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
+  }
+
+  /** What it takes in the state budget. Its name is also the key of a map. */
+  public long bytes() {
+    return ENTRY_BYTES + HeapSize.of(List.of(name, name, text, author));
   }
 }

@@ -87,7 +87,7 @@ public final class TaskVariables {
         values = values.with(next);
       }
     }
-    if (values.tooMany()) {
+    if (ValueDecisions.isTooMany(step.state(), TaskDatasets.job(run, task), values)) {
       return failed("the cluster has reached its limit of variables and secrets; delete some");
     }
     events.forEach(step::emit);

@@ -1,5 +1,7 @@
 package dev.signalbox.core.access;
 
+import dev.signalbox.core.budget.StateBudget.Purpose;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
@@ -32,12 +34,26 @@ public final class ValueDecisions {
     SharedValue next =
         new SharedValue(
             command.kind(), command.name(), text, command.author(), step.state().clockMs());
-    if (values.with(next).tooMany()) {
+    if (isTooMany(step.state(), next.name(), values.with(next))) {
       return Step.rejected(Reason.TOO_MANY_VALUES, Integer.toString(SharedValues.COUNT_MAX));
+    }
+    long addedBytes = next.bytes() - now.map(SharedValue::bytes).orElse(0L);
+    Purpose purpose = now.isPresent() ? Purpose.GROWTH : Purpose.REQUEST;
+    Optional<String> full = step.state().budget().refusal(next.name(), addedBytes, purpose);
+    if (full.isPresent()) {
+      return Step.rejected(Reason.CODED, full.get());
     }
     retire(step, command, text);
     step.emit(new ValueEvent.ValueShared(next));
     return step.accepted();
+  }
+
+  /** Whether the namespace of this full name may not change the values to these. */
+  static boolean isTooMany(ValueView state, String name, SharedValues after) {
+    long added = after.all().size() - state.values().all().size();
+    return state.level().has(Feature.STATE_BUDGET)
+        ? state.budget().exceedsCount(name, StateKind.VALUES, added, SharedValues.COUNT_MAX)
+        : after.tooMany();
   }
 
   static Decision reencrypt(Step<? extends ValueView> step, ValueCommand.ReencryptValue command) {

@@ -193,6 +193,10 @@ public final class Alerts {
     return told(List.of(incident), job, nowMs);
   }
 
+  public int failingCount() {
+    return failing.size();
+  }
+
   /** The ids of the servers whose failure has been reported, and whose recovery has not. */
   public List<String> serversDown() {
     return serversDown;

@@ -2,6 +2,8 @@ package dev.signalbox.core.attempt;
 
 import dev.signalbox.core.approval.ApprovalDecisions;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -9,6 +11,7 @@ import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
@@ -44,6 +47,10 @@ final class Assignments {
 
   private static Decision fill(
       Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
+    if (step.state().level().has(Feature.STATE_BUDGET)) {
+      // Expired ids must not fill a budget, and this command ends every entry.
+      Requests.expire(step);
+    }
     Optional<Placement.Choice> next = placement.get();
     int waits = 0;
     while (next.isPresent() && waits < WAITS_MAX) {
@@ -98,11 +105,19 @@ final class Assignments {
     if (run.state() == RunState.QUEUED) {
       step.emit(new RunEvent.RunStarted(run.id(), state.clockMs()));
     }
+    Optional<String> full = AttemptBudget.beforeStart(state, run, task);
+    if (full.isPresent()) {
+      step.rulesOf(run.id()).refuse(task, full.get());
+      return;
+    }
     if (!TaskStateDecisions.read(step, run, task)) {
       return;
     }
+    long gpuCount = Requirements.of(run, task).onWorker().get(Resources.GPU);
+    long gpus = state.worker(worker).orElseThrow().freeGpus(gpuCount);
     step.emit(
-        new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
+        new RunEvent.AttemptAssigned(
+            run.id(), task, worker, state.nextFence(), state.clockMs(), gpus));
     switch (run.taskSpec(task).action()) {
       case Action.DetachedJob call -> SeparateRuns.start(step, run, task, call);
       case Action.AwaitedJob call -> SeparateRuns.await(step, run, task, call);

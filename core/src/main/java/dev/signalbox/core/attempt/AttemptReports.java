@@ -107,13 +107,18 @@ public final class AttemptReports {
       rules.attemptStarted(task, report.startedMs());
     }
     Run run = step.state().run(key.run()).orElseThrow();
-    Outcome checked = TaskStateDecisions.checked(step.state(), run, task, report.outcome());
+    Outcome checked = AttemptBudget.afterEnd(step.state(), run, report);
+    checked = TaskStateDecisions.checked(step.state(), run, task, checked);
     checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
     // The runs of the events may have changed this one, such as by replacing it.
     step.rulesOf(key.run())
         .attemptEnded(
-            task, checked.withOutputBytes(report.outcome().outputBytes()), report.random());
+            task,
+            checked
+                .withOutputBytes(report.outcome().outputBytes())
+                .withUsage(report.outcome().usage()),
+            report.random());
     return step.accepted(key.run());
   }
 

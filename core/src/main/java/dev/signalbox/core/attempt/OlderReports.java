@@ -3,6 +3,7 @@ package dev.signalbox.core.attempt;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
+import dev.signalbox.core.run.Usage;
 import java.util.List;
 
 /** Adapts a worker's reports to a cluster that has not finished its upgrade. */
@@ -13,7 +14,7 @@ public final class OlderReports {
   public static Command at(FeatureLevel level, Command report) {
     return switch (report) {
       case AttemptCommand.ReportEnded end when !level.has(Feature.CHECKS) -> {
-        var plain = end.with(end.outcome(), end.datasets().with(List.of()));
+        var plain = end.with(end.outcome().withUsage(Usage.NONE), end.datasets().with(List.of()));
         yield level.has(Feature.QUOTAS) ? plain : plain.withoutOutputBytes();
       }
       case AttemptCommand.ReportChildren(var key, var children)

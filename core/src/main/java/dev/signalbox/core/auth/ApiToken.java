@@ -1,5 +1,6 @@
 package dev.signalbox.core.auth;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
@@ -49,6 +50,13 @@ public record ApiToken(
     public Holder {
       groups = List.copyOf(groups);
     }
+  }
+
+  /** The admins of a namespace can create its tokens. A session must never be refused. */
+  @Override
+  public String owner() {
+    String first = holder.grants().managedIn().findFirst().orElse(Grants.EVERY);
+    return holder.use() == Use.API && !first.equals(Grants.EVERY) ? first : StateBudget.CLUSTER;
   }
 
   public boolean expiredAt(long nowMs) {

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param dataSources names, and kinds of URL such as {@code postgresql:}
  * @param containerUsers the allowed values of {@code container.user}
  * @param umask in octal, for tasks that set none; empty for the worker's own
+ * @param podTemplates the names that tasks may choose. With {@link #SERVER}, empty allows all
  */
 public record NamespacePolicy(
     String namespace,
@@ -30,7 +31,8 @@ public record NamespacePolicy(
     List<String> networks,
     List<String> containerUsers,
     Quota quota,
-    String umask)
+    String umask,
+    List<String> podTemplates)
     implements AuthRecord {
   public static final Kind<NamespacePolicy> KIND =
       new Kind<>(4, NamespacePolicy.class, NamespacePolicy::read);
@@ -38,6 +40,7 @@ public record NamespacePolicy(
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field QUOTA = FIELDS.field(1, Feature.QUOTAS);
   private static final Extensions.Field UMASK = FIELDS.field(2, Feature.QUOTAS);
+  private static final Extensions.Field POD_TEMPLATES = FIELDS.field(3, Feature.POD_TEMPLATES);
 
   /** Stands for the OS user of the server or worker. */
   public static final String SERVER = "server";
@@ -53,6 +56,7 @@ public record NamespacePolicy(
     dataSources = List.copyOf(dataSources);
     networks = List.copyOf(networks);
     containerUsers = List.copyOf(containerUsers);
+    podTemplates = List.copyOf(podTemplates);
   }
 
   /** Without a quota or a umask. */
@@ -64,7 +68,17 @@ public record NamespacePolicy(
       List<String> dataSources,
       List<String> networks,
       List<String> containerUsers) {
-    this(namespace, user, engines, mounts, dataSources, networks, containerUsers, Quota.NONE, "");
+    this(
+        namespace,
+        user,
+        engines,
+        mounts,
+        dataSources,
+        networks,
+        containerUsers,
+        Quota.NONE,
+        "",
+        List.of());
   }
 
   public NamespacePolicy with(Quota otherQuota, String otherUmask) {
@@ -77,7 +91,22 @@ public record NamespacePolicy(
         networks,
         containerUsers,
         otherQuota,
-        otherUmask);
+        otherUmask,
+        podTemplates);
+  }
+
+  public NamespacePolicy withPodTemplates(List<String> names) {
+    return new NamespacePolicy(
+        namespace,
+        user,
+        engines,
+        mounts,
+        dataSources,
+        networks,
+        containerUsers,
+        quota,
+        umask,
+        names);
   }
 
   /** The task with this policy's umask, unless it has its own. A container has its runtime's. */
@@ -115,7 +144,16 @@ public record NamespacePolicy(
 
   private NamespacePolicy in(String other) {
     return new NamespacePolicy(
-        other, user, engines, mounts, dataSources, networks, containerUsers, quota, umask);
+        other,
+        user,
+        engines,
+        mounts,
+        dataSources,
+        networks,
+        containerUsers,
+        quota,
+        umask,
+        podTemplates);
   }
 
   public boolean runsAsServer() {
@@ -146,6 +184,9 @@ public record NamespacePolicy(
     if (!umask.isEmpty()) {
       fields.put(UMASK, value -> value.string(umask));
     }
+    if (!podTemplates.isEmpty()) {
+      fields.put(POD_TEMPLATES, value -> value.strings(podTemplates, podTemplates.size()));
+    }
     fields.write(out);
     out.string(namespace).string(user);
     for (List<String> list : List.of(engines, mounts, dataSources, networks, containerUsers)) {
@@ -164,6 +205,7 @@ public record NamespacePolicy(
         in.strings(),
         in.strings(),
         fields.get(QUOTA).map(Quota::read).orElse(Quota.NONE),
-        fields.get(UMASK).map(ByteReader::string).orElse(""));
+        fields.get(UMASK).map(ByteReader::string).orElse(""),
+        fields.get(POD_TEMPLATES).map(ByteReader::strings).orElse(List.of()));
   }
 }

@@ -5,6 +5,8 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.SecretSeal;
@@ -25,6 +27,7 @@ public final class PolicyCheck {
       Stream.concat(DEFAULT_ENGINES.stream(), Engines.ALL.stream()).toList();
   private static final int ENTRIES_MAX = 100;
   private static final int ENTRY_CHARS_MAX = 1_024;
+  private static final long STATE_BYTES_MAX = 1L << 40;
   private static final String READ_ONLY = ":ro";
   private static final Pattern USER =
       Pattern.compile("[A-Za-z_][A-Za-z0-9_.@-]{0,63}|[0-9]{1,9}(:[0-9]{1,9})?");
@@ -54,16 +57,43 @@ public final class PolicyCheck {
         .or(() -> invalid(policy.dataSources(), SOURCE.asMatchPredicate(), source))
         .or(() -> invalid(policy.networks(), WORD.asMatchPredicate(), "a network's name"))
         .or(() -> invalid(policy.containerUsers(), WORD.asMatchPredicate(), "a user"))
-        .or(() -> invalidQuota(policy));
+        .or(() -> invalid(policy.podTemplates(), Bounds::isName, "a pod template's name"))
+        .or(() -> invalidQuota(policy))
+        .or(() -> invalidResources(policy.quota()));
+  }
+
+  private static Optional<String> invalidResources(Quota quota) {
+    Resources max = quota.resourcesMax();
+    Resources defaults = quota.defaultResources();
+    if (max.get(Resources.PROCESSES) > 0) {
+      return Optional.of("processes is a limit of each attempt, so it can only have a default");
+    }
+    for (String name : max.amounts().keySet()) {
+      if (defaults.get(name) > max.get(name)) {
+        return Optional.of("the default for " + name + " exceeds its quota");
+      }
+      if (defaults.get(name) == 0 && List.of(Resources.CPUS, Resources.MEMORY).contains(name)) {
+        return Optional.of(
+            "a quota for %1$s needs a default, or a task without \"resources\" could use any amount; add --default-resources %1$s=AMOUNT"
+                .formatted(name));
+      }
+    }
+    return max.problem().or(defaults::problem);
   }
 
   private static Optional<String> invalidQuota(NamespacePolicy policy) {
     Quota quota = policy.quota();
-    if (quota.tasksMax() < 0 || quota.runsMax() < 0 || quota.storedBytesMax() < 0) {
+    if (quota.tasksMax() < 0
+        || quota.runsMax() < 0
+        || quota.storedBytesMax() < 0
+        || quota.stateBytesMax() < 0) {
       return Optional.of("a limit cannot be negative");
     }
     if (quota.reservedWorkers().contains(NamespacePolicy.ANY)) {
       return Optional.of("reserve workers by their labels, not with \"*\"");
+    }
+    if (quota.stateBytesMax() > STATE_BYTES_MAX) {
+      return Optional.of("the limit on state cannot exceed 1TiB");
     }
     if (policy.namespace().equals(Grants.EVERY) && !quota.reservedWorkers().isEmpty()) {
       return Optional.of("the default policy cannot reserve workers");
@@ -143,6 +173,11 @@ public final class PolicyCheck {
     }
     if (!allowsSource(policy, source)) {
       return Optional.of("the data source " + Quoting.quote(source.getFirst()));
+    }
+    String template = task.get(TaskOption.POD_TEMPLATE);
+    boolean anyTemplate = policy.runsAsServer() && policy.podTemplates().isEmpty();
+    if (!template.isEmpty() && !anyTemplate && !allows(policy.podTemplates(), template)) {
+      return Optional.of("the pod template " + Quoting.quote(template));
     }
     Container container = task.container();
     if (!List.of("", "none").contains(container.network())

@@ -2,6 +2,9 @@ package dev.signalbox.core.auth;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.level.Feature;
 import java.util.List;
 
 /**
@@ -11,31 +14,76 @@ import java.util.List;
  * @param runsMax queued and running runs
  * @param workers labels of the workers that the namespace may use; empty for all
  * @param reservedWorkers labels of workers that only the namespaces that reserve them may use
+ * @param resourcesMax the sum of what its live attempts request
+ * @param defaultResources for each resource that a task does not name
+ * @param stateBytesMax its part of the replicated state
  */
 public record Quota(
     int tasksMax,
     int runsMax,
     long storedBytesMax,
     List<String> workers,
-    List<String> reservedWorkers) {
+    List<String> reservedWorkers,
+    Resources resourcesMax,
+    Resources defaultResources,
+    long stateBytesMax) {
   public static final Quota NONE = new Quota(0, 0, 0, List.of(), List.of());
+
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field RESOURCES_MAX = FIELDS.field(1, Feature.RESOURCES);
+  private static final Extensions.Field DEFAULT_RESOURCES = FIELDS.field(2, Feature.RESOURCES);
+  private static final Extensions.Field STATE_MAX = FIELDS.field(3, Feature.STATE_BUDGET);
 
   public Quota {
     workers = List.copyOf(workers);
     reservedWorkers = List.copyOf(reservedWorkers);
   }
 
+  /** Without limits on resources and state. */
+  public Quota(
+      int tasksMax,
+      int runsMax,
+      long storedBytesMax,
+      List<String> workers,
+      List<String> reservedWorkers) {
+    this(
+        tasksMax,
+        runsMax,
+        storedBytesMax,
+        workers,
+        reservedWorkers,
+        Resources.NONE,
+        Resources.NONE,
+        0);
+  }
+
+  public Quota withResources(Resources max, Resources defaults, long stateBytes) {
+    return new Quota(
+        tasksMax, runsMax, storedBytesMax, workers, reservedWorkers, max, defaults, stateBytes);
+  }
+
   void write(ByteWriter out) {
+    if (!resourcesMax.isEmpty() || !defaultResources.isEmpty() || stateBytesMax != 0) {
+      new Extensions()
+          .put(RESOURCES_MAX, resourcesMax::write)
+          .put(DEFAULT_RESOURCES, defaultResources::write)
+          .put(STATE_MAX, value -> value.varint(stateBytesMax))
+          .write(out);
+    }
     out.varint(tasksMax).varint(runsMax).varint(storedBytesMax);
     out.strings(workers, workers.size()).strings(reservedWorkers, reservedWorkers.size());
   }
 
   static Quota read(ByteReader in) {
+    Extensions fields = Extensions.read(in, FIELDS);
     return new Quota(
         in.count(Integer.MAX_VALUE),
         in.count(Integer.MAX_VALUE),
         in.varint(),
         in.strings(),
-        in.strings());
+        in.strings(),
+        fields.get(RESOURCES_MAX).map(Resources::read).orElse(Resources.NONE),
+        fields.get(DEFAULT_RESOURCES).map(Resources::read).orElse(Resources.NONE),
+        fields.get(STATE_MAX).map(ByteReader::varint).orElse(0L));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
@@ -23,6 +24,7 @@ import dev.signalbox.core.run.TaskDatasets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -74,19 +76,22 @@ public final class DatasetDecisions {
           ? new Decision.Existing(known.run())
           : Step.rejected(Decision.Reason.REQUEST_CONFLICT, id);
     }
-    if (!id.isEmpty() && state.requests().full(id, state.timeMs(), state.level())) {
+    if (!id.isEmpty()
+        && state.requests().full(id, request.content().dataset(), state.timeMs(), state.level())) {
       return Step.rejected(Decision.Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
+    }
+    var producer = new DatasetUpdate.Producer(0, "", "", request.author(), id, false);
+    String name = request.content().dataset();
+    long bytes = DatasetSizes.of(new DatasetUpdate(request.content(), 0, 0, producer));
+    Optional<String> full = state.budget().refusal(name, bytes, StateBudget.Purpose.REQUEST);
+    if (full.isPresent()) {
+      return Step.rejected(Decision.Reason.CODED, full.get());
     }
     Requests.expire(step);
     Coverage before = state.datasets().coverage(request.content().dataset());
-    DatasetUpdate update =
-        record(
-                step,
-                request.content(),
-                new DatasetUpdate.Producer(0, "", "", request.author(), id, false))
-            .last();
+    DatasetUpdate update = record(step, request.content(), producer).last();
     if (!id.isEmpty()) {
-      step.emit(new RequestEvent.RequestRecorded(id, key, update.number(), hash));
+      step.emit(new RequestEvent.RequestRecorded(id, key, name, update.number(), hash));
     }
     Deliveries.deliver(step, update, null, before);
     return step.accepted();
@@ -224,7 +229,10 @@ public final class DatasetDecisions {
       Step<? extends DatasetView> step, Announcement content, DatasetUpdate.Producer producer) {
     DatasetView state = step.state();
     if (state.datasets().get(content.dataset()).isEmpty()) {
-      state.datasets().surplus(state.jobs().datasets()).ifPresent(old -> forget(step, old.name()));
+      state
+          .datasets()
+          .surplus(content.dataset(), state.jobs().datasets(), state.level())
+          .ifPresent(old -> forget(step, old.name()));
     }
     boolean current = state.level().has(Feature.READINESS);
     DataWindow window = content.window();
@@ -235,7 +243,8 @@ public final class DatasetDecisions {
                 .datasets()
                 .coverage(content.dataset())
                 .hasLaterBefore(window, state.clockMs());
-    Dataset dataset = state.datasets().updated(content, state.clockMs(), producer, fresh);
+    Dataset dataset =
+        state.datasets().updated(content, state.clockMs(), producer, fresh, state.level());
     DatasetsChanged.store(step, dataset);
     if (fresh) {
       FreshnessAlerts.updated(step, dataset.name());

@@ -1,6 +1,10 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
@@ -19,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +54,18 @@ public final class Datasets {
       new TreeSet<>(Comparator.comparingLong(Freshness::dueMs).thenComparing(Datasets::key));
   private final NavigableSet<String> due = new TreeSet<>();
   private final Holds holds = new Holds();
-  private final PendingBudget budget = new PendingBudget();
+  private final StateBudget budget;
+  private final PendingBudget pending;
   private final NavigableMap<String, OffTimes> offTimes = new TreeMap<>();
   private final NavigableSet<String> incompleteOffTimes = new TreeSet<>();
   private final NavigableMap<String, Profile> profiles = new ConcurrentSkipListMap<>();
   private final Map<String, Long> profileBytes = new TreeMap<>();
   private long bytes;
+
+  public Datasets(StateBudget budget) {
+    this.budget = budget;
+    this.pending = new PendingBudget(budget);
+  }
 
   /** For any thread. */
   public Optional<Profile> profile(String name) {
@@ -78,10 +89,6 @@ public final class Datasets {
   /** The datasets whose consumers wait for this run. */
   public List<String> heldBy(RunId run) {
     return holds.ofRun(run.value()).stream().map(Hold::dataset).toList();
-  }
-
-  PendingBudget budget() {
-    return budget;
   }
 
   public Optional<OffTimes> offTimes(String job) {
@@ -197,9 +204,14 @@ public final class Datasets {
 
   /** The dataset as it is after the update. Nothing is stored yet. */
   Dataset updated(
-      Announcement content, long timeMs, DatasetUpdate.Producer producer, boolean fresh) {
+      Announcement content,
+      long timeMs,
+      DatasetUpdate.Producer producer,
+      boolean fresh,
+      FeatureLevel level) {
     List<DatasetUpdate> earlier = get(content.dataset()).map(Dataset::updates).orElse(List.of());
-    int retained = Math.clamp(earlier.size() - (bytes > BYTES_MAX ? 2L : 0), 0, UPDATES_MAX - 1);
+    int retained =
+        Math.clamp(earlier.size() - (trims(content.dataset(), level) ? 2L : 0), 0, UPDATES_MAX - 1);
     List<DatasetUpdate> updates =
         new ArrayList<>(earlier.subList(earlier.size() - retained, earlier.size()));
     updates.add(
@@ -211,11 +223,26 @@ public final class Datasets {
         fresh ? timeMs : get(content.dataset()).orElseThrow().freshMs());
   }
 
-  /** The dataset to forget before another one is added. */
-  public Optional<Dataset> surplus(DatasetGraph named) {
-    return byAge.size() < COUNT_MAX
-        ? Optional.empty()
-        : byAge.stream().filter(each -> named.ofDataset(each.name()).isEmpty()).findFirst();
+  private boolean trims(String name, FeatureLevel level) {
+    if (!level.has(Feature.STATE_BUDGET)) {
+      return bytes > BYTES_MAX;
+    }
+    return budget.bytes(FullName.namespace(name), StateKind.DATASETS) > BYTES_MAX
+        || !budget.fits(name, 1, StateBudget.Purpose.REQUEST);
+  }
+
+  /** The dataset to forget before this one is added. From level 5, it is of the same namespace. */
+  Optional<Dataset> surplus(String added, DatasetGraph named, FeatureLevel level) {
+    boolean own = level.has(Feature.STATE_BUDGET);
+    if (own
+        ? !budget.exceedsCount(added, StateKind.DATASETS, 1, COUNT_MAX)
+        : byAge.size() < COUNT_MAX) {
+      return Optional.empty();
+    }
+    Predicate<String> eligible = own ? FullName.sameNamespace(added) : _ -> true;
+    return byAge.stream()
+        .filter(each -> eligible.test(each.name()) && named.ofDataset(each.name()).isEmpty())
+        .findFirst();
   }
 
   /** Stores the record in place of an earlier one, or removes it. */
@@ -233,12 +260,15 @@ public final class Datasets {
         }
       }
       case Inbox inbox -> {
-        budget.change(inbox(inbox.name()), removed ? Inbox.empty(inbox.name()) : inbox);
+        pending.change(inbox(inbox.name()), removed ? Inbox.empty(inbox.name()) : inbox);
         replace(inboxes, inbox.name(), inbox, removed || inbox.isEmpty());
         include(due, inbox.name(), !removed && inbox.due());
       }
       case Profile profile -> change(profile, removed);
-      case Hold hold -> holds.change(hold, removed);
+      case Hold hold -> {
+        DatasetSizes.charge(budget, holds.find(hold).orElse(null), removed ? null : hold);
+        holds.change(hold, removed);
+      }
       case OffTimes times -> {
         replace(offTimes, times.name(), times, removed);
         include(incompleteOffTimes, times.name(), !removed && times.isIncomplete());
@@ -268,8 +298,11 @@ public final class Datasets {
     profileBytes.merge(FullName.namespace(profile.name()), added, Long::sum);
   }
 
-  private static <T> @Nullable T replace(Map<String, T> all, String key, T value, boolean removed) {
-    return removed ? all.remove(key) : all.put(key, value);
+  private <T extends DatasetRecord> @Nullable T replace(
+      Map<String, T> all, String key, T value, boolean removed) {
+    T before = removed ? all.remove(key) : all.put(key, value);
+    DatasetSizes.charge(budget, before, removed ? null : value);
+    return before;
   }
 
   private static void include(Set<String> names, String name, boolean included) {

@@ -1,5 +1,7 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateBudget.Purpose;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
@@ -88,8 +90,10 @@ final class Deliveries {
 
   private static Inbox add(Step<? extends DatasetView> step, Inbox before, Pending next) {
     boolean budgeted = step.state().level().has(Feature.READINESS);
-    PendingBudget budget = step.state().datasets().budget();
-    boolean onlyCounted = budgeted && budget.lacksBytes(before);
+    // The producer may be of another namespace, and must not fail for this job's backlog.
+    StateBudget budget = step.state().budget();
+    boolean hasRoom = budget.fits(before.name(), PendingBudget.ENTRY_BYTES, Purpose.PENDING);
+    boolean onlyCounted = !budget.fits(before.name(), PendingBudget.ENTRY_BYTES, Purpose.GROWTH);
     Inbox inbox = before.with(before.entries().add(onlyCounted ? next.onlyCounted() : next));
     if (inbox.size() > Inbox.PENDING_MAX) {
       return notify(
@@ -97,17 +101,15 @@ final class Deliveries {
           withoutOldest(inbox, budgeted),
           "has more than " + Inbox.PENDING_MAX + " pending windows, so the oldest are dropped");
     }
-    if (budgeted && inbox.size() > before.size() && budget.lacksEntries(before)) {
+    if (!hasRoom && inbox.size() > Math.max(1, before.size())) {
       return notify(
           step,
           withoutOldest(inbox, true),
-          "exceeds its namespace's limit of pending windows, so the oldest are dropped");
+          "exceeds its namespace's state budget, so the oldest pending windows are dropped");
     }
     return onlyCounted
         ? notify(
-            step,
-            inbox,
-            "exceeds its namespace's limit on the size of pending updates, so run.updates omits the new ones")
+            step, inbox, "exceeds its namespace's state budget, so run.updates omits the new ones")
         : inbox;
   }
 

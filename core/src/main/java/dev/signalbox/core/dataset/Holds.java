@@ -41,6 +41,11 @@ public final class Holds {
     return byRun.find(hold).isPresent();
   }
 
+  /** The stored form of the same work. */
+  Optional<Hold> find(Hold hold) {
+    return byRun.find(hold);
+  }
+
   List<Hold> ofRun(long run) {
     return byRun.from(each -> each.run() < run).takeWhile(each -> each.run() == run).toList();
   }

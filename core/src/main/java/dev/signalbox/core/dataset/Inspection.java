@@ -91,7 +91,8 @@ public record Inspection(Outcome outcome, List<Observation> observations) {
             reported.silent(),
             Values.NONE,
             reported.artifacts(),
-            reported.outputBytes());
+            reported.outputBytes(),
+            reported.usage());
     return new Inspection(outcome, List.copyOf(observed.values()));
   }
 

@@ -1,81 +1,56 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.FullName;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Measures the pending updates of each namespace's jobs, and of the whole cluster. An update that
- * several inboxes share counts once.
+ * Charges pending updates to the namespaces of the jobs that wait for them. An update that several
+ * inboxes of a namespace share counts once.
  */
 final class PendingBudget {
-  /** Beyond it, a long inbox only counts new updates, without their fields. */
-  static final long BYTES_MAX = 32L * 1024 * 1024;
+  /** An entry with its window and its places in the inbox's indexes. */
+  static final long ENTRY_BYTES = 250 + DatasetSizes.WINDOW_BYTES;
 
-  /** Beyond it, a long inbox drops its oldest window for each new one. */
-  static final int ENTRIES_MAX = 250_000;
+  private static final long REFERENCE_BYTES = 8;
 
-  /** How many namespaces can use their whole budget. */
-  private static final int CLUSTER_FACTOR = 4;
+  private final StateBudget budget;
 
-  /** A job with so few entries is not affected by the backlog of others. */
-  private static final int SHORT_INBOX = 100;
+  /** By namespace, the number of entries that list each update. */
+  private final Map<String, Map<DatasetUpdate, Integer>> references = new TreeMap<>();
 
-  private static final class Usage {
-    final Map<DatasetUpdate, Integer> references = new LinkedHashMap<>();
-    long bytes;
-    long entries;
-
-    void count(Inbox.Entry entry, int change) {
-      entries += change;
-      for (DatasetUpdate update : entry.pending().updates()) {
-        Integer after =
-            references.merge(update, change, (old, by) -> old + by == 0 ? null : old + by);
-        if (after == null || after == change) {
-          bytes += change * update.bytes();
-        }
-      }
-    }
+  PendingBudget(StateBudget budget) {
+    this.budget = budget;
   }
 
-  private final Map<String, Usage> byNamespace = new TreeMap<>();
-  private final Usage cluster = new Usage();
-
   void change(Inbox before, Inbox after) {
-    Usage own = usageOf(before);
-    List<Inbox.Entry> removed = new ArrayList<>();
+    String job = before.name();
     before
         .entries()
         .all()
         .items()
         .compare(
             after.entries().all().items(),
-            removed::add,
-            added -> {
-              own.count(added, 1);
-              cluster.count(added, 1);
-            });
-    for (Inbox.Entry entry : removed) {
-      own.count(entry, -1);
-      cluster.count(entry, -1);
+            removed -> count(job, removed.pending(), -1),
+            added -> count(job, added.pending(), 1));
+  }
+
+  private void count(String job, Pending pending, int sign) {
+    String namespace = FullName.namespace(job);
+    var counts = references.computeIfAbsent(namespace, _ -> new LinkedHashMap<>());
+    long bytes =
+        ENTRY_BYTES + REFERENCE_BYTES * (pending.updates().size() + pending.causes().size());
+    for (DatasetUpdate update : pending.updates()) {
+      Integer after = counts.merge(update, sign, (old, by) -> old + by == 0 ? null : old + by);
+      bytes += (sign > 0 ? Objects.equals(after, 1) : after == null) ? DatasetSizes.of(update) : 0;
     }
-  }
-
-  boolean lacksBytes(Inbox inbox) {
-    return (inbox.size() > SHORT_INBOX || usageOf(inbox).bytes > 2 * BYTES_MAX)
-        && (usageOf(inbox).bytes > BYTES_MAX || cluster.bytes > CLUSTER_FACTOR * BYTES_MAX);
-  }
-
-  boolean lacksEntries(Inbox inbox) {
-    return inbox.size() > SHORT_INBOX
-        && (usageOf(inbox).entries >= ENTRIES_MAX
-            || cluster.entries >= (long) CLUSTER_FACTOR * ENTRIES_MAX);
-  }
-
-  private Usage usageOf(Inbox inbox) {
-    return byNamespace.computeIfAbsent(FullName.namespace(inbox.name()), _ -> new Usage());
+    if (counts.isEmpty()) {
+      references.remove(namespace);
+    }
+    budget.charge(job, StateKind.PENDING_UPDATES, sign * bytes, sign);
   }
 }

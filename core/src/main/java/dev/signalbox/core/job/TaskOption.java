@@ -149,6 +149,18 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Later tasks also get the artifacts of its last attempt if that has exited with an error. */
   public static final TaskOption<Boolean> ARTIFACTS_ALWAYS = flag(34, Feature.FAILURE_ARTIFACTS);
 
+  /** What each attempt requests, and is limited to. A run's tasks include the policy's defaults. */
+  public static final TaskOption<Resources> RESOURCES =
+      of(35, Feature.RESOURCES, Resources.NONE, Resources::read, Resources::write);
+
+  /** The bytes up to which its memory doubles after each attempt that ran out of it; 0 for none. */
+  public static final TaskOption<Long> MEMORY_MAX =
+      of(36, Feature.RESOURCES, 0L, ByteReader::varint, (bytes, out) -> out.varint(bytes));
+
+  /** The name of its pod's template; empty for the worker's default. */
+  public static final TaskOption<String> POD_TEMPLATE =
+      of(37, Feature.POD_TEMPLATES, "", ByteReader::string, (name, out) -> out.string(name));
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

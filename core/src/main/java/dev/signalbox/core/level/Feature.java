@@ -110,7 +110,11 @@ public enum Feature {
   DATASET_WAIT_TIMES(FeatureLevel.L5, "waiting for a dataset at a given time"),
   TASK_VARIABLES(FeatureLevel.L5, "reads-vars and sets-vars"),
   FAILURE_ARTIFACTS(FeatureLevel.L5, "artifacts-always"),
-  AIRFLOW_SCHEDULES(FeatureLevel.L5, "backfill-start, and dst: airflow");
+  AIRFLOW_SCHEDULES(FeatureLevel.L5, "backfill-start, and dst: airflow"),
+  RESOURCES(FeatureLevel.L5, "resources, their quotas and their usage"),
+  POD_TEMPLATES(FeatureLevel.L5, "named pod templates"),
+  /** Before, most kinds of state had a fixed limit that all namespaces shared. */
+  STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job");
 
   private final FeatureLevel since;
   private final String description;

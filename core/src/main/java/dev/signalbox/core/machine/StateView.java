@@ -1,5 +1,6 @@
 package dev.signalbox.core.machine;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -30,6 +31,8 @@ public interface StateView {
   NavigableMap<Long, Run> runs();
 
   int liveRuns();
+
+  StateBudget budget();
 
   long nextRun();
 

@@ -1,11 +1,13 @@
 package dev.signalbox.core.note;
 
+import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
+import java.util.List;
 
 /**
  * A user's note on a run. Finished runs leave the state, so the note copies two fields of its run.
@@ -31,12 +33,17 @@ public record RunNote(
     return new RunNote(run, job, runCreatedMs, id, author, timeMs, "");
   }
 
-  /** The note's approximate size in memory. */
+  /** What it takes in the state budget. */
+  public long heapBytes() {
+    return OVERHEAD_BYTES + HeapSize.of(List.of(job, id, author, text));
+  }
+
+  /** The measure of the limits below feature level 5. */
   long bytes() {
     return (long) OVERHEAD_BYTES + job.length() + Bounds.bytes(author) + Bounds.bytes(text);
   }
 
-  void write(ByteWriter out) {
+  public void write(ByteWriter out) {
     out.uses(Feature.RUN_NOTES).varint(run.value()).string(job).zigzag(runCreatedMs);
     out.string(id).string(author).zigzag(timeMs).string(text);
   }

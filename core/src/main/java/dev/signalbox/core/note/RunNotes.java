@@ -1,9 +1,13 @@
 package dev.signalbox.core.note;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
@@ -22,12 +26,19 @@ import java.util.stream.Stream;
  */
 public final class RunNotes {
   private static final int PER_RUN_MAX = 50;
+
+  // These two apply below feature level 5.
   private static final long NAMESPACE_BYTES_MAX = 4 << 20;
   private static final long BYTES_MAX = 16 << 20;
 
   private final Map<RunId, List<RunNote>> byRun = new ConcurrentSkipListMap<>();
   private final Map<String, Long> namespaceBytes = new TreeMap<>();
+  private final StateBudget budget;
   private long bytes;
+
+  public RunNotes(StateBudget budget) {
+    this.budget = budget;
+  }
 
   /** The run's notes, oldest first. */
   public List<RunNote> of(RunId run) {
@@ -49,18 +60,26 @@ public final class RunNotes {
     if (adds == find(note.run(), note.id()).isPresent()) {
       return step.accepted();
     }
-    Optional<String> limit = adds ? exceededLimit(note) : Optional.empty();
+    Optional<String> limit = adds ? exceededLimit(note, step.state().level()) : Optional.empty();
     if (limit.isPresent()) {
       return Step.rejected(
           ErrorCode.NOTES_FULL, limit.get() + "; delete some with: signalbox note RUN --delete ID");
+    }
+    Optional<String> full =
+        budget.refusal(note.job(), adds ? note.heapBytes() : 0, StateBudget.Purpose.REQUEST);
+    if (full.isPresent()) {
+      return Step.rejected(Decision.Reason.CODED, full.get());
     }
     step.emit(new NoteChanged(note));
     return step.accepted();
   }
 
-  private Optional<String> exceededLimit(RunNote note) {
+  private Optional<String> exceededLimit(RunNote note, FeatureLevel level) {
     if (of(note.run()).size() >= PER_RUN_MAX) {
       return Optional.of("run " + note.run() + " already has " + PER_RUN_MAX + " notes");
+    }
+    if (level.has(Feature.STATE_BUDGET)) {
+      return Optional.empty();
     }
     String namespace = FullName.namespace(note.job());
     if (namespaceBytes.getOrDefault(namespace, 0L) + note.bytes() > NAMESPACE_BYTES_MAX) {
@@ -77,11 +96,11 @@ public final class RunNotes {
         .ifPresent(
             old -> {
               notes.remove(old);
-              count(old.job(), -old.bytes());
+              count(old, -1);
             });
     if (!note.text().isEmpty()) {
       notes.add(note);
-      count(note.job(), note.bytes());
+      count(note, 1);
     }
     if (notes.isEmpty()) {
       byRun.remove(note.run());
@@ -90,7 +109,10 @@ public final class RunNotes {
     }
   }
 
-  private void count(String job, long addedBytes) {
+  private void count(RunNote note, int sign) {
+    String job = note.job();
+    long addedBytes = sign * note.bytes();
+    budget.charge(job, StateKind.NOTES, sign * note.heapBytes(), sign);
     bytes += addedBytes;
     namespaceBytes.merge(FullName.namespace(job), addedBytes, Long::sum);
     namespaceBytes.remove(FullName.namespace(job), 0L);

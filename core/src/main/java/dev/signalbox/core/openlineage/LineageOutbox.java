@@ -51,6 +51,10 @@ public final class LineageOutbox {
     return enabled;
   }
 
+  public long bytes() {
+    return bytes;
+  }
+
   /** Whether a snapshot needs it. */
   public boolean wasUsed() {
     return enabled || first > 0;

@@ -60,6 +60,23 @@ final class Demand {
     return labels.isEmpty() || worker.labels().containsAll(labels);
   }
 
+  /** Whether the worker also has the resources free. */
+  boolean fits(WorkerSlots worker) {
+    return metBy(worker) && worker.fits(asked.onWorker());
+  }
+
+  /** Whether nothing but a worker and the other tasks of their pool can delay these tasks. */
+  boolean isEligible(Pools pools) {
+    for (Claim claim : claims()) {
+      if (claim.kind() == Claim.Kind.POOL
+          ? claim.weight() > pools.slots(claim)
+          : !pools.hasRoom(claim)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   boolean isEmpty() {
     return lines.isEmpty();
   }

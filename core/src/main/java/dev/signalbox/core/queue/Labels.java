@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.validation.Engines;
@@ -25,6 +26,9 @@ public final class Labels {
    * cluster, unless another one is given the label.
    */
   public static final String DEFAULT_DATABASE = "default-database";
+
+  /** The name of the labels that a worker has for each of its named pod templates. */
+  public static final String POD_TEMPLATE = "pod-template";
 
   private static final WorkerId FOUNDER = new WorkerId("n1");
 
@@ -53,6 +57,10 @@ public final class Labels {
     // Only servers know data sources.
     boolean isSql = task.action() instanceof Action.Database;
     if (Engines.isInPod(task)) {
+      String template = task.get(TaskOption.POD_TEMPLATE);
+      if (!template.isEmpty()) {
+        return POD_TEMPLATE + "=" + template + (isSql ? "," + SERVER : "");
+      }
       return isSql ? SERVER : "";
     }
     if (Engines.isInContainer(task)) {

@@ -6,6 +6,8 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskResources;
+import dev.signalbox.core.run.WorkerId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -57,6 +59,20 @@ public final class Namespaces {
     return ahead(SLOTS, namespace);
   }
 
+  /** The order in which namespaces get the resources of one worker. */
+  long aheadAt(WorkerId worker, String namespace) {
+    return ahead(keyOf(worker), namespace);
+  }
+
+  /** No queue has a space in its name. */
+  private static String keyOf(WorkerId worker) {
+    return "worker " + worker.value();
+  }
+
+  void forget(WorkerId worker) {
+    forget(keyOf(worker));
+  }
+
   long ahead(String queue, String namespace) {
     Shares of = shares.get(queue);
     return of == null ? 0 : of.ahead(namespace);
@@ -69,6 +85,10 @@ public final class Namespaces {
     } else if (event instanceof RunEvent.AttemptAssigned assigned
         && Requirements.of(run.taskSpec(assigned.task())).slot()) {
       taken(SLOTS, run);
+      if (!TaskResources.of(run, assigned.task()).isEmpty()
+          && !Requirements.of(run, assigned.task()).onWorker().isEmpty()) {
+        taken(keyOf(assigned.worker()), run);
+      }
     }
   }
 

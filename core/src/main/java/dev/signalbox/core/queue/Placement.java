@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What starts where. Namespaces take turns by their weights: at each queue that has room for one
  * more run, and at the slots of workers. Within a namespace tasks of RUNNING runs come first, then
- * higher priority; the worker is the one with the most free slots of those that have the labels,
- * and that the namespace can use. A namespace at its quota is skipped. Tasks that take no slot come
- * last, for they can neither be held up by others nor may hold them up. A choice costs by the
- * number of queues, namespaces, workers and kinds of demands, not of live runs.
+ * higher priority; the worker is the one with the most free slots of those that have the labels and
+ * the resources, and that the namespace can use. {@link Reservations} keep room for large tasks. A
+ * namespace at its quota is skipped. Tasks that take no slot come last, for they can neither be
+ * held up by others nor may hold them up. A choice costs by the number of queues, namespaces,
+ * workers and kinds of demands, not of live runs.
  */
 public final class Placement {
   /** A task and where it goes. */
@@ -104,24 +105,32 @@ public final class Placement {
   /** The first task of each line that nothing but the other tasks in its pool can delay. */
   private static List<Candidate> heads(ReadyQueues lines, Workers able) {
     List<Candidate> heads = new ArrayList<>(2);
+    Reservations reservations = null;
     for (Demand demand : lines.demands()) {
       WorkerSlots worker =
-          demand.isEmpty() || !isEligible(demand, lines.pools())
+          demand.isEmpty() || !demand.isEligible(lines.pools())
               ? null
-              : able.best(demand, demand::metBy);
+              : able.best(demand, demand::fits);
       if (worker == null) {
         continue;
       }
+      Reservations reserved = reservations == null ? new Reservations(lines) : reservations;
+      reservations = reserved;
       for (var waiting : demand.lines().entrySet()) {
         Demand.Line line = waiting.getKey();
         boolean hasRoom = line.begun() ? demand.takesSlots() : lines.hasRoom(line.queue());
-        WorkerSlots own = hasRoom ? forNamespace(lines, able, demand, line, worker) : null;
+        var head = new Reservations.Head(demand, line, waiting.getValue().first());
+        Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
+        WorkerSlots own =
+            hasRoom && reserved.holderOfLimit(head).isEmpty()
+                ? forNamespace(lines, able, demand, line, worker, unreserved)
+                : null;
         if (own != null) {
           heads.add(
               new Candidate(
                   line,
                   lines.namespaces().ahead(line.queue(), line.namespace()),
-                  new Choice(waiting.getValue().first(), own),
+                  new Choice(head.position(), own),
                   demand.claims()));
         }
       }
@@ -131,24 +140,21 @@ public final class Placement {
 
   /** The worker for one line of a demand. Usually that is the best one for the whole demand. */
   private static @Nullable WorkerSlots forNamespace(
-      ReadyQueues lines, Workers able, Demand demand, Demand.Line line, WorkerSlots best) {
+      ReadyQueues lines,
+      Workers able,
+      Demand demand,
+      Demand.Line line,
+      WorkerSlots best,
+      Predicate<WorkerSlots> unreserved) {
     if (lines.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
       return null;
     }
     Predicate<WorkerSlots> suitable =
-        worker -> demand.metBy(worker) && lines.mayUse(line.namespace(), demand.asked(), worker);
+        worker ->
+            demand.fits(worker)
+                && lines.mayUse(line.namespace(), demand.asked(), worker)
+                && unreserved.test(worker);
     return suitable.test(best) ? best : able.best(demand, suitable);
-  }
-
-  private static boolean isEligible(Demand demand, Pools pools) {
-    for (Claim claim : demand.claims()) {
-      if (claim.kind() == Claim.Kind.POOL
-          ? claim.weight() > pools.slots(claim)
-          : !pools.hasRoom(claim)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /**
@@ -191,7 +197,7 @@ public final class Placement {
       for (var waiting : demand.lines().entrySet()) {
         QueuePosition first = waiting.getValue().first();
         if (waiting.getKey().begun() && (next == null || first.compareTo(next.position()) < 0)) {
-          WorkerSlots own = forNamespace(lines, able, demand, waiting.getKey(), worker);
+          WorkerSlots own = forNamespace(lines, able, demand, waiting.getKey(), worker, _ -> true);
           next = own == null ? next : new Choice(first, own);
         }
       }

@@ -1,5 +1,7 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.PoolUse;
@@ -17,6 +19,12 @@ public final class Pools {
   private final SortedMap<String, Integer> sizes = new ConcurrentSkipListMap<>();
   private final Map<Claim, Integer> used = new TreeMap<>(Claim.BY_LIMIT);
 
+  private final StateBudget budget;
+
+  Pools(StateBudget budget) {
+    this.budget = budget;
+  }
+
   /** The slots of each pool, by its full name. Any thread may read it. */
   public SortedMap<String, Integer> sizes() {
     return Collections.unmodifiableSortedMap(sizes);
@@ -24,11 +32,9 @@ public final class Pools {
 
   /** A negative size deletes the pool. */
   public void configure(String name, int slots) {
-    if (slots < 0) {
-      sizes.remove(name);
-    } else {
-      sizes.put(name, slots);
-    }
+    Integer before = slots < 0 ? sizes.remove(name) : sizes.put(name, slots);
+    int added = (slots < 0 ? 0 : 1) - (before == null ? 0 : 1);
+    budget.charge(name, StateKind.POOLS, added * QueueDecisions.ENTRY_BYTES, added);
   }
 
   /** The slots of the claim's limit that are in use. */
@@ -59,7 +65,7 @@ public final class Pools {
 
   public void read(ByteReader in) {
     while (in.remaining() > 0) {
-      sizes.put(in.string(), in.count(PoolUse.SLOTS_MAX));
+      configure(in.string(), in.count(PoolUse.SLOTS_MAX));
     }
   }
 }

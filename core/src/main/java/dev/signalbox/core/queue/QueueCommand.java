@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.validation.DefaultEngines;
@@ -14,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Settings of workers, queues, pools and namespaces. */
 public sealed interface QueueCommand extends Command {
-  /** Adds a worker, or changes its slots and labels. */
-  record RegisterWorker(WorkerId worker, int slots, List<String> labels) implements QueueCommand {
+  /** Adds a worker, or changes what it offers. */
+  record RegisterWorker(WorkerId worker, int slots, List<String> labels, Capacity capacity)
+      implements QueueCommand {
     private static final int TAG = 7;
     private static final int WITH_LABELS = 12;
+    private static final int WITH_CAPACITY = 54;
 
     /** The labels of a server's own worker, unless it is given more. */
     public static final List<String> SERVER = List.of(Labels.SERVER);
@@ -30,8 +33,22 @@ public sealed interface QueueCommand extends Command {
       this(worker, slots, SERVER);
     }
 
+    public RegisterWorker(WorkerId worker, int slots, List<String> labels) {
+      this(worker, slots, labels, Capacity.NONE);
+    }
+
+    /** As a cluster of this level stores it. */
+    public RegisterWorker storableAt(FeatureLevel level) {
+      return level.has(Feature.RESOURCES) ? this : new RegisterWorker(worker, slots, labels);
+    }
+
     @Override
     public void write(ByteWriter out) {
+      if (!capacity.equals(Capacity.NONE)) {
+        out.u8(WITH_CAPACITY).string(worker.value()).varint(slots).strings(labels, labels.size());
+        capacity.write(out);
+        return;
+      }
       boolean plain = labels.equals(SERVER);
       out.u8(plain ? TAG : WITH_LABELS).string(worker.value()).varint(slots);
       if (!plain) {
@@ -158,6 +175,12 @@ public sealed interface QueueCommand extends Command {
           new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE));
       case RegisterWorker.WITH_LABELS ->
           new RegisterWorker(new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
+      case RegisterWorker.WITH_CAPACITY ->
+          new RegisterWorker(
+              new WorkerId(in.string()),
+              in.count(Integer.MAX_VALUE),
+              in.strings(),
+              Capacity.read(in));
       case ReportCapabilities.TAG ->
           new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
       case DrainWorker.TAG -> new DrainWorker(new WorkerId(in.string()), in.bool());

@@ -1,7 +1,10 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.budget.StateBudget.Purpose;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -19,6 +22,9 @@ public final class QueueDecisions {
 
   /** No custom weight can be set once this many namespaces have live runs or a custom weight. */
   static final int WEIGHTS_MAX = 10_000;
+
+  /** What a queue or a pool takes in the state budget. */
+  static final long ENTRY_BYTES = 500;
 
   private QueueDecisions() {}
 
@@ -73,8 +79,14 @@ public final class QueueDecisions {
       if (state.runs().values().stream().anyMatch(run -> run.spec().queue().equals(name))) {
         return Step.rejected(Reason.QUEUE_USED, name);
       }
-    } else if (!state.hasQueue(name) && state.queues().size() >= QUEUES_MAX) {
-      return Step.rejected(Reason.TOO_MANY_QUEUES, Integer.toString(QUEUES_MAX));
+    } else if (!state.hasQueue(name)) {
+      if (!hasRoom(state, name, StateKind.QUEUES, state.queues().size(), QUEUES_MAX)) {
+        return Step.rejected(Reason.TOO_MANY_QUEUES, Integer.toString(QUEUES_MAX));
+      }
+      Optional<String> full = state.budget().refusal(name, ENTRY_BYTES, Purpose.REQUEST);
+      if (full.isPresent()) {
+        return Step.rejected(Reason.CODED, full.get());
+      }
     }
     boolean own = concurrency > 0;
     if (now.filter(q -> q.own() == own && q.concurrency() == concurrency).isEmpty()) {
@@ -97,13 +109,26 @@ public final class QueueDecisions {
               + Quoting.quote(set.name())
               + "; wait for their runs, or cancel them");
     }
-    if (!pools.containsKey(set.name()) && pools.size() >= Pools.COUNT_MAX) {
+    boolean adds = !pools.containsKey(set.name());
+    if (adds
+        && !hasRoom(step.state(), set.name(), StateKind.POOLS, pools.size(), Pools.COUNT_MAX)) {
       return Step.rejected(
           ErrorCode.TOO_MANY_POOLS,
           "the cluster has " + Pools.COUNT_MAX + " pools; delete unused ones");
     }
+    Optional<String> full =
+        step.state().budget().refusal(set.name(), adds ? ENTRY_BYTES : 0, Purpose.REQUEST);
+    if (full.isPresent()) {
+      return Step.rejected(Reason.CODED, full.get());
+    }
     step.emit(new QueueEvent.PoolConfigured(set.name(), set.slots()));
     return step.accepted();
+  }
+
+  private static boolean hasRoom(QueueView state, String name, StateKind kind, int count, int max) {
+    return state.level().has(Feature.STATE_BUDGET)
+        ? !state.budget().exceedsCount(name, kind, 1, max)
+        : count < max;
   }
 
   private static boolean needsPool(Run run, String pool) {
@@ -122,6 +147,9 @@ public final class QueueDecisions {
   static Decision register(Step<? extends QueueView> step, QueueCommand.RegisterWorker worker) {
     if (!step.state().registered(worker)) {
       step.emit(new QueueEvent.WorkerRegistered(worker.worker(), worker.slots(), worker.labels()));
+      if (!step.state().registered(worker)) {
+        step.emit(new QueueEvent.CapacityChanged(worker.worker(), worker.capacity()));
+      }
     }
     return step.accepted();
   }

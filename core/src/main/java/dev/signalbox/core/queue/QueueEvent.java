@@ -11,6 +11,8 @@ public sealed interface QueueEvent extends Event {
 
   record WorkerLost(WorkerId worker) implements QueueEvent {}
 
+  record CapacityChanged(WorkerId worker, Capacity capacity) implements QueueEvent {}
+
   record CapabilitiesChanged(WorkerId worker, Capabilities capabilities) implements QueueEvent {}
 
   record PolicyChanged(WorkerPolicy policy) implements QueueEvent {}

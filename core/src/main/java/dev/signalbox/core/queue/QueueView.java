@@ -28,10 +28,11 @@ public interface QueueView extends RegistryView {
     return lines().worker(id);
   }
 
-  /** Whether the worker is registered with these slots and labels. */
+  /** Whether the worker is registered with these slots, labels and capacity. */
   default boolean registered(QueueCommand.RegisterWorker worker) {
     return worker(worker.worker())
         .filter(known -> known.offers(worker.slots(), worker.labels()))
+        .filter(known -> known.capacity().equals(worker.capacity()))
         .isPresent();
   }
 

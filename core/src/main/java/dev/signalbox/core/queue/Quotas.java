@@ -2,7 +2,9 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
@@ -16,13 +18,24 @@ import java.util.stream.Stream;
 /** What each namespace uses, and whether its policy leaves room for more. */
 public final class Quotas {
   /** A namespace's usage at one moment, with its limits. */
-  public record Usage(String namespace, int tasks, int runs, long storedBytes, Quota quota) {}
+  public record Usage(
+      String namespace, int tasks, int runs, long storedBytes, Resources resources, Quota quota) {}
 
   private final Map<String, Long> tasks = new TreeMap<>();
   private final Map<String, Long> runs = new TreeMap<>();
   private final Map<String, Long> liveBytes = new TreeMap<>();
   private final StoredOutput stored = new StoredOutput();
+  private final Map<String, Resources> resources = new TreeMap<>();
+  private final StateBudget budget;
   private volatile WorkerAccess access = WorkerAccess.OPEN;
+
+  Quotas(StateBudget budget) {
+    this.budget = budget;
+  }
+
+  public StateBudget budget() {
+    return budget;
+  }
 
   /** Called when either has changed. */
   public void configure(AuthState auth, FeatureLevel level) {
@@ -44,6 +57,7 @@ public final class Quotas {
         tasks.getOrDefault(namespace, 0L).intValue(),
         runs.getOrDefault(namespace, 0L).intValue(),
         liveBytes.getOrDefault(namespace, 0L) + stored.bytes(namespace),
+        resources.getOrDefault(namespace, Resources.NONE),
         access.quota(namespace));
   }
 
@@ -65,12 +79,19 @@ public final class Quotas {
   /** What a new run of the job would have to wait for. */
   public Optional<String> lacksForRun(String job) {
     Usage now = usage(FullName.namespace(job));
-    return reached(now, now.runs(), now.quota().runsMax(), "live runs").or(() -> storage(now));
+    return reached(now, now.runs(), now.quota().runsMax(), "live runs")
+        .or(() -> lacksForReplacement(job));
   }
 
   /** The same for a run that takes the place of a live run. */
   public Optional<String> lacksForReplacement(String job) {
-    return storage(usage(FullName.namespace(job)));
+    String namespace = FullName.namespace(job);
+    return storage(usage(namespace))
+        .or(
+            () ->
+                budget.fits(job, 1, StateBudget.Purpose.RUN)
+                    ? Optional.empty()
+                    : Optional.of(budget.room(namespace)));
   }
 
   /** What a task waits for. One that takes no slot never does. */
@@ -79,6 +100,59 @@ public final class Quotas {
   }
 
   Optional<String> lacksForTask(String namespace, Requirements asked) {
+    return lacksSlot(namespace, asked).or(() -> lacksResources(namespace, asked));
+  }
+
+  /** The namespaces that a task of this one counts for. */
+  static List<String> payers(String namespace, Requirements asked) {
+    return asked.nestedNamespace().isEmpty()
+        ? List.of(namespace)
+        : List.of(namespace, asked.nestedNamespace());
+  }
+
+  /** What is left of a resource's quota, which is unlimited if there is none. */
+  long free(String namespace, String resource) {
+    long max = access.quota(namespace).resourcesMax().get(resource);
+    return max == 0
+        ? Long.MAX_VALUE
+        : max - resources.getOrDefault(namespace, Resources.NONE).get(resource);
+  }
+
+  Optional<String> lacksResources(String namespace, Requirements asked) {
+    for (String name : asked.resources().amounts().keySet()) {
+      for (String payer : payers(namespace, asked)) {
+        if (asked.resources().get(name) > free(payer, name)) {
+          Usage now = usage(payer);
+          return Optional.of(
+              "room in the quota of namespace %s (%s: it needs %s, and %s of %s are in use)"
+                  .formatted(
+                      payer,
+                      name,
+                      asked.resources().text(name),
+                      now.resources().text(name),
+                      now.quota().resourcesMax().text(name)));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Describes the quota that is too small for the task alone. May be called by any thread. */
+  Optional<String> tooSmall(String namespace, Requirements asked) {
+    for (String name : asked.resources().amounts().keySet()) {
+      for (String payer : payers(namespace, asked)) {
+        Resources max = access.quota(payer).resourcesMax();
+        if (max.get(name) > 0 && asked.resources().get(name) > max.get(name)) {
+          return Optional.of(
+              "it needs %s=%s, and the quota of namespace %s is %s"
+                  .formatted(name, asked.resources().exact(name), payer, max.exact(name)));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  Optional<String> lacksSlot(String namespace, Requirements asked) {
     if (!asked.slot()) {
       return Optional.empty();
     }
@@ -116,9 +190,13 @@ public final class Quotas {
   /** A task of a nested job counts for both namespaces, so neither limit can be evaded. */
   void countTask(Run run, Requirements asked, int sign) {
     if (asked.slot()) {
-      count(tasks, namespaceOf(run), sign);
-      if (!asked.nestedNamespace().isEmpty()) {
-        count(tasks, asked.nestedNamespace(), sign);
+      for (String payer : payers(namespaceOf(run), asked)) {
+        count(tasks, payer, sign);
+        if (!asked.resources().isEmpty()) {
+          Resources sum =
+              resources.getOrDefault(payer, Resources.NONE).plus(asked.resources(), sign);
+          resources.compute(payer, (_, _) -> sum.isEmpty() ? null : sum);
+        }
       }
     }
   }

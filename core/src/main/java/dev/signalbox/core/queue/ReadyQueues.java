@@ -1,8 +1,12 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -17,12 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The index of queues, workers, and the runs and tasks that wait for them. Except for the settings
@@ -30,7 +32,6 @@ import java.util.stream.Collectors;
  * run before they change it, and {@code enlist} it again afterwards.
  */
 public final class ReadyQueues {
-  private static final int OBSTACLES_SHOWN_MAX = 3;
 
   private final ConcurrentSkipListMap<String, QueueLine> queues = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
@@ -52,13 +53,16 @@ public final class ReadyQueues {
   private DefaultEngines engines = DefaultEngines.NONE;
   private volatile WorkerPolicy policy = WorkerPolicy.NONE;
   private final Namespaces namespaces = new Namespaces();
-  private final Pools pools = new Pools();
-  private final Quotas quotas = new Quotas();
+  private final Pools pools;
+  private final Quotas quotas;
+  private volatile long stateBytesMax;
 
   private final Function<Submission, RunLimits> limits;
 
   /** The limits of a run must not change between its {@code enlist} and its {@code delist}. */
-  public ReadyQueues(Function<Submission, RunLimits> limits) {
+  public ReadyQueues(Function<Submission, RunLimits> limits, StateBudget budget) {
+    pools = new Pools(budget);
+    quotas = new Quotas(budget);
     this.limits = limits;
     open.put(
         Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
@@ -163,43 +167,13 @@ public final class ReadyQueues {
     return ready;
   }
 
-  /**
-   * Describes the worker that the task needs, if no worker with slots could take it. May be called
-   * by any thread.
-   */
-  public Optional<String> lacking(Run run, int task) {
-    Requirements asked = Requirements.of(run, task);
-    Demand demand = new Demand(asked);
-    String namespace = asked.namespace(Quotas.namespaceOf(run));
-    // One example of each obstacle.
-    Map<String, WorkerId> obstacles = new TreeMap<>();
-    for (WorkerSlots worker : workers.values()) {
-      if (takesTasks(worker) && demand.metBy(worker)) {
-        Optional<String> obstacle = quotas.access().obstacle(namespace, asked.engine(), worker);
-        if (obstacle.isEmpty()) {
-          return Optional.empty();
-        }
-        obstacles.putIfAbsent(obstacle.get(), worker.id());
-      }
-    }
-    String needed =
-        "a worker" + (asked.labels().isEmpty() ? "" : " with " + asked.labels().replace(",", ", "));
-    return Optional.of(
-        obstacles.isEmpty()
-            ? needed
-            : obstacles.entrySet().stream()
-                .limit(OBSTACLES_SHOWN_MAX)
-                .map(each -> each.getValue() + ": " + each.getKey())
-                .collect(
-                    Collectors.joining(
-                        "; ", needed + " that namespace " + namespace + " can use (", ")")));
-  }
-
-  /** Whether quotas, policies and capabilities let the worker take the task now. */
+  /** Whether quotas, policies, capabilities and resources let the worker take the task now. */
   public boolean admits(Run run, int task, WorkerSlots worker) {
     Requirements asked = Requirements.of(run, task);
     String namespace = Quotas.namespaceOf(run);
-    return quotas.lacksForTask(namespace, asked).isEmpty() && mayUse(namespace, asked, worker);
+    return quotas.lacksForTask(namespace, asked).isEmpty()
+        && mayUse(namespace, asked, worker)
+        && worker.fits(asked.onWorker());
   }
 
   boolean mayUse(String namespace, Requirements asked, WorkerSlots worker) {
@@ -214,7 +188,11 @@ public final class ReadyQueues {
    * @param own whether a command set the concurrency; see {@link QueueLine#own}
    */
   public void configure(String name, int concurrency, boolean own) {
-    QueueLine queue = queues.computeIfAbsent(name, key -> new QueueLine(key, concurrency));
+    QueueLine queue = queues.computeIfAbsent(name, key -> new QueueLine(key, 0));
+    int added = Integer.signum(concurrency) - Integer.signum(queue.concurrency());
+    if (!name.equals(JobSpec.QUEUE_DEFAULT)) {
+      quotas.budget().charge(name, StateKind.QUEUES, added * QueueDecisions.ENTRY_BYTES, added);
+    }
     queue.configure(concurrency, own);
     dropIfEmpty(queue);
   }
@@ -231,7 +209,28 @@ public final class ReadyQueues {
 
   public void remove(WorkerId worker) {
     Optional.ofNullable(workers.remove(worker.value())).ifPresent(ranking::remove);
+    namespaces.forget(worker);
     reopen();
+    findSmallestHeap();
+  }
+
+  public void configure(WorkerId worker, Capacity capacity) {
+    worker(worker).ifPresent(known -> known.capacity(capacity));
+    findSmallestHeap();
+  }
+
+  /** How much state the smallest registered server can hold; 0 if none has reported that. */
+  public long stateBytesMax() {
+    return stateBytesMax;
+  }
+
+  private void findSmallestHeap() {
+    stateBytesMax =
+        workers.values().stream()
+            .mapToLong(worker -> worker.capacity().stateBytes())
+            .filter(bytes -> bytes > 0)
+            .min()
+            .orElse(0);
   }
 
   private void reopen() {
@@ -354,9 +353,6 @@ public final class ReadyQueues {
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, 1);
     }
-    TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task)
-        .ifPresent(worker -> ranking.update(worker, () -> worker.hold(ref, takesSlot(run, task))));
   }
 
   public void delist(Run run, int task) {
@@ -368,20 +364,20 @@ public final class ReadyQueues {
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, -1);
     }
-    TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task)
-        .ifPresent(
-            worker -> ranking.update(worker, () -> worker.release(ref, takesSlot(run, task))));
   }
 
   private void countLive(Run run, int task, int sign) {
     Requirements asked = Requirements.of(run, task);
     pools.count(asked.claims(), sign);
     quotas.countTask(run, asked, sign);
-  }
-
-  private static boolean takesSlot(Run run, int task) {
-    return Requirements.of(run.taskSpec(task)).slot();
+    Attempt attempt = run.liveAttempt(task);
+    WorkerSlots worker = workers.get(attempt.worker().value());
+    TaskRef ref = new TaskRef(run.id().value(), task);
+    if (worker != null && sign > 0) {
+      ranking.update(worker, () -> worker.hold(ref, asked, attempt.gpus()));
+    } else if (worker != null) {
+      ranking.update(worker, () -> worker.release(ref, asked, attempt.gpus()));
+    }
   }
 
   /**
@@ -417,30 +413,11 @@ public final class ReadyQueues {
         && now.notBeforeMs() == 0;
   }
 
-  private Optional<WorkerSlots> holder(Run run, int task) {
-    return run.task(task).live().flatMap(attempt -> worker(attempt.worker()));
-  }
-
-  /** Describes the first ready task of the run that no worker could take. */
-  public Optional<String> lacking(Run run) {
-    // Thousands of tasks can have the same requirements.
-    Set<Requirements> seen = new TreeSet<>();
-    for (int task = 0; task < run.tasks().size(); task++) {
-      if (run.task(task).state() == TaskState.READY && seen.add(Requirements.of(run, task))) {
-        Optional<String> worker = lacking(run, task);
-        if (worker.isPresent()) {
-          return Optional.of(
-              "task \"" + run.taskSpec(task).name() + "\" waits for " + worker.get());
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
   public void apply(QueueEvent event) {
     switch (event) {
       case QueueEvent.WorkerRegistered e -> register(e.worker(), e.slots(), e.labels());
       case QueueEvent.WorkerLost e -> remove(e.worker());
+      case QueueEvent.CapacityChanged e -> configure(e.worker(), e.capacity());
       case QueueEvent.CapabilitiesChanged e -> configure(e.worker(), e.capabilities());
       case QueueEvent.PolicyChanged e -> configure(e.policy());
       case QueueEvent.OutputExpired e -> quotas.stored().expire(e.expiry());

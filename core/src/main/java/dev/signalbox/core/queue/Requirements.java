@@ -3,9 +3,12 @@ package dev.signalbox.core.queue;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.run.TaskResources;
+import dev.signalbox.core.validation.Engines;
 import java.util.List;
 
 /**
@@ -16,12 +19,18 @@ import java.util.List;
  * @param claims on pools and other limits
  * @param engine as a policy names it; empty if the task needs nothing of the machine
  * @param nestedNamespace the namespace of the task's nested job, if it is not the run's
+ * @param resources what it counts for in quotas
  */
 public record Requirements(
-    String labels, boolean slot, List<Claim> claims, String engine, String nestedNamespace)
+    String labels,
+    boolean slot,
+    List<Claim> claims,
+    String engine,
+    String nestedNamespace,
+    Resources resources)
     implements Comparable<Requirements> {
   static final Requirements ANY_WORKER =
-      new Requirements("", true, List.of(), PolicyCheck.PROCESS, "");
+      new Requirements("", true, List.of(), PolicyCheck.PROCESS, "", Resources.NONE);
 
   public static Requirements of(TaskSpec task) {
     String labels = Labels.asked(task);
@@ -30,18 +39,27 @@ public record Requirements(
     String engine = (slot || readsFile) ? PolicyCheck.engine(task) : "";
     return (engine.equals(PolicyCheck.PROCESS) && labels.isEmpty())
         ? ANY_WORKER
-        : new Requirements(labels, slot, List.of(), engine, "");
+        : new Requirements(labels, slot, List.of(), engine, "", Resources.NONE);
   }
 
-  /** The same with the task's claims and namespace. */
+  /** The same with the task's claims, namespace and resources. */
   public static Requirements of(Run run, int task) {
     Requirements plain = of(run.taskSpec(task));
     List<Claim> claims = plain.slot ? Claim.of(run, task) : List.of();
     String namespace = FullName.namespace(TaskDatasets.job(run, task));
     String nested = namespace.equals(Quotas.namespaceOf(run)) ? "" : namespace;
-    return (claims.isEmpty() && nested.isEmpty())
+    Resources resources =
+        plain.slot ? TaskResources.of(run, task).with(Resources.PROCESSES, 0) : Resources.NONE;
+    return (claims.isEmpty() && nested.isEmpty() && resources.isEmpty())
         ? plain
-        : new Requirements(plain.labels, plain.slot, claims, plain.engine, nested);
+        : new Requirements(plain.labels, plain.slot, claims, plain.engine, nested, resources);
+  }
+
+  /** What it takes of its worker's machine. Kubernetes finds the machine for a pod. */
+  public Resources onWorker() {
+    return engine.equals(Engines.KUBERNETES) || engine.equals(Engines.ARGO)
+        ? Resources.NONE
+        : resources;
   }
 
   /** The namespace whose policy applies to the task. */
@@ -58,6 +76,7 @@ public record Requirements(
       order = claims.get(i).compareTo(other.claims.get(i));
     }
     order = order != 0 ? order : engine.compareTo(other.engine);
+    order = order != 0 ? order : resources.compareTo(other.resources);
     return order != 0 ? order : nestedNamespace.compareTo(other.nestedNamespace);
   }
 }

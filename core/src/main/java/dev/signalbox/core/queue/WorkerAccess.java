@@ -60,6 +60,10 @@ public final class WorkerAccess {
     return policy(namespace).quota();
   }
 
+  public boolean hasPolicies() {
+    return auth.count(NamespacePolicy.KIND) > 0;
+  }
+
   List<String> namespacesWithQuota() {
     return auth.all(NamespacePolicy.KIND)
         .filter(policy -> !policy.quota().equals(Quota.NONE))
@@ -99,7 +103,7 @@ public final class WorkerAccess {
    * @param engine as in {@link Requirements}
    */
   public Optional<String> obstacle(String namespace, String engine, WorkerSlots worker) {
-    if (auth.count(NamespacePolicy.KIND) == 0) {
+    if (!hasPolicies()) {
       return Optional.empty();
     }
     return excluded(namespace, worker).or(() -> unable(policy(namespace), engine, worker));

@@ -1,5 +1,6 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.WorkerId;
 import java.util.Collections;
@@ -13,10 +14,13 @@ public final class WorkerSlots {
   private final WorkerId id;
   private final TreeSet<TaskRef> held = new TreeSet<>();
   private int taken;
-  // Readers on other threads look at these three.
+  private volatile Resources used = Resources.NONE;
+  private long gpusHeld;
+  // Readers on other threads look at these.
   private volatile int slots;
   private volatile SortedSet<String> labels = Collections.emptySortedSet();
   private volatile Capabilities capabilities = Capabilities.NONE;
+  private volatile Capacity capacity = Capacity.NONE;
 
   WorkerSlots(WorkerId id) {
     this.id = id;
@@ -42,6 +46,44 @@ public final class WorkerSlots {
 
   void capabilities(Capabilities reported) {
     capabilities = reported;
+  }
+
+  public Capacity capacity() {
+    return capacity;
+  }
+
+  void capacity(Capacity offered) {
+    capacity = offered;
+  }
+
+  /** The sum of what its live attempts request. */
+  public Resources used() {
+    return used;
+  }
+
+  public long free(String resource) {
+    return capacity.resources().get(resource) - used.get(resource);
+  }
+
+  /** Whether these are free now. */
+  public boolean fits(Resources asked) {
+    return asked.isEmpty()
+        || asked.amounts().keySet().stream().allMatch(name -> asked.get(name) <= free(name));
+  }
+
+  /** Whether these would be free if it ran nothing. Any thread may ask. */
+  boolean isLargeEnough(Resources asked) {
+    Resources all = capacity.resources();
+    return asked.amounts().keySet().stream().allMatch(name -> asked.get(name) <= all.get(name));
+  }
+
+  /** A bit for each of the first GPUs that no attempt holds. */
+  public long freeGpus(long count) {
+    long chosen = 0;
+    for (int i = 0; i < Math.min(count, Resources.GPUS_MAX); i++) {
+      chosen |= Long.lowestOneBit(~(gpusHeld | chosen));
+    }
+    return chosen;
   }
 
   /** Whether it was registered just so. */
@@ -74,15 +116,19 @@ public final class WorkerSlots {
     return Collections.unmodifiableSortedSet(all);
   }
 
-  void hold(TaskRef ref, boolean slot) {
-    if (held.add(ref) && slot) {
+  void hold(TaskRef ref, Requirements asked, long gpus) {
+    if (held.add(ref) && asked.slot()) {
       taken++;
+      used = used.plus(asked.onWorker(), 1);
+      gpusHeld |= gpus;
     }
   }
 
-  void release(TaskRef ref, boolean slot) {
-    if (held.remove(ref) && slot) {
+  void release(TaskRef ref, Requirements asked, long gpus) {
+    if (held.remove(ref) && asked.slot()) {
       taken--;
+      used = used.plus(asked.onWorker(), -1);
+      gpusHeld &= ~gpus;
     }
   }
 }

@@ -9,12 +9,14 @@ import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
+import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillDecisions;
@@ -24,7 +26,9 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,12 +42,15 @@ public final class Reasons {
   private final Run run;
   private final Predicate<String> visible;
   private final List<Reason> reasons = new ArrayList<>();
+  private final Shortages shortages;
+  private final Map<Requirements, Optional<String>> resources = new TreeMap<>();
   private String slot = "";
 
   private Reasons(State state, Run run, Predicate<String> visible) {
     this.visible = visible;
     this.state = state;
     this.run = run;
+    this.shortages = new Shortages(state.lines());
   }
 
   /** The reasons name runs of other jobs only if those jobs are visible. */
@@ -154,9 +161,8 @@ public final class Reasons {
   private String findSlot() {
     int slots = state.workers().stream().mapToInt(WorkerSlots::slots).sum();
     int free = state.workers().stream().mapToInt(WorkerSlots::free).sum();
-    return state
-        .lines()
-        .lacking(run)
+    return shortages
+        .noWorker(run)
         .orElse(
             free > 0
                 ? "is about to start, or waits for a free slot on a matching worker"
@@ -205,14 +211,36 @@ public final class Reasons {
 
   /** The pool or other limit that has no room for the task. */
   private Optional<String> limit(int task) {
-    Optional<String> quota = state.lines().quotas().lacksForTask(run, task);
-    if (quota.isPresent()) {
-      return quota.map("waits for "::concat);
-    }
+    return shortages
+        .overQuota(run, task)
+        .or(() -> state.lines().quotas().lacksForTask(run, task).map("waits for "::concat))
+        .or(() -> claim(task, false))
+        .or(() -> resources.computeIfAbsent(Requirements.of(run, task), _ -> resources(task)))
+        .or(() -> claim(task, true));
+  }
+
+  private Optional<String> resources(int task) {
+    return shortages
+        .inUse(run, task)
+        .or(() -> shortages.reservedFor(run, task).map(this::reservation));
+  }
+
+  private String reservation(TaskRef holder) {
+    Run other = state.run(holder);
+    return "waits behind "
+        + (visible.test(other.spec().name())
+            ? "task " + other.taskSpec(holder.task()).name() + " of " + other.id()
+            : "a task of another namespace")
+        + ", for which resources are reserved as they become free";
+  }
+
+  /** The claim that has no room, or else, if that is asked for, the pool whose turn it awaits. */
+  private Optional<String> claim(int task, boolean orTurn) {
     List<Claim> claims = Requirements.of(run, task).claims();
     boolean hasWorker =
-        !claims.isEmpty()
-            && state.lines().lacking(run, task).isEmpty()
+        orTurn
+            && !claims.isEmpty()
+            && shortages.noWorker(run, task).isEmpty()
             && state.workers().stream().anyMatch(worker -> worker.free() > 0);
     return claims.stream()
         .filter(claim -> !state.lines().pools().hasRoom(claim))

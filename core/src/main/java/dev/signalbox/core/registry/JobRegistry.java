@@ -1,5 +1,6 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.collect.TreeMaps;
 import dev.signalbox.core.job.Assets;
@@ -43,7 +44,6 @@ public final class JobRegistry implements JobLookup {
               new TreeSet<>(),
               new TreeMap<>(),
               DatasetGraph.NONE),
-          0,
           0);
 
   /** What a state can have; servers may be set to take fewer. */
@@ -54,9 +54,6 @@ public final class JobRegistry implements JobLookup {
 
   /** Once older versions take more than this together, changed jobs keep one of them. */
   private static final long OLDER_BYTES_MAX = 64 * 1024 * 1024;
-
-  /** What a job takes in memory besides its document, roughly, with the plan of its schedule. */
-  private static final long JOB_BYTES = 800;
 
   /**
    * Those that are looked for, of which there are few, mostly.
@@ -78,14 +75,11 @@ public final class JobRegistry implements JobLookup {
 
   private final Marked marked;
 
-  private final long newestBytes;
   private final long olderBytes;
 
-  private JobRegistry(
-      ByName<RegisteredJob> byName, Marked marked, long newestBytes, long olderBytes) {
+  private JobRegistry(ByName<RegisteredJob> byName, Marked marked, long olderBytes) {
     this.byName = byName;
     this.marked = marked;
-    this.newestBytes = newestBytes;
     this.olderBytes = olderBytes;
   }
 
@@ -124,11 +118,6 @@ public final class JobRegistry implements JobLookup {
 
   public int count() {
     return byName.size();
-  }
-
-  /** What all of them take in memory, roughly. */
-  public long bytes() {
-    return newestBytes + olderBytes;
   }
 
   /** After which others a job comes; itself is none of them. */
@@ -295,6 +284,13 @@ public final class JobRegistry implements JobLookup {
 
   public RegisteredJob changed(
       JobDefinition definition, String author, long nowMs, GitSource source) {
+    return changed(definition, author, nowMs, source, Long.MAX_VALUE);
+  }
+
+  /** A namespace with few bytes keeps its older versions, whatever the others hold. */
+  RegisteredJob changed(
+      JobDefinition definition, String author, long nowMs, GitSource source, long ownBytes) {
+    boolean trims = StateBudget.exceedsShared(ownBytes, olderBytes, OLDER_BYTES_MAX);
     Optional<String> former = replacedBy(definition);
     @Nullable RegisteredJob before = byName.get(former.orElse(definition.spec().name()));
     int number = before == null ? 1 : before.latest().number() + 1;
@@ -316,7 +312,7 @@ public final class JobRegistry implements JobLookup {
     RegisteredJob job =
         before == null
             ? RegisteredJob.of(definition, definition.metadata().startsPaused(), List.of(next))
-            : before.with(next, definition, olderBytes > OLDER_BYTES_MAX ? 2 : VERSIONS_MAX);
+            : before.with(next, definition, trims ? 2 : VERSIONS_MAX);
     return former.map(job::formerly).orElse(job);
   }
 
@@ -332,12 +328,10 @@ public final class JobRegistry implements JobLookup {
     TreeMap<String, List<String>> needsNow = new TreeMap<>(marked.needs());
     TreeMap<String, List<String>> runsNow = new TreeMap<>(marked.runs());
     TreeSet<String> listeningNow = new TreeSet<>(marked.listening());
-    long newest = newestBytes;
     long older = olderBytes;
     for (String name : touched) {
       RegisteredJob before = byName.get(name);
       if (before != null) {
-        newest -= newestBytes(before);
         older -= olderBytes(before);
         pausedNow.remove(name);
         needsNow.remove(name);
@@ -346,7 +340,6 @@ public final class JobRegistry implements JobLookup {
       }
     }
     for (RegisteredJob job : changed.values()) {
-      newest += newestBytes(job);
       older += olderBytes(job);
       if (job.paused()) {
         pausedNow.add(job.name());
@@ -365,7 +358,7 @@ public final class JobRegistry implements JobLookup {
     Map<String, String> renamed = renamedWith(jobs, gone);
     DatasetGraph graph = datasetsWith(jobs, gone);
     Marked markedNow = new Marked(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
-    return new JobRegistry(byName.with(changed, gone), markedNow, newest, older);
+    return new JobRegistry(byName.with(changed, gone), markedNow, older);
   }
 
   /** A job that comes after itself waits for its previous run, which is no cycle. */
@@ -402,12 +395,6 @@ public final class JobRegistry implements JobLookup {
       }
     }
     return datasets().with(changed);
-  }
-
-  private static long newestBytes(RegisteredJob job) {
-    return JOB_BYTES
-        + job.latest().bytes(Assets.NONE)
-        + job.schedule().calendar().holidays().bytes();
   }
 
   private static long olderBytes(RegisteredJob job) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
@@ -27,6 +28,9 @@ public record RegisteredJob(
     boolean paused,
     List<JobVersion> versions) {
   private static final int FORMER_NAMES_MAX = 10;
+  private static final long JOB_BYTES = 800;
+  private static final long VERSION_BYTES = 200;
+  private static final long EDGE_BYTES = 500;
 
   public RegisteredJob {
     versions = List.copyOf(versions);
@@ -59,6 +63,21 @@ public record RegisteredJob(
   /** The size of its definition in the log, without the assets. */
   public int bytes() {
     return packed.size();
+  }
+
+  /** What it takes in the state budget, with its plan, its last result and its lineage. */
+  public long heapBytes() {
+    long bytes = JOB_BYTES + packed.size() + EDGE_BYTES * packed.edges().size();
+    bytes += schedule.calendar().holidays().bytes() + HeapSize.of(metadata.description());
+    bytes += EDGE_BYTES * schedule.datasets().trigger().datasets().size();
+    bytes += HeapSize.of(metadata.tags()) + 2 * HeapSize.of(schedule.after().jobs());
+    Assets before = Assets.NONE;
+    for (JobVersion version : versions) {
+      bytes += VERSION_BYTES + HeapSize.of(version.text()) + HeapSize.of(version.directory());
+      bytes += version.assets().equals(before) ? 0 : version.assets().bytes();
+      before = version.assets();
+    }
+    return bytes;
   }
 
   public RunLimits limits() {

@@ -1,6 +1,9 @@
 package dev.signalbox.core.registry;
 
+import dev.signalbox.core.budget.StateBudget.Purpose;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
@@ -10,7 +13,10 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Decides changes to registered jobs. Each command applies atomically. */
 public final class RegistryDecisions {
@@ -53,7 +59,7 @@ public final class RegistryDecisions {
         return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
       }
       GitSource source = sourceOf(step.state(), change, definition);
-      changed.add(jobs.changed(definition, command.author(), step.state().clockMs(), source));
+      changed.add(changed(step.state(), definition, command.author(), source));
     }
     if (changed.isEmpty() && gone.isEmpty()) {
       return step.accepted();
@@ -61,6 +67,47 @@ public final class RegistryDecisions {
     JobRegistry after = jobs.with(changed, gone);
     if (after.count() > JobRegistry.COUNT_MAX) {
       return Step.rejected(Reason.TOO_MANY_JOBS, Integer.toString(JobRegistry.COUNT_MAX));
+    }
+    return applyIfValid(step, command, changed, gone, after);
+  }
+
+  private static RegisteredJob changed(
+      RegistryView state, JobDefinition definition, String author, GitSource source) {
+    long ownBytes =
+        state.level().has(Feature.STATE_BUDGET)
+            ? state.budget().bytes(FullName.namespace(definition.spec().name()), StateKind.JOBS)
+            : Long.MAX_VALUE;
+    return state.jobs().changed(definition, author, state.clockMs(), source, ownBytes);
+  }
+
+  /** A namespace that is full can still correct its jobs, so a change may take a little more. */
+  private static Optional<String> lacksRoom(
+      RegistryView state, List<RegisteredJob> changed, List<String> gone) {
+    Map<String, Long> added = new TreeMap<>();
+    changed.forEach(job -> added.merge(FullName.namespace(job.name()), job.heapBytes(), Long::sum));
+    Stream.concat(changed.stream().map(RegisteredJob::name), gone.stream())
+        .flatMap(name -> state.jobs().get(name).stream())
+        .forEach(old -> added.merge(FullName.namespace(old.name()), -old.heapBytes(), Long::sum));
+    for (RegisteredJob job : changed) {
+      Purpose purpose = state.jobs().get(job.name()).isPresent() ? Purpose.GROWTH : Purpose.REQUEST;
+      long bytes = added.getOrDefault(FullName.namespace(job.name()), 0L);
+      Optional<String> full = state.budget().refusal(job.name(), bytes, purpose);
+      if (full.isPresent()) {
+        return full;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Decision applyIfValid(
+      Step<? extends RegistryView> step,
+      RegistryCommand.ChangeJobs command,
+      List<RegisteredJob> changed,
+      List<String> gone,
+      JobRegistry after) {
+    Optional<String> full = lacksRoom(step.state(), changed, gone);
+    if (full.isPresent()) {
+      return Step.rejected(Reason.CODED, full.get());
     }
     Optional<String> problem =
         after

@@ -7,7 +7,11 @@ public sealed interface RequestEvent extends Event {
   /** The request ids whose retention had ended by this time have expired. */
   record RequestsForgotten(long nowMs) implements RequestEvent {}
 
-  /** The result of a request other than a submission was stored under the key. */
-  record RequestRecorded(String id, String key, long result, long bodyHash)
+  /**
+   * The result of a request other than a submission was stored under the key.
+   *
+   * @param subject the full name of what the request is about
+   */
+  record RequestRecorded(String id, String key, String subject, long result, long bodyHash)
       implements RequestEvent {}
 }

@@ -1,12 +1,12 @@
 package dev.signalbox.core.request;
 
 import dev.signalbox.core.run.RunId;
-import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A ring buffer of request ids in time order, with a hash table for lookup. There may be millions,
- * so each id takes five longs and two table slots instead of an object.
+ * so each id takes five longs, a reference and two table slots instead of an object.
  */
 public final class RequestRing {
   private static final int LONGS = 5;
@@ -16,6 +16,8 @@ public final class RequestRing {
 
   // A hash table with linear probing. Each slot holds a ring position plus 1, or 0 if empty.
   private int[] table = new int[32];
+  // The namespace that each position is charged to.
+  private String[] owners = new String[16];
   private int first;
   private int size;
 
@@ -46,6 +48,7 @@ public final class RequestRing {
     ring[at + 2] = entry.run().value();
     ring[at + 3] = entry.bodyHash();
     ring[at + 4] = entry.timeMs();
+    owners[place] = entry.owner();
     table[slot(entry.high(), entry.low())] = place + 1;
     size++;
   }
@@ -54,8 +57,10 @@ public final class RequestRing {
     return size > 0 && ring[first * LONGS + 4] + rememberedMs <= nowMs;
   }
 
-  void forgetOld(long nowMs) {
+  /** Passes on the owner of each id that it removes. */
+  void forgetOld(long nowMs, Consumer<String> owner) {
     while (anyOld(nowMs)) {
+      owner.accept(owners[first]);
       int slot = slot(ring[first * LONGS], ring[first * LONGS + 1]);
       // Keep the slot if it points to a newer entry with the same id.
       if (table[slot] == first + 1) {
@@ -70,6 +75,7 @@ public final class RequestRing {
   public RequestRing copy() {
     RequestRing copy = new RequestRing(rememberedMs);
     copy.ring = ring.clone();
+    copy.owners = owners.clone();
     copy.first = first;
     copy.size = size;
     return copy;
@@ -83,7 +89,8 @@ public final class RequestRing {
   private Requests.Entry entry(int place) {
     int at = place * LONGS;
     RunId run = new RunId(ring[at + 2]);
-    return new Requests.Entry(ring[at], ring[at + 1], run, ring[at + 3], ring[at + 4]);
+    return new Requests.Entry(
+        ring[at], ring[at + 1], run, ring[at + 3], ring[at + 4], owners[place]);
   }
 
   /** The table slot that holds the id, or the empty slot where it would be inserted. */
@@ -114,8 +121,13 @@ public final class RequestRing {
   }
 
   private void grow() {
-    RequestRing old = copy();
-    ring = Arrays.copyOf(ring, ring.length * 2);
+    RequestRing old = new RequestRing(rememberedMs);
+    old.ring = ring;
+    old.owners = owners;
+    old.first = first;
+    old.size = size;
+    ring = new long[ring.length * 2];
+    owners = new String[owners.length * 2];
     table = new int[table.length * 2];
     first = 0;
     size = 0;

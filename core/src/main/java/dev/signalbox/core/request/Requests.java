@@ -1,6 +1,9 @@
 package dev.signalbox.core.request;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Step;
@@ -29,8 +32,16 @@ public final class Requests {
   /** The most ids in each ring. Further requests are rejected, so that no id is evicted. */
   public static final int COUNT_MAX = 2_000_000;
 
+  /** Twice an id's size, because a ring doubles when it grows. */
+  private static final long ENTRY_BYTES = 104;
+
   private final RequestRing ofTheDay = new RequestRing(REMEMBERED_MS);
   private final RequestRing ofOneCall = new RequestRing(OF_ONE_CALL_REMEMBERED_MS);
+  private final StateBudget budget;
+
+  public Requests(StateBudget budget) {
+    this.budget = budget;
+  }
 
   /**
    * The stored record of a request id.
@@ -38,8 +49,18 @@ public final class Requests {
    * @param high with {@code low}, the id's 128-bit hash, which is assumed to be unique
    * @param run the run that the request created
    * @param bodyHash the hash of the submission without the id
+   * @param owner the namespace that it is charged to
    */
-  public record Entry(long high, long low, RunId run, long bodyHash, long timeMs) {
+  public record Entry(long high, long low, RunId run, long bodyHash, long timeMs, String owner) {
+    public Entry(long high, long low, RunId run, long bodyHash, long timeMs) {
+      this(high, low, run, bodyHash, timeMs, StateBudget.CLUSTER);
+    }
+
+    /** Millions of entries share the few strings. */
+    public Entry ownedBy(String namespace) {
+      return new Entry(high, low, run, bodyHash, timeMs, namespace.intern());
+    }
+
     public static Entry of(String requestId, RunId run, long bodyHash, long timeMs) {
       ByteBuffer hash = hash(requestId);
       return new Entry(hash.getLong(), hash.getLong(), run, bodyHash, timeMs);
@@ -65,13 +86,33 @@ public final class Requests {
     return ofTheDay.find(high, low, nowMs).or(() -> ofOneCall.find(high, low, nowMs));
   }
 
-  public boolean full(String requestId, long nowMs, FeatureLevel level) {
+  /** Whether there is no place for this id of a request about the job or dataset. */
+  public boolean full(String requestId, String fullName, long nowMs, FeatureLevel level) {
     RequestRing ring = ring(requestId, level);
-    return ring.size() >= COUNT_MAX && !ring.anyOld(nowMs);
+    long own =
+        level.has(Feature.STATE_BUDGET)
+            ? budget.count(FullName.namespace(fullName), StateKind.REQUEST_IDS)
+            : Long.MAX_VALUE;
+    return StateBudget.exceedsShared(own, ring.size() + 1L, COUNT_MAX) && !ring.anyOld(nowMs);
   }
 
   public void remember(String requestId, Entry entry, FeatureLevel level) {
-    ring(requestId, level).add(entry);
+    add(ring(requestId, level), entry);
+  }
+
+  /** The ring is one of {@link #rings}. */
+  public void add(RequestRing ring, Entry entry) {
+    ring.add(entry);
+    charge(entry.owner(), 1);
+  }
+
+  private void charge(String owner, int count) {
+    budget.chargeNamespace(owner, StateKind.REQUEST_IDS, count * ENTRY_BYTES, count);
+  }
+
+  /** Snapshots of earlier levels have no owners. */
+  private static Entry owned(Entry entry, String fullName, FeatureLevel level) {
+    return level.has(Feature.STATE_BUDGET) ? entry.ownedBy(FullName.namespace(fullName)) : entry;
   }
 
   public void remember(Run run, long nowMs, FeatureLevel level) {
@@ -79,7 +120,10 @@ public final class Requests {
     if (!submission.requestId().isEmpty()) {
       remember(
           submission.requestId(),
-          Entry.of(submission.requestKey(), run.id(), RunCodec.bodyHash(submission), nowMs),
+          owned(
+              Entry.of(submission.requestKey(), run.id(), RunCodec.bodyHash(submission), nowMs),
+              run.spec().name(),
+              level),
           level);
     }
   }
@@ -87,7 +131,10 @@ public final class Requests {
   public void remember(RequestEvent.RequestRecorded request, long nowMs, FeatureLevel level) {
     remember(
         request.id(),
-        Entry.of(request.key(), new RunId(request.result()), request.bodyHash(), nowMs),
+        owned(
+            Entry.of(request.key(), new RunId(request.result()), request.bodyHash(), nowMs),
+            request.subject(),
+            level),
         level);
   }
 
@@ -96,8 +143,7 @@ public final class Requests {
   }
 
   public void forgetOld(long nowMs) {
-    ofTheDay.forgetOld(nowMs);
-    ofOneCall.forgetOld(nowMs);
+    rings().forEach(ring -> ring.forgetOld(nowMs, owner -> charge(owner, -1)));
   }
 
   /** The rings in a fixed order, on which the snapshot format depends. */

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param values what it has handed on to later tasks
  * @param artifacts the files that it has passed on
  * @param outputBytes the size of its log and results, once it has ended; 0 if unknown
+ * @param gpus a bit for each of the worker's GPUs that it holds while it is live
  */
 public record Attempt(
     int number,
@@ -41,9 +42,16 @@ public record Attempt(
     boolean silent,
     Values values,
     @Nullable Blob artifacts,
-    long outputBytes) {
+    long outputBytes,
+    long gpus,
+    Usage usage) {
 
   public static Attempt assigned(int number, int ordinal, WorkerId worker, long fence, long nowMs) {
+    return assigned(number, ordinal, worker, fence, nowMs, 0);
+  }
+
+  static Attempt assigned(
+      int number, int ordinal, WorkerId worker, long fence, long nowMs, long gpus) {
     return new Attempt(
         number,
         ordinal,
@@ -60,7 +68,9 @@ public record Attempt(
         false,
         Values.NONE,
         null,
-        0);
+        0,
+        gpus,
+        Usage.NONE);
   }
 
   public Attempt started(long ms) {
@@ -93,7 +103,9 @@ public record Attempt(
         false,
         Values.NONE,
         null,
-        0);
+        0,
+        gpus,
+        Usage.NONE);
   }
 
   /** As if the clock had always been so much further. */
@@ -119,6 +131,8 @@ public record Attempt(
         outcome.silent(),
         outcome.values(),
         outcome.artifacts(),
-        outcome.outputBytes());
+        outcome.outputBytes(),
+        0,
+        outcome.usage());
   }
 }

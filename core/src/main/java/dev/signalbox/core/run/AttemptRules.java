@@ -29,7 +29,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
             || (spec.action() instanceof Action.Wait
                 && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
     if (!succeeds || !hasTimedOut(reported)) {
-      return bounded(reported);
+      return bounded(reported).withUsage(reported.usage());
     }
     Outcome success =
         spec.action() instanceof Action.Approval approval

@@ -27,7 +27,8 @@ public record Outcome(
     boolean silent,
     Values values,
     @Nullable Blob artifacts,
-    long outputBytes) {
+    long outputBytes,
+    Usage usage) {
   /** All that an attempt hands on, as it has written it. */
   public static final int VALUES_BYTES_MAX = 16 * 1024;
 
@@ -43,17 +44,19 @@ public record Outcome(
 
   /** Of an attempt that may have written something. */
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
-    this(state, exitCode, signal, message, false, Values.NONE, null, 0);
+    this(state, exitCode, signal, message, false, Values.NONE, null, 0, Usage.NONE);
   }
 
   /** The same of an attempt that has written nothing. */
   public Outcome silently() {
-    return new Outcome(state, exitCode, signal, message, true, values, artifacts, outputBytes);
+    return new Outcome(
+        state, exitCode, signal, message, true, values, artifacts, outputBytes, usage);
   }
 
   /** The same with these task outputs. */
   public Outcome with(Values outputs) {
-    return new Outcome(state, exitCode, signal, message, silent, outputs, artifacts, outputBytes);
+    return new Outcome(
+        state, exitCode, signal, message, silent, outputs, artifacts, outputBytes, usage);
   }
 
   /** The same with outputs in their stored form, such as plain texts. */
@@ -62,18 +65,24 @@ public record Outcome(
   }
 
   public Outcome withOutputBytes(long bytes) {
-    return new Outcome(state, exitCode, signal, message, silent, values, artifacts, bytes);
+    return new Outcome(state, exitCode, signal, message, silent, values, artifacts, bytes, usage);
+  }
+
+  public Outcome withUsage(Usage other) {
+    return new Outcome(
+        state, exitCode, signal, message, silent, values, artifacts, outputBytes, other);
   }
 
   public Outcome withArtifacts(Blob archive) {
-    return new Outcome(state, exitCode, signal, message, silent, values, archive, outputBytes);
+    return new Outcome(
+        state, exitCode, signal, message, silent, values, archive, outputBytes, usage);
   }
 
   /** With what the program itself has said of it. An error code of ours says it all. */
   public Outcome because(String error) {
     String why =
         error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error;
-    return new Outcome(state, exitCode, signal, why, silent, values, artifacts, outputBytes);
+    return new Outcome(state, exitCode, signal, why, silent, values, artifacts, outputBytes, usage);
   }
 
   public Outcome withNote(String note) {
@@ -82,7 +91,8 @@ public record Outcome(
   }
 
   public Outcome withMessage(String text) {
-    return new Outcome(state, exitCode, signal, text, silent, values, artifacts, outputBytes);
+    return new Outcome(
+        state, exitCode, signal, text, silent, values, artifacts, outputBytes, usage);
   }
 
   /** With the beginning of its message only. */
@@ -95,7 +105,8 @@ public record Outcome(
         silent,
         values,
         artifacts,
-        outputBytes);
+        outputBytes,
+        usage);
   }
 
   /** The outcome of a process that exited with this code. */

@@ -51,6 +51,8 @@ public final class RunCodec {
   private static final Extensions.Field ARTIFACTS = ATTEMPT_FIELDS.field(1, Feature.FILES);
 
   private static final Extensions.Field OUTPUT_BYTES = ATTEMPT_FIELDS.field(2, Feature.QUOTAS);
+  private static final Extensions.Field USAGE = ATTEMPT_FIELDS.field(3, Feature.RESOURCES);
+  private static final Extensions.Field GPUS = ATTEMPT_FIELDS.field(4, Feature.RESOURCES);
 
   /** Of attempts and of outcomes. */
   private static final Extensions.Schema ORIGIN_FIELDS = new Extensions.Schema();
@@ -315,7 +317,7 @@ public final class RunCodec {
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
     for (Attempt a : task.attempts()) {
-      writeAttemptFields(a.artifacts(), a.outputBytes(), out);
+      writeAttemptFields(a.artifacts(), a.outputBytes(), a.gpus(), a.usage(), out);
       out.varint(a.number()).varint(a.ordinal()).string(a.worker().value()).varint(a.fence());
       out.u8(a.state().ordinal()).u8(a.stop().ordinal());
       out.varint(a.assignedMs()).varint(a.startedMs()).varint(a.endedMs());
@@ -401,11 +403,13 @@ public final class RunCodec {
         (signal & SILENT) != 0,
         readValues(signal, in),
         fields.get(ARTIFACTS).map(Blob::read).orElse(null),
-        fields.get(OUTPUT_BYTES).map(ByteReader::varint).orElse(0L));
+        fields.get(OUTPUT_BYTES).map(ByteReader::varint).orElse(0L),
+        fields.get(GPUS).map(ByteReader::i64).orElse(0L),
+        fields.get(USAGE).map(Usage::read).orElse(Usage.NONE));
   }
 
   public static void writeOutcome(Outcome outcome, ByteWriter out) {
-    writeAttemptFields(outcome.artifacts(), outcome.outputBytes(), out);
+    writeAttemptFields(outcome.artifacts(), outcome.outputBytes(), 0, outcome.usage(), out);
     out.u8(outcome.state().ordinal()).zigzag(outcome.exitCode());
     out.varint(signal(outcome.signal(), outcome.silent(), outcome.values()));
     out.string(outcome.message());
@@ -425,12 +429,19 @@ public final class RunCodec {
         (signal & SILENT) != 0,
         readValues(signal, in),
         fields.get(ARTIFACTS).map(Blob::read).orElse(null),
-        fields.get(OUTPUT_BYTES).map(ByteReader::varint).orElse(0L));
+        fields.get(OUTPUT_BYTES).map(ByteReader::varint).orElse(0L),
+        fields.get(USAGE).map(Usage::read).orElse(Usage.NONE));
   }
 
   private static void writeAttemptFields(
-      @Nullable Blob artifacts, long outputBytes, ByteWriter out) {
+      @Nullable Blob artifacts, long outputBytes, long gpus, Usage usage, ByteWriter out) {
     Extensions fields = new Extensions();
+    if (!usage.equals(Usage.NONE)) {
+      fields.put(USAGE, usage::write);
+    }
+    if (gpus != 0) {
+      fields.put(GPUS, value -> value.i64(gpus));
+    }
     if (artifacts != null) {
       fields.put(ARTIFACTS, artifacts::write);
     }

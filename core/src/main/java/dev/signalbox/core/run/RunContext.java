@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.level.Feature;
@@ -16,7 +17,16 @@ import java.util.function.Function;
  * @param variables looks up a variable by its full name
  */
 public record RunContext(
-    JobLookup jobs, Function<String, Optional<String>> variables, FeatureLevel level) {
+    JobLookup jobs,
+    Function<String, Optional<String>> variables,
+    FeatureLevel level,
+    StateBudget budget) {
+  /** For a trial run, which takes no room in the state. */
+  public RunContext(
+      JobLookup jobs, Function<String, Optional<String>> variables, FeatureLevel level) {
+    this(jobs, variables, level, new StateBudget());
+  }
+
   /** The variables that a run of this submission gets. */
   public Variables variablesOf(Submission submission) {
     return Variables.of(submission.spec(), submission.effectiveParams(), variables, level);

@@ -47,7 +47,7 @@ public sealed interface RunEvent {
   /** The task now has these child tasks. */
   record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}
 
-  record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs)
+  record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs, long gpus)
       implements RunEvent {}
 
   /** Its engine says why it does not run yet. */

@@ -97,7 +97,7 @@ public final class RunEvolution {
     Task task = run.task(e.task());
     int number = task.attempts().size() + 1;
     Attempt attempt =
-        Attempt.assigned(number, run.attemptsTotal(), e.worker(), e.fence(), e.timeMs());
+        Attempt.assigned(number, run.attemptsTotal(), e.worker(), e.fence(), e.timeMs(), e.gpus());
     return run.with(
         e.task(),
         task.assigned(attempt),

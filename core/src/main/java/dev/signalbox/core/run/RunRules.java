@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -131,6 +132,13 @@ public final class RunRules {
     settle(List.of(task));
     finishIfDone();
     return false;
+  }
+
+  /** Fails a ready task without another attempt. */
+  public void refuse(int task, String why) {
+    failBeforeStart(task, why);
+    settle(List.of(task));
+    finishIfDone();
   }
 
   /** A reason that comes after the start is out of date. */
@@ -384,6 +392,13 @@ public final class RunRules {
     Expansion made = new Expansion(run, context);
     int before = run.tasks().size();
     JobSpec more = made.of(due);
+    long addedBytes = RunSize.of(more) - RunSize.of(run.spec());
+    Optional<String> full =
+        context.budget().refusal(run.spec().name(), addedBytes, StateBudget.Purpose.PROGRESS);
+    if (full.isPresent()) {
+      due.forEach(task -> failBeforeStart(task, full.get()));
+      return due;
+    }
     if (made.refused().size() < due.size()) {
       Reuse reuse = run.submission().origin().reuse();
       emit(new RunEvent.TasksMade(run.id(), reuse == null ? more : reuse.applyTo(more, before)));

@@ -1,83 +1,100 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import java.util.Collection;
 import java.util.Map;
 
-/**
- * Estimates the memory of a live run: the characters of its submission (up to two million), an
- * overhead for their objects, and its attempts so far.
- */
+/** Estimates the heap that a live run takes after a restore, when it shares nothing with others. */
 public final class RunSize {
   private static final int RUN_BYTES = 500;
-  private static final int TASK_BYTES = 300;
+  private static final int TASK_BYTES = 400;
+  private static final int OPTION_BYTES = 150;
   private static final long TEXT_BYTES = 40;
 
-  /** The size of an attempt, including its message and the state changes that it adds. */
+  /** The size of an attempt, including the state changes that it adds. */
   public static final int ATTEMPT_BYTES = 500;
 
   private RunSize() {}
 
   public static long of(Run run) {
-    long bytes = of(run.submission(), run.spec());
+    JobSpec spec = run.spec();
+    long bytes = of(run.submission()) + (spec.equals(run.submission().spec()) ? 0 : of(spec));
     for (Task task : run.tasks()) {
-      for (ChildTask child : task.children()) {
-        bytes += child.bytes();
-      }
-      for (Attempt attempt : task.attempts()) {
-        bytes += ATTEMPT_BYTES + texts(attempt.values().encoded());
-      }
+      bytes += of(task);
     }
     return bytes;
   }
 
-  private static long of(Submission submission, JobSpec spec) {
+  public static long of(Task task) {
+    long bytes = HeapSize.of(task.message()) + HeapSize.of(task.stored().encoded());
+    var first = task.firstStored();
+    bytes += first == null ? 0 : HeapSize.of(first.encoded());
+    for (ChildTask child : task.children()) {
+      bytes += child.bytes();
+    }
+    for (Attempt attempt : task.attempts()) {
+      bytes += ATTEMPT_BYTES + HeapSize.of(attempt.message());
+      bytes += HeapSize.of(attempt.values().encoded());
+    }
+    return bytes;
+  }
+
+  public static long of(Submission submission) {
     long bytes =
         RUN_BYTES
-            + texts(submission.params())
-            + texts(spec.params())
+            + of(submission.spec())
+            + HeapSize.of(submission.params())
             // The assets of a registered job are in memory anyway, so they do not count.
-            + (submission.origin().version() == 0 ? spec.assets().bytes() : 0)
-            + text(submission.requestId());
-    bytes += submission.origin().details().carryover().bytes();
+            + (submission.origin().version() == 0 ? submission.spec().assets().bytes() : 0)
+            + HeapSize.of(submission.requestId());
+    RunDetails details = submission.origin().details();
+    var updates = details.updates();
+    bytes += details.carryover().bytes() + (updates == null ? 0 : HeapSize.of(updates.json()));
     Reuse reuse = submission.origin().reuse();
     if (reuse != null) {
       bytes += reuse.valuesBytes() + (long) TASK_BYTES * reuse.results().size();
     }
+    return bytes;
+  }
+
+  static long of(JobSpec spec) {
+    long bytes = HeapSize.of(spec.params());
+    for (Parameter parameter : spec.parameters()) {
+      bytes += OPTION_BYTES + HeapSize.of(parameter.help()) + HeapSize.of(parameter.choices());
+    }
     for (TaskSpec task : spec.tasks()) {
-      bytes += TASK_BYTES + texts(task.needs()) + texts(task.env()) + action(task.action());
-      bytes += task.options().isEmpty() ? 0 : TaskOption.bytes(task.withFiles(FileSpec.NONE));
-      bytes += texts(task.runsOn()) + text(task.when().condition());
-      bytes += texts(task.container().texts()) + texts(task.fanOut().items());
+      bytes += TASK_BYTES + HeapSize.of(task.name()) + HeapSize.of(task.needs());
+      bytes += HeapSize.of(task.env()) + HeapSize.of(task.workdir()) + action(task.action());
+      if (!task.options().isEmpty()) {
+        bytes += (long) OPTION_BYTES * task.options().size();
+        bytes += 2 * TaskOption.bytes(task.withFiles(FileSpec.NONE));
+      }
+      bytes += HeapSize.of(task.runsOn()) + HeapSize.of(task.when().condition());
+      bytes += task.container().isNone() ? 0 : HeapSize.of(task.container().texts());
+      bytes += HeapSize.of(task.fanOut().items());
     }
     return bytes;
   }
 
   private static long action(Action action) {
-    return texts(action.code())
+    return HeapSize.of(action.code())
         + (action instanceof Action.JobCall job
-            ? text(job.name()) + texts(job.params())
-            : texts(ActionCodec.storedTexts(action)));
+            ? HeapSize.of(job.name()) + HeapSize.of(job.params())
+            : HeapSize.of(ActionCodec.storedTexts(action)));
   }
 
+  /** The measure of the released limits on outputs and task state. */
   public static long texts(Map<String, String> map) {
-    return texts(map.keySet()) + texts(map.values());
-  }
-
-  private static long texts(Collection<String> texts) {
     long bytes = 0;
-    for (String text : texts) {
-      bytes += text(text);
+    for (Map.Entry<String, String> each : map.entrySet()) {
+      bytes += 2 * TEXT_BYTES + each.getKey().length() + each.getValue().length();
     }
     return bytes;
-  }
-
-  private static long text(String text) {
-    return TEXT_BYTES + text.length();
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -80,7 +81,22 @@ public final class BackfillDecisions {
                 Optional.of(
                         new Decision.Rejected(
                             Reason.TOO_MANY_BACKFILLS, Integer.toString(Backfills.LIVE_MAX)))
-                    .filter(_ -> state.backfills().live().size() + others >= Backfills.LIVE_MAX));
+                    .filter(_ -> isTooMany(state, order.job(), others + 1)))
+        .or(
+            () ->
+                state
+                    .budget()
+                    .refusal(order.job(), order.bytes(), StateBudget.Purpose.REQUEST)
+                    .map(why -> new Decision.Rejected(Reason.CODED, why)));
+  }
+
+  private static boolean isTooMany(ScheduleView state, String job, int added) {
+    List<Backfill> live = state.backfills().live();
+    long own =
+        state.level().has(Feature.STATE_BUDGET)
+            ? live.stream().map(Backfill::job).filter(FullName.sameNamespace(job)).count() + added
+            : Long.MAX_VALUE;
+    return StateBudget.exceedsShared(own, (long) live.size() + added, Backfills.LIVE_MAX);
   }
 
   /** A live run for one of the backfill's ticks, however it was started. */

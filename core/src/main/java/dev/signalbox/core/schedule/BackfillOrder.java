@@ -1,5 +1,6 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import java.util.List;
@@ -31,6 +32,9 @@ public record BackfillOrder(
     Map<String, String> params,
     boolean triggers,
     boolean ignoresInputs) {
+
+  private static final long BACKFILL_BYTES = 8_000;
+  private static final long TICK_BYTES = 100;
 
   /** An hourly job's year has fewer. */
   public static final int TICKS_MAX = 10_000;
@@ -86,5 +90,10 @@ public record BackfillOrder(
     Map<String, String> all = new TreeMap<>(params);
     all.putAll(tick.params());
     return all;
+  }
+
+  /** What its backfill takes in the state budget, with the lists of live and failed runs. */
+  public long bytes() {
+    return BACKFILL_BYTES + TICK_BYTES * ticks.size() + HeapSize.of(params);
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.setting;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.function.Function;
@@ -21,6 +22,11 @@ public interface Setting {
   }
 
   void write(ByteWriter out);
+
+  /** The namespace whose state budget it counts for. Only API tokens have one. */
+  default String owner() {
+    return StateBudget.CLUSTER;
+  }
 
   /** The wall time after which the next change of any record removes this one. */
   default long obsoleteMs() {

@@ -1,10 +1,14 @@
 package dev.signalbox.core.setting;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Changes of settings. */
 public final class SettingDecisions {
@@ -26,8 +30,21 @@ public final class SettingDecisions {
       if (rest.get(added.kind(), added.key()).isPresent()) {
         return Step.rejected(Reason.AUTH_CHANGED, added.key());
       }
-      if (rest.count(added.kind()) >= Settings.RECORDS_MAX) {
+      StateBudget budget = step.state().budget();
+      long own =
+          step.state().level().has(Feature.STATE_BUDGET)
+              ? budget.count(added.owner(), StateKind.TOKENS)
+              : Long.MAX_VALUE;
+      if (StateBudget.exceedsShared(own, rest.count(added.kind()) + 1L, Settings.RECORDS_MAX)) {
         return Step.rejected(Reason.TOO_MANY_AUTH_RECORDS, Integer.toString(Settings.RECORDS_MAX));
+      }
+      // A full namespace still needs tokens, to clean up with.
+      boolean adds = !added.owner().isEmpty() && now.get(added.kind(), added.key()).isEmpty();
+      Optional<String> full =
+          budget.refusal(
+              added.owner() + "/", adds ? Settings.RECORD_BYTES : 0, StateBudget.Purpose.PROGRESS);
+      if (full.isPresent()) {
+        return Step.rejected(Reason.CODED, full.get());
       }
     }
     step.emit(new SettingsChanged(removed, command.after()));

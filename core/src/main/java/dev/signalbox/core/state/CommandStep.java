@@ -17,6 +17,7 @@ import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.openlineage.LineageDecisions;
+import dev.signalbox.core.queue.WorkerAccess;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RegistryEvent;
@@ -32,6 +33,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.run.TaskResources;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.schedule.ScheduleEvent;
@@ -237,7 +239,7 @@ final class CommandStep implements Step<State> {
 
   @Override
   public RunContext context() {
-    return new RunContext(state.jobs(), state.values()::variable, state.level());
+    return new RunContext(state.jobs(), state.values()::variable, state.level(), state.budget());
   }
 
   @Override
@@ -260,7 +262,9 @@ final class CommandStep implements Step<State> {
     if (engines.concern(run.spec().queue())) {
       run = run.with(engines.applyTo(run.spec(), 0));
     }
-    emit(new RunEvent.RunSubmitted(Bindings.apply(run, state.values(), state.level())));
+    emit(
+        new RunEvent.RunSubmitted(
+            withDefaultResources(Bindings.apply(run, state.values(), state.level()), 0)));
     begun.accept(id);
     if (variables.problem().isEmpty()) {
       rulesOf(id).begin();
@@ -289,9 +293,19 @@ final class CommandStep implements Step<State> {
     Run run = state.run(made.run()).orElseThrow();
     int before = run.tasks().size();
     JobSpec placed = state.lines().engines().applyTo(made.spec(), before);
-    return new RunEvent.TasksMade(
-        made.run(),
-        Bindings.apply(placed, before, run.submission().params(), state.values(), state.level()));
+    JobSpec bound =
+        Bindings.apply(placed, before, run.submission().params(), state.values(), state.level());
+    return new RunEvent.TasksMade(made.run(), withDefaultResources(run.with(bound), before).spec());
+  }
+
+  private Run withDefaultResources(Run run, int fromTask) {
+    WorkerAccess access = state.lines().quotas().access();
+    if (!access.hasPolicies()) {
+      return run;
+    }
+    JobSpec job =
+        TaskResources.withDefaults(run, fromTask, name -> access.quota(name).defaultResources());
+    return job.equals(run.spec()) ? run : run.with(job);
   }
 
   @Override

@@ -34,6 +34,7 @@ import dev.signalbox.core.schedule.ScheduleCommand;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.SettingCodec;
 import dev.signalbox.core.submission.RunCommand;
+import dev.signalbox.core.taskstate.ClearJobState;
 import dev.signalbox.core.taskstate.SetTaskState;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +87,7 @@ public record Entry(long timeMs, List<Command> commands) {
           LineageCommand::read,
           AnswerApproval::read,
           SetTaskState::read,
+          ClearJobState::read,
           ChangeNote::read,
           ChangeDatasets::read,
           (tag, in) -> ChangeSettings.read(tag, in, SETTINGS));

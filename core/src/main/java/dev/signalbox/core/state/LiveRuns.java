@@ -1,12 +1,16 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunEvolution;
 import dev.signalbox.core.run.RunSize;
 import java.util.Collections;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
@@ -19,13 +23,14 @@ final class LiveRuns {
 
   // The map counts by walking; the limit is checked for every submission.
   private int count;
-  private long bytes;
 
   private final Quotas quotas;
+  private final StateBudget budget;
   private final Supplier<FeatureLevel> level;
 
   LiveRuns(Quotas quotas, Supplier<FeatureLevel> level) {
     this.quotas = quotas;
+    this.budget = quotas.budget();
     this.level = level;
   }
 
@@ -37,33 +42,29 @@ final class LiveRuns {
     return count;
   }
 
-  /** What they take in memory, roughly. */
-  long bytes() {
-    return bytes;
-  }
-
   void add(Run run) {
     byNumber.put(run.id().value(), run);
     count++;
     quotas.runAdded(run);
-    bytes += RunSize.of(run);
+    charge(run, RunSize.of(run), 1);
   }
 
   /** The run is like this after an event, and goes if it has ended. */
   void change(Run before, Run after, RunEvent event) {
-    if (event instanceof RunEvent.TasksMade || event instanceof RunEvent.ChildrenChanged) {
-      bytes += RunSize.of(after) - RunSize.of(before);
-    } else if (event instanceof RunEvent.AttemptAssigned) {
-      bytes += RunSize.ATTEMPT_BYTES;
-    } else if (event instanceof RunEvent.AttemptEnded ended) {
-      bytes += RunSize.texts(ended.outcome().values().encoded());
+    int task = RunEvolution.taskOf(event);
+    if (event instanceof RunEvent.TasksMade) {
+      charge(after, RunSize.of(after) - RunSize.of(before), 0);
+    } else if (task != RunEvolution.WHOLE_RUN) {
+      charge(after, RunSize.of(after.task(task)) - RunSize.of(before.task(task)), 0);
+    }
+    if (event instanceof RunEvent.AttemptEnded ended) {
       quotas.taskChanged(before, after, ended.task());
     }
     if (after.state().terminal()) {
       byNumber.remove(after.id().value());
       count--;
       quotas.runEnded(after, level.get());
-      bytes -= RunSize.of(after);
+      charge(after, -RunSize.of(after), -1);
     } else {
       byNumber.put(after.id().value(), after);
     }
@@ -71,6 +72,11 @@ final class LiveRuns {
 
   /** The run is like this though nothing has happened to it. */
   void replace(Run run) {
-    byNumber.put(run.id().value(), run);
+    Run before = Objects.requireNonNull(byNumber.put(run.id().value(), run));
+    charge(run, RunSize.of(run) - RunSize.of(before), 0);
+  }
+
+  private void charge(Run run, long bytes, int runs) {
+    budget.charge(run.spec().name(), StateKind.RUNS, bytes, runs);
   }
 }

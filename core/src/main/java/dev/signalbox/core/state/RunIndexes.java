@@ -33,6 +33,14 @@ final class RunIndexes {
     return Collections.unmodifiableNavigableSet(timers);
   }
 
+  /** The runs with a timer or a live attempt. */
+  NavigableSet<Long> timedRuns() {
+    TreeSet<Long> runs = new TreeSet<>();
+    timers.forEach(timer -> runs.add(timer.run()));
+    lines.workers().forEach(worker -> worker.held().forEach(ref -> runs.add(ref.run())));
+    return runs;
+  }
+
   /** The timers that are due, oldest first. */
   List<Timer> due(long clockMs, int countMax) {
     return timers.stream().takeWhile(timer -> timer.timeMs() <= clockMs).limit(countMax).toList();

@@ -10,6 +10,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.LevelHistory;
 import dev.signalbox.core.queue.Capabilities;
+import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.QueueLine;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** The first block of a snapshot: its tagged fields, counters, queues and workers. */
 final class SnapshotHead {
@@ -45,6 +47,7 @@ final class SnapshotHead {
       FIELDS.field(11, Feature.WORKER_CAPABILITIES);
   private static final Extensions.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
   private static final Extensions.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
+  private static final Extensions.Field CAPACITIES = FIELDS.field(14, Feature.RESOURCES);
 
   private SnapshotHead() {}
 
@@ -69,20 +72,27 @@ final class SnapshotHead {
     fields.get(ZONES).ifPresent(state.zones()::read);
     fields.get(LINEAGE).ifPresent(state.lineageOutbox()::read);
     fields.get(STORED_OUTPUT).ifPresent(state.lines().quotas().stored()::read);
-    fields.get(CAPABILITIES).ifPresent(value -> readCapabilities(value, state.lines()));
+    ReadyQueues lines = state.lines();
+    fields
+        .get(CAPABILITIES)
+        .ifPresent(
+            all -> readWorkers(all, lines, id -> lines.configure(id, Capabilities.read(all))));
+    fields
+        .get(CAPACITIES)
+        .ifPresent(all -> readWorkers(all, lines, id -> lines.configure(id, Capacity.read(all))));
     return state;
   }
 
   /** The workers get their slots and labels from the rest of the block. */
-  private static void readCapabilities(ByteReader in, ReadyQueues lines) {
+  private static void readWorkers(ByteReader in, ReadyQueues lines, Consumer<WorkerId> read) {
     try {
       while (in.remaining() > 0) {
         WorkerId worker = new WorkerId(in.string());
         lines.register(worker, 0, List.of());
-        lines.configure(worker, Capabilities.read(in));
+        read.accept(worker);
       }
     } catch (IllegalArgumentException e) {
-      throw new MalformedException("capabilities of an invalid worker", e);
+      throw new MalformedException("an invalid worker", e);
     }
   }
 
@@ -108,7 +118,9 @@ final class SnapshotHead {
     if (!state.lines().pools().sizes().isEmpty()) {
       fields.put(POOLS, state.lines().pools()::write);
     }
-    if (!state.taskStates().isEmpty()) {
+    // From this level on they can be large, so they have blocks of their own.
+    boolean inHead = !state.level().has(Feature.STATE_BUDGET);
+    if (inHead && !state.taskStates().isEmpty()) {
       fields.put(TASK_STATES, state.taskStates()::write);
     }
     if (state.lineageOutbox().wasUsed()) {
@@ -117,6 +129,17 @@ final class SnapshotHead {
     if (state.lines().quotas().stored().wasUsed()) {
       fields.put(STORED_OUTPUT, state.lines().quotas().stored()::write);
     }
+    putWorkers(state, fields);
+    if (!state.zones().isEmpty()) {
+      fields.put(ZONES, state.zones()::write);
+    }
+    if (inHead && !state.notes().isEmpty()) {
+      fields.put(NOTES, state.notes()::write);
+    }
+    return fields;
+  }
+
+  private static void putWorkers(State state, Extensions fields) {
     List<WorkerSlots> checked =
         state.workers().stream().filter(each -> !each.capabilities().results().isEmpty()).toList();
     if (!checked.isEmpty()) {
@@ -124,13 +147,13 @@ final class SnapshotHead {
           CAPABILITIES,
           out -> checked.forEach(each -> each.capabilities().write(out.string(each.id().value()))));
     }
-    if (!state.zones().isEmpty()) {
-      fields.put(ZONES, state.zones()::write);
+    List<WorkerSlots> sized =
+        state.workers().stream().filter(each -> !each.capacity().equals(Capacity.NONE)).toList();
+    if (!sized.isEmpty()) {
+      fields.put(
+          CAPACITIES,
+          out -> sized.forEach(each -> each.capacity().write(out.string(each.id().value()))));
     }
-    if (!state.notes().isEmpty()) {
-      fields.put(NOTES, state.notes()::write);
-    }
-    return fields;
   }
 
   static byte[] write(State state, boolean extended) {

@@ -3,12 +3,11 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
-import dev.signalbox.core.access.ValueView;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.attempt.AttemptView;
 import dev.signalbox.core.auth.AuthState;
-import dev.signalbox.core.dataset.DatasetView;
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.dataset.Level4Waits;
@@ -61,7 +60,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * The replicated state of all features. One thread applies commands. Other threads need its lock,
@@ -70,13 +68,15 @@ import java.util.TreeSet;
  * <p>The queues of ready tasks and the timers are derived from the live runs by {@link RunIndexes},
  * so a snapshot does not have them.
  */
-public final class State implements AttemptView, DatasetView, LineageView, SettingView, ValueView {
+public final class State implements AttemptView, LineageView, SettingView {
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
-  private final ReadyQueues lines = new ReadyQueues(this::limits);
+  private final Charges charges = new Charges(this);
+  private final StateBudget budget = new StateBudget(charges);
+  private final ReadyQueues lines = new ReadyQueues(this::limits, budget);
   private final LiveRuns runs = new LiveRuns(lines.quotas(), this::level);
   private final RunIndexes indexes = new RunIndexes(lines, this::held);
-  private final Requests requests = new Requests();
+  private final Requests requests = new Requests(budget);
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans =
       new Plans(
@@ -84,11 +84,11 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
           this::level,
           (name, tick) -> Level4Waits.lacks(this, name, tick));
   private final TimeZones zones = new TimeZones();
-  private final Datasets datasets = new Datasets();
+  private final Datasets datasets = new Datasets(budget);
   private final LineageOutbox lineageOutbox = new LineageOutbox();
   private final JobResults results = new JobResults();
-  private final TaskStates taskStates = new TaskStates();
-  private final RunNotes notes = new RunNotes();
+  private final TaskStates taskStates = new TaskStates(budget);
+  private final RunNotes notes = new RunNotes(budget);
   private volatile JobRegistry jobs = JobRegistry.NONE;
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
@@ -224,9 +224,9 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
     return runs.count();
   }
 
-  /** What the live runs take in memory, roughly. */
-  public long liveBytes() {
-    return runs.bytes();
+  @Override
+  public StateBudget budget() {
+    return budget;
   }
 
   @Override
@@ -284,10 +284,9 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
       }
       case RegistryEvent.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
       case RegistryEvent.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
-      case ValueEvent.ValueShared(SharedValue value) -> values = values.with(value);
-      case ValueEvent.ValueGone(SharedValue gone) ->
-          values = values.without(gone.kind(), gone.name());
-      case SettingsChanged e -> setSettings(settings.changed(e.removed(), e.added()));
+      case ValueEvent.ValueShared(SharedValue value) -> values = charges.value(value, false);
+      case ValueEvent.ValueGone(SharedValue gone) -> values = charges.value(gone, true);
+      case SettingsChanged e -> setSettings(charges.settings(e));
       case AlertsChanged(Alerts after) -> alerts = after;
       case DatasetsChanged e -> {
         datasets.change(e.record(), e.removed());
@@ -312,10 +311,12 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
         alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
       }
       case ScheduleEvent.TimeZoneSet e -> zones.put(e.zone());
-      case ScheduleEvent.BackfillBegun e -> backfills = backfills.begin(e.order(), clockMs());
-      case ScheduleEvent.BackfillRan e -> backfills = backfills.began(e.backfill(), e.run());
+      case ScheduleEvent.BackfillBegun e ->
+          backfills = charges.backfills(backfills.begin(e.order(), clockMs()));
+      case ScheduleEvent.BackfillRan e ->
+          backfills = charges.backfills(backfills.began(e.backfill(), e.run()));
       case ScheduleEvent.BackfillChanged e ->
-          backfills = backfills.change(e.backfill(), e.action(), clockMs());
+          backfills = charges.backfills(backfills.change(e.backfill(), e.action(), clockMs()));
     }
   }
 
@@ -335,6 +336,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
   }
 
   private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
+    charges.jobs(changed, gone);
     if (gone.isEmpty() && changed.stream().allMatch(jobs::placesRunsAs)) {
       jobs = jobs.with(changed, gone);
     } else {
@@ -344,7 +346,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
     gone.forEach(plans::remove);
     gone.forEach(results::remove);
     alerts = alerts.without(gone);
-    gone.forEach(job -> backfills = backfills.without(job, clockMs()));
+    gone.forEach(job -> backfills = charges.backfills(backfills.without(job, clockMs())));
   }
 
   private void admit(Run run) {
@@ -385,7 +387,8 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
       long backfill = after.submission().origin().backfill();
       if (backfill > 0) {
         boolean succeeded = after.state() == RunState.SUCCEEDED;
-        backfills = backfills.ended(backfill, after.id().value(), succeeded, clockMs());
+        backfills =
+            charges.backfills(backfills.ended(backfill, after.id().value(), succeeded, clockMs()));
       }
       return after;
     }
@@ -399,7 +402,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
 
   private void done(String job, long tickMs) {
     plans.done(job, tickMs);
-    backfills = backfills.done(job, tickMs);
+    backfills = charges.backfills(backfills.done(job, tickMs));
   }
 
   /** Whatever waits for a time, or is about to, moves with the clock. */
@@ -409,10 +412,7 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
     if (byMs < 0) {
       plans.setBack(clockMs());
     }
-    TreeSet<Long> waiting = new TreeSet<>();
-    indexes.timers().forEach(timer -> waiting.add(timer.run()));
-    lines.workers().forEach(worker -> worker.held().forEach(ref -> waiting.add(ref.run())));
-    for (long id : waiting) {
+    for (long id : indexes.timedRuns()) {
       Run run = run(new RunId(id)).orElseThrow();
       indexes.delist(run);
       Run moved = RunEvolution.moved(run, byMs);
@@ -477,11 +477,12 @@ public final class State implements AttemptView, DatasetView, LineageView, Setti
 
   /** Before the runs, which depend on them. */
   void restore(List<RegisteredJob> kept) {
+    charges.jobs(kept, List.of());
     jobs = jobs.with(kept, List.of());
   }
 
   void restore(Backfill backfill) {
-    backfills = backfills.with(backfill);
+    backfills = charges.backfills(backfills.with(backfill));
   }
 
   void restoreAhead(long restoredMs) {

@@ -6,8 +6,6 @@ import dev.signalbox.core.access.ValueEvent;
 import dev.signalbox.core.alert.AlertCodec;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
-import dev.signalbox.core.alert.Failing;
-import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
@@ -16,7 +14,9 @@ import dev.signalbox.core.dataset.DatasetRecord;
 import dev.signalbox.core.dataset.DatasetsChanged;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.note.RunNote;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobRegistry;
@@ -28,11 +28,11 @@ import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillCodec;
 import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.TickCodec;
+import dev.signalbox.core.taskstate.TaskStates;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -55,7 +56,10 @@ import java.util.function.UnaryOperator;
  * compares replicas.
  */
 public final class StateCodec {
-  private static final int VERSION = 9;
+  private static final int VERSION = 10;
+
+  /** Still written at level 4: task state and notes are in the head, and requests have no owner. */
+  private static final int VERSION_WITHOUT_BUDGET = 9;
 
   /** Still written for a state without datasets, which includes all of level 3. */
   private static final int VERSION_WITHOUT_DATASETS = 8;
@@ -97,6 +101,8 @@ public final class StateCodec {
     private final SharedValues values;
     private final Alerts alerts;
     private final List<DatasetRecord> datasets;
+    private final List<TaskStates.Stored> taskStates;
+    private final List<RunNote> notes;
     private final List<Run> runs;
     private final List<RequestRing> requests;
 
@@ -106,7 +112,11 @@ public final class StateCodec {
       version =
           state.level() == FeatureLevel.L2
               ? VERSION_WITHOUT_EXTENSIONS
-              : datasets.isEmpty() ? VERSION_WITHOUT_DATASETS : VERSION;
+              : level.has(Feature.STATE_BUDGET)
+                  ? VERSION
+                  : datasets.isEmpty() ? VERSION_WITHOUT_DATASETS : VERSION_WITHOUT_BUDGET;
+      taskStates = new ArrayList<>(state.taskStates().all());
+      notes = state.notes().all().toList();
       small = SnapshotHead.write(state, version > VERSION_WITHOUT_EXTENSIONS);
       jobs = state.jobs();
       plans = List.copyOf(state.plans().all());
@@ -148,12 +158,7 @@ public final class StateCodec {
         block(writer.array(), writer.size(), out);
       }
       out.writeInt(0);
-      for (Backfill backfill : backfills.all()) {
-        writer.clear();
-        BackfillCodec.write(backfill, writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
+      writeEach(backfills.all(), BackfillCodec::write, writer, out);
       for (SharedValue value : values.all()) {
         writer.clear();
         writer.u8(value.kind().ordinal()).string(value.name()).string(value.text());
@@ -164,7 +169,22 @@ public final class StateCodec {
       writeAlerts(writer, out);
       writeDatasets(writer, out);
       writeRequests(writer, out);
+      if (version > VERSION_WITHOUT_BUDGET) {
+        writeEach(taskStates, TaskStates.Stored::write, writer, out);
+        writeEach(notes, RunNote::write, writer, out);
+      }
       out.flush();
+    }
+
+    private static <T> void writeEach(
+        Iterable<T> all, BiConsumer<T, ByteWriter> write, ByteWriter writer, DataOutputStream out)
+        throws IOException {
+      for (T each : all) {
+        writer.clear();
+        write.accept(each, writer);
+        block(writer.array(), writer.size(), out);
+      }
+      out.writeInt(0);
     }
 
     private void writeRequests(ByteWriter writer, DataOutputStream out) throws IOException {
@@ -174,6 +194,9 @@ public final class StateCodec {
           Requests.Entry entry = ring.get(n);
           writer.i64(entry.high()).i64(entry.low()).varint(entry.run().value());
           writer.i64(entry.bodyHash()).varint(entry.timeMs());
+          if (version > VERSION_WITHOUT_BUDGET) {
+            writer.string(entry.owner());
+          }
           block(writer.array(), writer.size(), out);
         }
         out.writeInt(0);
@@ -212,18 +235,8 @@ public final class StateCodec {
     }
 
     private void writeAlerts(ByteWriter writer, DataOutputStream out) throws IOException {
-      for (Outbox box : alerts.outboxes()) {
-        writer.clear();
-        AlertCodec.write(box, writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
-      for (Failing failing : alerts.failing()) {
-        writer.clear();
-        AlertCodec.write(failing, writer);
-        block(writer.array(), writer.size(), out);
-      }
-      out.writeInt(0);
+      writeEach(alerts.outboxes(), AlertCodec::write, writer, out);
+      writeEach(alerts.failing(), AlertCodec::write, writer, out);
     }
   }
 
@@ -271,27 +284,31 @@ public final class StateCodec {
       readPlans(in, state, version);
     }
     if (version > VERSION_WITHOUT_BACKFILLS) {
-      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        state.restore(BackfillCodec.read(new ByteReader(bytes)));
-      }
+      readEach(in, each -> state.restore(BackfillCodec.read(each)));
     }
     if (version > VERSION_WITHOUT_VALUES) {
-      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        state.evolve(new ValueEvent.ValueShared(readValue(new ByteReader(bytes))));
-      }
+      readEach(in, each -> state.evolve(new ValueEvent.ValueShared(readValue(each))));
       Alerts alerts = AlertCodec.read(blocks(in), blocks(in));
       state.evolve(new AlertsChanged(alerts.withServersDown(state.alerts().serversDown())));
     }
     if (version > VERSION_WITHOUT_DATASETS) {
       var codec = new DatasetCodec();
-      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        state.evolve(new DatasetsChanged(codec.read(new ByteReader(bytes)), false));
-      }
+      readEach(in, each -> state.evolve(new DatasetsChanged(codec.read(each), false)));
     }
     // After the runs: a queue that is to go stays while there are runs in it.
     queues.forEach(state::evolve);
     readRequests(in, state, version);
+    if (version > VERSION_WITHOUT_BUDGET) {
+      readEach(in, state.taskStates()::read);
+      readEach(in, state.notes()::read);
+    }
     return state;
+  }
+
+  private static void readEach(DataInputStream in, Consumer<ByteReader> read) throws IOException {
+    for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
+      read.accept(new ByteReader(bytes));
+    }
   }
 
   private static void readRequests(DataInputStream in, State state, int version)
@@ -303,9 +320,7 @@ public final class StateCodec {
       return;
     }
     for (RequestRing ring : state.requests().rings()) {
-      for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        ring.add(readRequest(new ByteReader(bytes)));
-      }
+      readEach(in, each -> state.requests().add(ring, readRequest(each)));
     }
   }
 
@@ -375,7 +390,8 @@ public final class StateCodec {
   }
 
   private static Requests.Entry readRequest(ByteReader in) {
-    return new Requests.Entry(in.i64(), in.i64(), readRun(in), in.i64(), in.varint());
+    var entry = new Requests.Entry(in.i64(), in.i64(), readRun(in), in.i64(), in.varint());
+    return in.remaining() == 0 ? entry : entry.ownedBy(in.string());
   }
 
   private static void readRequestOfTexts(ByteReader in, State state) {

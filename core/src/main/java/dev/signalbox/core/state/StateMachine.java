@@ -33,6 +33,7 @@ import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.SettingDecisions;
 import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.submission.RunDecisions;
+import dev.signalbox.core.taskstate.ClearJobState;
 import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.timer.Timer;
@@ -73,6 +74,7 @@ final class StateMachine {
       case ChangeSettings c -> SettingDecisions.change(step, c);
       case AnswerApproval c -> ApprovalDecisions.answer(step, c);
       case SetTaskState c -> TaskStateDecisions.set(step, c);
+      case ClearJobState c -> TaskStateDecisions.clear(step, c);
       case ChangeNote c -> state.notes().decide(step, c.note());
       case ChangeDatasets c -> DatasetDecisions.decide(step, c.request());
       default -> throw new IllegalArgumentException("no feature decides " + command);

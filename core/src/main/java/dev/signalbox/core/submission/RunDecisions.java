@@ -1,10 +1,13 @@
 package dev.signalbox.core.submission;
 
 import dev.signalbox.core.approval.Approvals;
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
@@ -17,6 +20,7 @@ import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -52,7 +56,8 @@ public final class RunDecisions {
             ? new Decision.Existing(known.get().run())
             : Step.rejected(Reason.REQUEST_CONFLICT, submission.requestId());
       }
-      if (requests.full(submission.requestId(), state.timeMs(), state.level())) {
+      if (requests.full(
+          submission.requestId(), submission.spec().name(), state.timeMs(), state.level())) {
         return Step.rejected(Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
       }
     }
@@ -60,14 +65,9 @@ public final class RunDecisions {
     if (!state.hasQueue(queue)) {
       return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
     }
-    if (state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
-      return Step.rejected(Reason.TOO_MANY_RUNS, Integer.toString(StateView.LIVE_RUNS_MAX));
-    }
-    Optional<String> quota = JobLimits.lacksQuota(state, submission);
-    if (quota.isPresent()) {
-      return Step.rejected(
-          ErrorCode.QUOTA_REACHED,
-          "there is no " + quota.get() + "; submit later, or ask a cluster admin to raise it");
+    Optional<Decision> full = lacksRoom(state, submission);
+    if (full.isPresent()) {
+      return full.get();
     }
     if (JobLimits.refuses(state, submission)) {
       return Step.rejected(Reason.JOB_FULL, submission.spec().name());
@@ -88,6 +88,30 @@ public final class RunDecisions {
     return step.accepted(step.submit(submission, variables));
   }
 
+  private static Optional<Decision> lacksRoom(SubmissionView state, Submission submission) {
+    String job = submission.spec().name();
+    if (state.level().has(Feature.STATE_BUDGET)
+        ? state.budget().exceedsCount(job, StateKind.RUNS, 1, StateView.LIVE_RUNS_MAX)
+        : state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
+      return Optional.of(
+          Step.rejected(Reason.TOO_MANY_RUNS, Integer.toString(StateView.LIVE_RUNS_MAX)));
+    }
+    return state
+        .budget()
+        .refusal(job, RunSize.of(submission), StateBudget.Purpose.REQUEST)
+        .map(why -> Step.rejected(Reason.CODED, why))
+        .or(
+            () ->
+                JobLimits.lacksQuota(state, submission)
+                    .map(
+                        room ->
+                            Step.rejected(
+                                ErrorCode.QUOTA_REACHED,
+                                "there is no "
+                                    + room
+                                    + "; submit later, or ask a cluster admin to raise it")));
+  }
+
   static Decision cancel(Step<? extends SubmissionView> step, RunCommand.CancelRun cancel) {
     Optional<Run> run = step.state().run(cancel.run());
     if (run.isEmpty()) {
@@ -101,11 +125,11 @@ public final class RunDecisions {
     return step.accepted(cancel.run());
   }
 
-  /** Whether all tasks need the same labels. Placement of a queued run ignores marks. */
+  /** Whether all tasks need the same of a worker. Placement of a queued run ignores marks. */
   private static boolean beginsAnywhere(Run run) {
     return run.spec().tasks().stream()
             .filter(task -> !task.standsForOthers())
-            .map(Labels::asked)
+            .map(task -> Labels.asked(task) + " " + task.get(TaskOption.RESOURCES))
             .distinct()
             .count()
         <= 1;

@@ -1,5 +1,6 @@
 package dev.signalbox.core.taskstate;
 
+import dev.signalbox.core.budget.StateBudget.Purpose;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskRenames;
@@ -49,7 +50,9 @@ public final class TaskStateDecisions {
   public static Outcome checked(TaskStateView state, Run run, int task, Outcome outcome) {
     List<TaskStates.Stored> changes = after(state, run, task, outcome);
     Optional<String> problem =
-        changes.stream().flatMap(next -> state.taskStates().problem(next).stream()).findFirst();
+        changes.stream()
+            .flatMap(next -> state.taskStates().problem(next, state.level()).stream())
+            .findFirst();
     if (problem.isPresent() || changes.isEmpty()) {
       return problem.map(Outcome::failed).orElse(outcome);
     }
@@ -131,20 +134,44 @@ public final class TaskStateDecisions {
     }
   }
 
+  public static Decision clear(Step<? extends TaskStateView> step, ClearJobState clear) {
+    List<TaskStates.Stored> all = step.state().taskStates().ofJob(clear.job());
+    Optional<Decision> inUse =
+        all.stream().flatMap(each -> inUse(step.state(), each.key()).stream()).findFirst();
+    if (inUse.isPresent()) {
+      return inUse.get();
+    }
+    all.forEach(each -> step.emit(new TaskStateStored(each.deleted())));
+    return step.accepted();
+  }
+
+  private static Optional<Decision> inUse(TaskStateView state, StateKey key) {
+    return state.lines().pools().hasRoom(Claim.onState(key))
+        ? Optional.empty()
+        : Optional.of(
+            Step.rejected(
+                ErrorCode.TASK_STATE_IN_USE,
+                "task "
+                    + Quoting.quote(key.task())
+                    + " is running; wait for it, or cancel its run"));
+  }
+
   public static Decision set(Step<? extends TaskStateView> step, SetTaskState set) {
     TaskStateView state = step.state();
-    if (!state.lines().pools().hasRoom(Claim.onState(set.key()))) {
-      return Step.rejected(
-          ErrorCode.TASK_STATE_IN_USE,
-          "task "
-              + Quoting.quote(set.key().task())
-              + " is running; wait for it, or cancel its run");
+    Optional<Decision> inUse = inUse(state, set.key());
+    if (inUse.isPresent()) {
+      return inUse.get();
     }
     Values.Builder values =
         (set.values().isEmpty() ? Values.NONE : state.taskStates().values(set.key())).edit();
     set.values().forEach((name, text) -> values.put(name, TypedValue.untyped(text)));
     var next = new TaskStates.Stored(set.key(), values.build(), set.author(), state.clockMs());
-    Optional<String> problem = state.taskStates().problem(next);
+    long addedBytes = state.taskStates().addedBytes(next);
+    Optional<String> problem =
+        state
+            .taskStates()
+            .problem(next, state.level())
+            .or(() -> state.budget().refusal(set.key().job(), addedBytes, Purpose.REQUEST));
     if (problem.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, problem.get());
     }

@@ -1,15 +1,22 @@
 package dev.signalbox.core.taskstate;
 
+import dev.signalbox.core.budget.HeapSize;
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunSize;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.value.Values;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -17,7 +24,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The values that tasks keep between runs. Any thread may read them. */
 public final class TaskStates {
+  /** The limit of the whole cluster below feature level 5. */
   private static final long CHARS_MAX = 16 * 1024 * 1024;
+
+  private static final long ENTRY_BYTES = 150;
 
   /**
    * The state of one task.
@@ -35,8 +45,21 @@ public final class TaskStates {
       return new Stored(other, values, author, timeMs);
     }
 
+    public void write(ByteWriter out) {
+      out.string(key.job()).string(key.task()).map(values.encoded()).string(author).zigzag(timeMs);
+    }
+
     Stored deleted() {
       return new Stored(key, Values.NONE, author, timeMs);
+    }
+
+    /** What it takes in the state budget. */
+    public long bytes() {
+      return values.isEmpty()
+          ? 0
+          : ENTRY_BYTES
+              + HeapSize.of(List.of(key.job(), key.task(), author))
+              + HeapSize.of(values.encoded());
     }
 
     private long chars() {
@@ -47,7 +70,17 @@ public final class TaskStates {
   }
 
   private final NavigableMap<StateKey, Stored> all = new ConcurrentSkipListMap<>();
+  private final StateBudget budget;
   private long chars;
+
+  public TaskStates(StateBudget budget) {
+    this.budget = budget;
+  }
+
+  /** Ordered by job and task. */
+  public Collection<Stored> all() {
+    return Collections.unmodifiableCollection(all.values());
+  }
 
   /** The states of the job's tasks, ordered by task name. */
   public List<Stored> ofJob(String job) {
@@ -78,7 +111,7 @@ public final class TaskStates {
   }
 
   /** The error message, if the state would exceed a limit. */
-  Optional<String> problem(Stored next) {
+  Optional<String> problem(Stored next, FeatureLevel level) {
     if (next.values().texts().entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))
             .sum()
@@ -87,7 +120,7 @@ public final class TaskStates {
           ErrorCode.TASK_STATE_FULL.message(
               "the task's state exceeds 16 KiB; store large data in a table"));
     }
-    return charsWith(next) > CHARS_MAX
+    return !level.has(Feature.STATE_BUDGET) && charsWith(next) > CHARS_MAX
         ? Optional.of(
             ErrorCode.TASK_STATE_FULL.message(
                 "the state of all tasks exceeds 16 MiB; delete some with: signalbox state clear"))
@@ -99,13 +132,17 @@ public final class TaskStates {
     return chars + next.chars() - (before == null ? 0 : before.chars());
   }
 
+  long addedBytes(Stored next) {
+    return next.bytes() - find(next.key()).map(Stored::bytes).orElse(0L);
+  }
+
   public void put(Stored next) {
     chars = charsWith(next);
-    if (next.values().isEmpty()) {
-      all.remove(next.key());
-    } else {
-      all.put(next.key(), next);
-    }
+    long addedBytes = addedBytes(next);
+    boolean deletes = next.values().isEmpty();
+    Stored before = deletes ? all.remove(next.key()) : all.put(next.key(), next);
+    int added = (deletes ? 0 : 1) - (before == null ? 0 : 1);
+    budget.charge(next.key().job(), StateKind.TASK_STATE, addedBytes, added);
   }
 
   public boolean isEmpty() {
@@ -113,13 +150,7 @@ public final class TaskStates {
   }
 
   public void write(ByteWriter out) {
-    all.forEach(
-        (key, each) ->
-            out.string(key.job())
-                .string(key.task())
-                .map(each.values().encoded())
-                .string(each.author())
-                .zigzag(each.timeMs()));
+    all.values().forEach(each -> each.write(out));
   }
 
   public void read(ByteReader in) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.text;
 
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +25,28 @@ public final class ByteSizes {
     return unit == 0 || number > (1L << 60) / unit
         ? OptionalLong.empty()
         : OptionalLong.of(number * unit);
+  }
+
+  /** The shortest text that {@link #parse} reads as exactly this size. */
+  public static String exact(long bytes) {
+    for (String name : List.of("TiB", "TB", "GiB", "GB", "MiB", "MB", "KiB", "KB")) {
+      if (bytes > 0 && bytes % unit(name) == 0) {
+        return bytes / unit(name) + name;
+      }
+    }
+    return Long.toString(bytes);
+  }
+
+  /** Rounded down for people: {@code 1.5 GiB}, {@code 300 MiB}. */
+  public static String text(long bytes) {
+    for (String name : List.of("TiB", "GiB", "MiB", "KiB")) {
+      long whole = bytes / unit(name);
+      long tenths = bytes % unit(name) * 10 / unit(name);
+      if (whole > 0) {
+        return whole + (whole < 100 && tenths > 0 ? "." + tenths : "") + " " + name;
+      }
+    }
+    return bytes + " B";
   }
 
   /** How many bytes the unit is; 0 if there is none of this name. */

@@ -3,6 +3,7 @@ package dev.signalbox.core.validation;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,9 @@ public final class Engines {
 
   /** The same for one task. */
   public static Optional<String> problem(TaskSpec task) {
+    if (!task.get(TaskOption.POD_TEMPLATE).isEmpty() && !isInPod(task)) {
+      return Optional.of("pod-template needs a pod: add a container and runs-on: kubernetes");
+    }
     if (!isInContainer(task)) {
       return Optional.empty();
     }

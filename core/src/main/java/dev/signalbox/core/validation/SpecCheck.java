@@ -15,6 +15,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
@@ -177,6 +178,7 @@ public final class SpecCheck {
     duration(".timeout", task.timeoutMs());
     duration(".grace", task.graceMs());
     limits(task.limits());
+    resources(task);
     runsOn(task.runsOn());
     container(task);
     count(task.fanOut().over());
@@ -214,6 +216,23 @@ public final class SpecCheck {
   private void datasource(String source) {
     if (!source.isEmpty()) {
       text(".datasource", source, DATASOURCE_BYTES_MAX);
+    }
+  }
+
+  private void resources(TaskSpec task) {
+    Resources asked = task.get(TaskOption.RESOURCES);
+    asked.problem().ifPresent(why -> add(".resources", why));
+    long maxBytes = task.get(TaskOption.MEMORY_MAX);
+    if (maxBytes != 0) {
+      String path = ".resources.memory-max";
+      long bytes = asked.get(Resources.MEMORY);
+      Resources.NONE.with(Resources.MEMORY, maxBytes).problem().ifPresent(why -> add(path, why));
+      require(bytes > 0 && bytes < maxBytes, path, "it needs a smaller resources.memory");
+      require(task.attemptsMax() > 1, path, "only a retry gets more memory, so add retries");
+    }
+    String template = task.get(TaskOption.POD_TEMPLATE);
+    if (!template.isEmpty()) {
+      name(".pod-template", template).ifPresent(found -> add(found.path(), found.message()));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
@@ -40,7 +41,7 @@ class RunGroupTest {
 
   @Test
   void whatWaitsForItsKeyIsLookedAtByNobody() {
-    ReadyQueues lines = new ReadyQueues(run -> run.spec().limits());
+    ReadyQueues lines = new ReadyQueues(run -> run.spec().limits(), new StateBudget());
     for (int id = 1; id <= 10_000; id++) {
       lines.enlist(run(id));
     }

@@ -31,7 +31,7 @@ final class RequestRingTest {
         long now = nowMs;
         map.values().removeIf(old -> old.timeMs() + 100 <= now);
         if (random.nextInt(5) == 0) {
-          ring.forgetOld(nowMs);
+          ring.forgetOld(nowMs, _ -> {});
         }
         for (int any = 0; any < 150; any += 1 + random.nextInt(40)) {
           assertThat(ring.find(hash(any), any, nowMs).orElse(null))
@@ -39,7 +39,7 @@ final class RequestRingTest {
               .isEqualTo(map.get(any));
         }
       }
-      ring.forgetOld(2_000);
+      ring.forgetOld(2_000, _ -> {});
       assertThat(ring.size()).isZero();
     }
   }

@@ -24,7 +24,7 @@ final class CommandTagsTest {
   @Test
   void everyReleasedTagStillHasAReader() {
     // No release has used the first four.
-    assertThat(IntStream.rangeClosed(1, 52).filter(tag -> readersOf(tag) == 0))
+    assertThat(IntStream.rangeClosed(1, 55).filter(tag -> readersOf(tag) == 0))
         .containsExactly(13, 27, 28, 29, Command.Forwarded.TAG);
   }
 

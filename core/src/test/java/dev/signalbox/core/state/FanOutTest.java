@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
@@ -56,10 +57,10 @@ class FanOutTest {
     story.attempt(run, 3, AttemptState.SUCCEEDED);
     story.attempt(run, 4, AttemptState.SUCCEEDED);
     assertThat(story.tasks(run)).contains("load=SUCCEEDED report=READY");
-    assertThat(story.state.liveBytes()).isPositive();
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS)).isPositive();
     story.attempt(run, 2, AttemptState.SUCCEEDED);
     assertThat(story.run(run).state()).isEqualTo(RunState.SUCCEEDED);
-    assertThat(story.state.liveBytes()).isZero();
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS)).isZero();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -75,12 +76,12 @@ class LabelsTest {
   @Test
   void whatNoWorkerCanTakeSaysWhyUntilOneCan() {
     RunId run = story.submit(task("train", "tape", "gpu"));
-    assertThat(story.state.lines().lacking(story.run(run)))
+    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run)))
         .contains("task \"train\" waits for a worker with gpu, tape");
     register(GPU, 1, "gpu", "tape");
-    assertThat(story.state.lines().lacking(story.run(run))).isEmpty();
+    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run))).isEmpty();
     story.accept(new AttemptCommand.LoseWorker(GPU, 0));
-    assertThat(story.state.lines().lacking(story.run(run))).isPresent();
+    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run))).isPresent();
     assertThat(story.state.placeable()).isFalse();
   }
 

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -63,15 +64,16 @@ class QueueTest {
   @Test
   void runsWeighWhatTheyCarryAsLongAsTheyAreLive() {
     RunId small = submit(JobSpec.QUEUE_DEFAULT, 0);
-    long one = story.state.liveBytes();
+    long one = story.state.budget().clusterBytes(StateKind.RUNS);
     assertThat(one).isBetween(500L, 2_000L);
     TaskSpec large = TaskSpec.of("t", new Action.Script("x".repeat(1_000_000)));
     RunId second = story.submit(Submission.of(JobSpec.of("job", large)));
-    assertThat(story.state.liveBytes()).isBetween(1_000_000 + one, 1_010_000 + one);
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS))
+        .isBetween(1_000_000 + one, 1_010_000 + one);
     story.accept(new RunCommand.CancelRun(second, StopCause.CANCEL, ""));
-    assertThat(story.state.liveBytes()).isEqualTo(one);
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS)).isEqualTo(one);
     story.accept(new RunCommand.CancelRun(small, StopCause.CANCEL, ""));
-    assertThat(story.state.liveBytes()).isZero();
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS)).isZero();
   }
 
   @Test

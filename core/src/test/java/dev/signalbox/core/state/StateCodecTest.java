@@ -18,7 +18,7 @@ class StateCodecTest {
   private static String indexes(State state) {
     StringBuilder text = new StringBuilder();
     text.append(state.lines().ready()).append(state.liveRuns()).append(state.nextDueMs());
-    text.append(state.liveBytes());
+    text.append(StateBudgetTest.accounts(state));
     for (QueueLine queue : state.queues()) {
       text.append('\n').append(queue.name()).append(' ').append(queue.concurrency());
       text.append(' ').append(queue.running()).append(queue.waiting());

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FanOut;
@@ -114,7 +115,7 @@ class SubJobsTest {
     succeed(run, "south.load", Map.of());
     succeed(run, "report", Map.of());
     assertThat(story.run(run).state()).isEqualTo(RunState.SUCCEEDED);
-    assertThat(story.state.liveBytes()).isZero();
+    assertThat(story.state.budget().clusterBytes(StateKind.RUNS)).isZero();
   }
 
   @Test

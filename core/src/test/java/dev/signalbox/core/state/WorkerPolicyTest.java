@@ -11,6 +11,7 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.queue.QueueCommand;
+import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
@@ -35,7 +36,7 @@ class WorkerPolicyTest {
     story.accept(FILL);
     assertThat(story.run(before).state()).isEqualTo(RunState.SUCCEEDED);
     assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
-    assertThat(story.state.lines().lacking(story.run(after))).isPresent();
+    assertThat(new Shortages(story.state.lines()).noWorker(story.run(after))).isPresent();
     assertThat(StateBytes.read(StateBytes.of(story.state)).placeable()).isFalse();
 
     story.accept(new QueueCommand.DrainWorker(WORKER, false));

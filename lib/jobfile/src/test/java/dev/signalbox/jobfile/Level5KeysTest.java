@@ -18,6 +18,8 @@ class Level5KeysTest {
         "tasks: {a: {job: other, separate: true}}",
         "tasks: {a: {wait-for: {dataset: d, at: '2026-01-01T00:00:00Z'}}}",
         "{script: x, reads-vars: v}",
+        "{script: x, resources: {cpus: 0.5}}",
+        "{script: x, container: i, runs-on: kubernetes, pod-template: t}",
         "{script: x, sets-vars: v}",
         "{script: x, artifacts: f, artifacts-always: true}",
         "{script: x, schedule: {cron: '@daily', dst: airflow}}",

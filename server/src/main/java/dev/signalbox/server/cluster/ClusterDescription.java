@@ -7,6 +7,7 @@ import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Members;
 import dev.signalbox.server.raft.log.Group.Progress;
 import dev.signalbox.server.raft.replica.WorkerStatus;
+import dev.signalbox.wire.ResourceMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +109,9 @@ public final class ClusterDescription {
           .ifPresent(
               known ->
                   each.addAllOsUsers(known.capabilities().users())
+                      .addAllResources(
+                          ResourceMessages.usage(known.used(), known.capacity().resources()))
+                      .setEnforcement(known.capacity().enforcement())
                       .addAllProblems(known.capabilities().problems())
                       .addAllReservedFor(lines.quotas().access().reservedFor(known)));
       worker.attempts().forEach(attempt -> each.addAttempts(attempt.toString()));

@@ -1,8 +1,10 @@
 package dev.signalbox.server.cluster;
 
+import com.google.protobuf.ByteString;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.v1.Build;
+import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
@@ -98,6 +100,7 @@ public final class WorkerLeaseCalls {
         .setSlots(worker.slots())
         .setBuild(build)
         .addAllLabels(worker.labels())
+        .setCapacity(ByteString.copyFrom(worker.capacity().toBytes()))
         .setRefusal(replica.commands().refusalHere().orElse(""))
         .setStopping(stopping)
         .setLacksRuns(!replica.history().isComplete());
@@ -136,7 +139,10 @@ public final class WorkerLeaseCalls {
                 .leases()
                 .renew(
                     new QueueCommand.RegisterWorker(
-                        id, request.getSlots(), request.getLabelsList()),
+                        id,
+                        request.getSlots(),
+                        request.getLabelsList(),
+                        Capacity.fromBytes(request.getCapacity().toByteArray())),
                     request.getRefusal().isEmpty() && !request.getStopping())
             : CompletableFuture.completedStage(Duration.ZERO);
     if (request.getStopping()) {

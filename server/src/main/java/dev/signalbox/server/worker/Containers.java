@@ -1,6 +1,7 @@
 package dev.signalbox.server.worker;
 
 import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.cluster.MemberKey;
@@ -112,6 +113,9 @@ public final class Containers {
     List<String> labels = new ArrayList<>(worker.labels());
     worker.docker().ifPresent(host -> labels.add(Engines.DOCKER));
     worker.kubernetes().ifPresent(place -> labels.add(Engines.KUBERNETES));
+    worker.kubernetes().stream()
+        .flatMap(place -> place.named().keySet().stream())
+        .forEach(name -> labels.add(Labels.POD_TEMPLATE + "=" + name));
     return labels;
   }
 

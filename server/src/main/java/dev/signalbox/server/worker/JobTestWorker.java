@@ -2,6 +2,7 @@ package dev.signalbox.server.worker;
 
 import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.core.machine.Effect;
+import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -69,6 +70,13 @@ final class JobTestWorker implements WorkerPort {
   static List<String> labels(ServerConfig config, List<String> own) {
     return plan(config)
         .map(plan -> Stream.concat(own.stream(), plan.labels().stream()).distinct().toList())
+        .orElse(own);
+  }
+
+  /** A test's tasks never wait for resources. */
+  static Capacity capacity(ServerConfig config, Capacity own) {
+    return plan(config)
+        .map(plan -> new Capacity(plan.resources(), own.stateBytes(), own.enforcement()))
         .orElse(own);
   }
 

@@ -221,7 +221,10 @@ public final class LocalWorker implements AutoCloseable {
     labels.addAll(Containers.labels(config.worker()));
     config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
     return new QueueCommand.RegisterWorker(
-        new WorkerId(id), config.worker().slots(), JobTestWorker.labels(config, labels));
+        new WorkerId(id),
+        config.worker().slots(),
+        JobTestWorker.labels(config, labels),
+        JobTestWorker.capacity(config, MachineCapacity.ofServer(config.worker())));
   }
 
   /** Reports and file transfers wait until this is called. */

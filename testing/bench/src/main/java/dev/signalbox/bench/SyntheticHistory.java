@@ -15,6 +15,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Usage;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.value.Values;
@@ -181,7 +182,9 @@ public final class SyntheticHistory {
               false,
               Values.NONE,
               null,
-              0);
+              0,
+              0,
+              Usage.NONE);
       TaskState state = failed ? TaskState.FAILED : TaskState.SUCCEEDED;
       run =
           run.with(

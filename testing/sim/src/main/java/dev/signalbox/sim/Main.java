@@ -4,6 +4,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.sim.machine.Mismatch;
 import dev.signalbox.sim.readiness.ReadinessSimulation;
 import dev.signalbox.sim.recovery.RecoverySimulation;
+import dev.signalbox.sim.resources.ResourceSimulation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 public final class Main {
   private static final long SEEDS_DEFAULT = 500;
   private static final int LINES_MAX = 60;
-  private static final List<String> MODELS = List.of("--recovery", "--readiness");
+  private static final List<String> MODELS = List.of("--recovery", "--readiness", "--resources");
   private static final Map<String, Workload> WORKLOADS =
       Map.of("--flow", Workload.FLOW, "--quotas", Workload.QUOTAS, "--datasets", Workload.DATASETS);
 
@@ -109,7 +110,7 @@ public final class Main {
     return problem
         + "\n"
         + "usage: ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster]"
-        + " [--flow | --datasets | --quotas | --recovery | --readiness] [--trace]\n"
+        + " [--flow | --datasets | --quotas | --recovery | --readiness | --resources] [--trace]\n"
         + "bugs: "
         + bugs;
   }
@@ -147,9 +148,12 @@ public final class Main {
       try {
         Consumer<String> trace = verbose ? System.out::println : lines::add;
         var _ =
-            model.equals("--recovery")
-                ? new RecoverySimulation(each, FeatureLevel.CURRENT, trace).run()
-                : new ReadinessSimulation(each, FeatureLevel.CURRENT, trace).run();
+            switch (model) {
+              case "--recovery" -> new RecoverySimulation(each, FeatureLevel.CURRENT, trace).run();
+              case "--readiness" ->
+                  new ReadinessSimulation(each, FeatureLevel.CURRENT, trace).run();
+              default -> new ResourceSimulation(each, trace).run();
+            };
       } catch (Mismatch e) {
         lines.forEach(System.out::println);
         System.out.printf(

@@ -111,7 +111,8 @@ final class QuotaClients {
             someWorkers(state),
             someWorkers(state));
     List<String> any = List.of(NamespacePolicy.ANY);
-    var policy = new NamespacePolicy(namespace, USER.name(), any, any, any, any, any, quota, "");
+    var policy =
+        new NamespacePolicy(namespace, USER.name(), any, any, any, any, any).with(quota, "");
     propose(
         new ChangeSettings(
             List.copyOf(state.auth().get(NamespacePolicy.KIND, namespace).stream().toList()),

@@ -5,6 +5,7 @@ import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.queue.Quotas;
@@ -50,6 +51,7 @@ final class QuotaRules {
               tasks(state, name),
               runs(state, name),
               stored.getOrDefault(name, 0L),
+              Resources.NONE,
               quota(state, name));
       Quotas.Usage told = state.lines().quotas().usage(name);
       Violation.unless(counted.equals(told), "I8", told, " should be ", counted);

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.signalbox.core.run.Usage;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -50,6 +51,7 @@ final class Libc {
   static final int RLIMIT_RTTIME = 15;
 
   private static final int SET_FLAGS = 4;
+  private static final int RUSAGE_LONGS = 18;
 
   private static final Linker LINKER = Linker.nativeLinker();
   private static final SymbolLookup SYMBOLS = LINKER.defaultLookup();
@@ -84,8 +86,8 @@ final class Libc {
   private static final MethodHandle SPLICE =
       handle("splice", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT);
   private static final MethodHandle ACCESS = handle("access", JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle WAITPID =
-      handle("waitpid", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle WAIT4 =
+      handle("wait4", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, ADDRESS);
   private static final MethodHandle PRLIMIT =
       handle("prlimit", JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS);
   private static final MethodHandle SYSCALL =
@@ -110,10 +112,12 @@ final class Libc {
 
   private final MemorySegment state;
   private final MemorySegment words;
+  private final MemorySegment rusage;
 
   public Libc(Arena arena) {
     state = arena.allocate(ERRNO_LAYOUT);
     words = arena.allocate(16, 8);
+    rusage = arena.allocate(JAVA_LONG, RUSAGE_LONGS);
   }
 
   private static MethodHandle handle(String name, MemoryLayout result, MemoryLayout... arguments) {
@@ -242,9 +246,20 @@ final class Libc {
 
   /** Collects a child that has ended; its status goes to {@code status[0]}. Never blocks. */
   public int waitpid(int pid, int[] status) {
-    int answer = call(() -> (int) WAITPID.invokeExact(state, pid, words, WNOHANG));
+    int answer = call(() -> (int) WAIT4.invokeExact(state, pid, words, WNOHANG, rusage));
     status[0] = words.get(JAVA_INT, 0);
     return answer;
+  }
+
+  /** What the child that {@link #waitpid} has just collected used, with those that it collected. */
+  public Usage collected() {
+    // The struct starts with the user and system time as seconds and microseconds, and KiB of RSS.
+    long seconds = rusage.getAtIndex(JAVA_LONG, 0) + rusage.getAtIndex(JAVA_LONG, 2);
+    long micros = rusage.getAtIndex(JAVA_LONG, 1) + rusage.getAtIndex(JAVA_LONG, 3);
+    return new Usage(
+        rusage.getAtIndex(JAVA_LONG, 4) * 1024,
+        seconds * 1_000 + Math.ceilDiv(micros, 1_000),
+        false);
   }
 
   /** Sets a soft limit of this process. */

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.posix;
 
 import dev.signalbox.core.backoff.Backoff;
+import dev.signalbox.core.run.Usage;
 import dev.signalbox.worker.posix.ProcessTable.Proc;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
@@ -42,6 +43,9 @@ public final class ProcessKiller {
 
     public int leader;
     public long startTicks;
+
+    /** Of its processes that have been collected. */
+    public Usage collected = Usage.NONE;
 
     /**
      * A family whose first process will start, or has.
@@ -219,7 +223,11 @@ public final class ProcessKiller {
     boolean killed = false;
     Set<Integer> seen = new HashSet<>();
     for (int pid : children()) {
-      if (libc.waitpid(pid, status) == 0) {
+      Family owner = ownerIfEnded(pid);
+      int answer = libc.waitpid(pid, status);
+      if (answer > 0 && owner != null) {
+        owner.collected = owner.collected.and(libc.collected());
+      } else if (answer == 0) {
         seen.add(pid);
         if (!orphans.containsKey(pid)) {
           killed |= adopt(pid);
@@ -238,6 +246,13 @@ public final class ProcessKiller {
               return gone;
             });
     return killed;
+  }
+
+  /** An orphan that ends before it is adopted still shows its session and limits. */
+  private @Nullable Family ownerIfEnded(int pid) {
+    Orphan known = orphans.get(pid);
+    Proc proc = known == null ? table.find(pid) : null;
+    return known != null ? known.owner : proc == null || proc.alive() ? null : bearer(proc);
   }
 
   private List<Integer> children() {
@@ -408,7 +423,7 @@ public final class ProcessKiller {
   }
 
   /** The living processes of each family, by one scan. */
-  private Map<Family, List<Proc>> members() {
+  public Map<Family, List<Proc>> members() {
     Map<Integer, Proc> procs = new HashMap<>();
     table.scan().forEach(proc -> procs.put(proc.pid(), proc));
     Map<Integer, Family> leaders = new HashMap<>();

@@ -216,6 +216,12 @@ public final class ProcessTable {
         stat.substring(stat.indexOf('(') + 1, nameEnd));
   }
 
+  /** A small file, such as one of /proc or a cgroup; empty if it cannot be read. */
+  String text(String path) {
+    byte[] bytes = read(path, CHUNK_BYTES);
+    return bytes == null ? "" : new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
   private byte @Nullable [] read(String path, int bytesMax) {
     int fd = libc.open(path, Libc.O_RDONLY | Libc.O_CLOEXEC, 0);
     if (fd < 0) {

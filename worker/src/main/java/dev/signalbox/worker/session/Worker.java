@@ -24,6 +24,7 @@ import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.LeasePeriod;
@@ -337,6 +338,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
             .withEnv(resolver.environment(spec, secrets.values()));
     var output = context.files().file(attempt.key(), attempt.task());
+    task = AttemptResources.applyTo(task, run, attempt.task());
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.worker.posix.Cgroups;
 import dev.signalbox.worker.posix.Libc;
 import java.lang.foreign.Arena;
 import java.util.concurrent.BlockingQueue;
@@ -7,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A few threads for the calls that block: starting a process and forcing a file to the disk. What
@@ -22,6 +24,7 @@ final class BlockingThreads {
   private final AtomicBoolean woken = new AtomicBoolean();
   private final MarkLock markLock = new MarkLock();
   private final Runnable wake;
+  private @Nullable Cgroups cgroups;
 
   /**
    * @param wake wakes the loop, from any thread
@@ -48,9 +51,17 @@ final class BlockingThreads {
     }
   }
 
+  /** Found when the first attempt with limits starts. */
+  private synchronized Cgroups cgroups() {
+    if (cgroups == null) {
+      cgroups = Cgroups.find();
+    }
+    return cgroups;
+  }
+
   private void run(int devNull) {
     Arena arena = Arena.global();
-    Tools tools = new Tools(new Libc(arena), new Spawner(arena, devNull, markLock));
+    Tools tools = new Tools(new Libc(arena), new Spawner(arena, devNull, markLock, this::cgroups));
     try {
       while (true) {
         done.add(work.take().apply(tools));

@@ -206,6 +206,7 @@ final class Journal {
         Message.writeKey(finished.key(), out.u8(4));
         Message.writeOutcome(finished.ended().outcome(), out);
         out.varint(finished.ended().endedMs()).varint(finished.outputBytes());
+        finished.ended().writeUsage(out);
       }
       case Entry.Forgotten forgotten -> Message.writeKey(forgotten.key(), out.u8(5));
       case Entry.Stray stray ->
@@ -224,15 +225,18 @@ final class Journal {
       case 3 ->
           new Entry.Spawned(
               Message.readKey(in), in.count(Integer.MAX_VALUE), in.varint(), in.varint());
-      case 4 ->
-          new Entry.Finished(
-              Message.readKey(in),
-              new Message.Ended(Message.readOutcome(in), in.varint()),
-              in.varint());
+      case 4 -> readFinished(in);
       case 5 -> new Entry.Forgotten(Message.readKey(in));
       case 6 -> new Entry.Stray(Message.readKey(in), in.count(Integer.MAX_VALUE), in.varint());
       default -> null;
     };
+  }
+
+  private static Entry readFinished(ByteReader in) {
+    AttemptKey key = Message.readKey(in);
+    var ended = new Message.Ended(Message.readOutcome(in), in.varint());
+    long outputBytes = in.varint();
+    return new Entry.Finished(key, ended.withUsage(in), outputBytes);
   }
 
   private static int checksum(byte[] bytes, int from, int count) {

@@ -1,10 +1,12 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.worker.posix.OomScore;
+import java.lang.foreign.Arena;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes process starts. A task inherits its mark from this process's limits, which all threads
- * share, so the mark must not change before the task has forked.
+ * Serializes process starts. A task inherits its mark and its OOM score from this process, whose
+ * threads share them, so they must not change before the task has forked.
  */
 final class MarkLock {
   /** A start that takes this long has forked and is stuck in exec, for example on NFS. */
@@ -12,6 +14,7 @@ final class MarkLock {
 
   private @Nullable Thread holder;
   private long acquiredNs;
+  private final OomScore score = new OomScore(Arena.global());
 
   synchronized void acquire() throws InterruptedException {
     while (holder != null && System.nanoTime() - acquiredNs < HOLD_NS_MAX) {
@@ -19,10 +22,12 @@ final class MarkLock {
     }
     holder = Thread.currentThread();
     acquiredNs = System.nanoTime();
+    score.raise();
   }
 
   synchronized void release() {
     if (Thread.currentThread().equals(holder)) {
+      score.restore();
       holder = null;
       notifyAll();
     }

@@ -6,15 +6,20 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.worker.posix.Cgroup;
+import dev.signalbox.worker.posix.Cgroups;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.posix.ProcessTable;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts processes with {@code posix_spawn}: each in a session of its own, with /dev/null to read
@@ -33,8 +38,14 @@ final class Spawner {
      * @param line our end of what it reads from; -1 if it has nothing to read
      * @param out where its stdout can be read
      * @param err where its stderr can be read
+     * @param cgroup null unless it has limits that the kernel enforces
      */
-    record Running(int pid, long startTicks, int line, int out, int err) implements Spawned {}
+    record Running(int pid, long startTicks, int line, int out, int err, @Nullable Cgroup cgroup)
+        implements Spawned {
+      Running(int pid, long startTicks, int line, int out, int err) {
+        this(pid, startTicks, line, out, err, null);
+      }
+    }
 
     /**
      * Why there is none.
@@ -76,7 +87,8 @@ final class Spawner {
       "[ -z \"$1\" ] || umask \"$1\" || exit 126; [ -z \"$2\" ] || ulimit -v \"$2\" || exit 126; "
           + "[ -z \"$3\" ] || { ulimit -S -t \"$3\" && ulimit -H -t $(($3 + 2)); } || exit 126; "
           + "[ -z \"$4\" ] || ulimit -n \"$4\" || exit 126; "
-          + "[ -z \"$5\" ] || ulimit -f \"$5\" || exit 126; shift 5; exec \"$@\"";
+          + "[ -z \"$5\" ] || ulimit -f \"$5\" || exit 126; shift 5; "
+          + "while [ \"$1\" != -- ]; do echo 0 >\"$1\" || exit 126; shift; done; shift; exec \"$@\"";
 
   private final Libc libc;
   private final int devNull;
@@ -85,11 +97,13 @@ final class Spawner {
   private final MemorySegment pidWord;
   private final ProcessTable processes;
   private final MarkLock markLock;
+  private final Supplier<Cgroups> cgroups;
 
   /**
    * @param devNull /dev/null, open for reading
    */
-  Spawner(Arena arena, int devNull, MarkLock markLock) {
+  Spawner(Arena arena, int devNull, MarkLock markLock, Supplier<Cgroups> cgroups) {
+    this.cgroups = cgroups;
     this.markLock = markLock;
     libc = new Libc(arena);
     this.devNull = devNull;
@@ -112,8 +126,27 @@ final class Spawner {
    * @param marker put into the environment and a limit, to find again what the process starts
    */
   Spawned spawn(Order order, String marker) {
+    Cgroup cgroup = order.resources().isEmpty() ? null : cgroupFor(order);
+    Spawned spawned = spawn(order, marker, cgroup);
+    if (cgroup != null && spawned instanceof Spawned.Failed) {
+      cgroup.remove();
+    }
+    return spawned;
+  }
+
+  /** Null if there is none, and then samples enforce the limits. */
+  private @Nullable Cgroup cgroupFor(Order order) {
     try {
-      return start(order, marker);
+      return cgroups.get().create(order.resources()).orElse(null);
+    } catch (IOException e) {
+      System.err.println("task supervisor: cannot create a cgroup, so it monitors the task: " + e);
+      return null;
+    }
+  }
+
+  private Spawned spawn(Order order, String marker, @Nullable Cgroup cgroup) {
+    try {
+      return start(order, marker, cgroup);
     } catch (RuntimeException e) {
       // One order that the code does not expect must not end all other attempts.
       return new Spawned.Failed(
@@ -121,7 +154,7 @@ final class Spawner {
     }
   }
 
-  private Spawned start(Order order, String marker) {
+  private Spawned start(Order order, String marker, @Nullable Cgroup cgroup) {
     String problem = SpawnProblems.before(order);
     if (!problem.isEmpty()) {
       return new Spawned.Failed(problem);
@@ -147,11 +180,14 @@ final class Spawner {
       libc.fchmod(line[1], 0644);
     }
     try (Arena arena = Arena.ofConfined()) {
-      Spawned spawned = spawn(arena, order, marker, new int[] {line[1], out[1], err[1]});
+      List<String> entrances = cgroup == null ? List.of() : cgroup.entrances();
+      Spawned spawned = spawn(arena, order, marker, entrances, new int[] {line[1], out[1], err[1]});
       if (spawned instanceof Spawned.Running running) {
         libc.nonBlocking(out[0]);
         libc.nonBlocking(err[0]);
-        spawned = new Spawned.Running(running.pid(), running.startTicks(), line[0], out[0], err[0]);
+        spawned =
+            new Spawned.Running(
+                running.pid(), running.startTicks(), line[0], out[0], err[0], cgroup);
         line[0] = -1;
         out[0] = -1;
         err[0] = -1;
@@ -176,13 +212,14 @@ final class Spawner {
     return failed;
   }
 
-  private Spawned spawn(Arena arena, Order order, String marker, int[] ends) {
+  private Spawned spawn(
+      Arena arena, Order order, String marker, List<String> entrances, int[] ends) {
     String program = order.argv().getFirst();
     List<MemorySegment> candidates = candidates(arena, order, program);
     if (candidates.isEmpty()) {
       return new Spawned.Failed(SpawnProblems.after(libc, Libc.ENOENT, order));
     }
-    boolean limited = !order.limits().equals(ResourceLimits.NONE);
+    boolean limited = !order.limits().equals(ResourceLimits.NONE) || !entrances.isEmpty();
     MemorySegment env = vector(arena, variables(order.env(), marker));
     prepareActions(arena, order.workdir(), ends);
     try {
@@ -190,7 +227,8 @@ final class Spawner {
       processes.markSelf(ProcessTable.markOf(marker));
       int error = Libc.ENOENT;
       for (MemorySegment candidate : candidates) {
-        List<String> argv = limited ? limitedArgv(order, candidate.getString(0)) : order.argv();
+        List<String> argv =
+            limited ? limitedArgv(order, entrances, candidate.getString(0)) : order.argv();
         MemorySegment path = limited ? arena.allocateFrom("/bin/sh") : candidate;
         error = posixSpawn(path, vector(arena, argv), env);
         if (error == 0) {
@@ -239,7 +277,7 @@ final class Spawner {
     return found;
   }
 
-  private static List<String> limitedArgv(Order order, String program) {
+  private static List<String> limitedArgv(Order order, List<String> entrances, String program) {
     ResourceLimits limits = order.limits();
     List<String> argv = new ArrayList<>();
     argv.addAll(List.of("sh", "-c", LIMITER, "sh", limits.umask()));
@@ -247,6 +285,8 @@ final class Spawner {
     argv.add(limits.cpuSeconds() == 0 ? "" : Long.toString(limits.cpuSeconds()));
     argv.add(limits.openFiles() == 0 ? "" : Long.toString(limits.openFiles()));
     argv.add(limits.fileBytes() == 0 ? "" : Long.toString(limits.fileBytes() / 512));
+    argv.addAll(entrances);
+    argv.add("--");
     argv.add(program);
     argv.addAll(order.argv().subList(1, order.argv().size()));
     return argv;

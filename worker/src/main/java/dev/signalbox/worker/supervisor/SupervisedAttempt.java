@@ -6,13 +6,17 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.worker.output.MaskedSink;
 import dev.signalbox.worker.output.OutputFile;
 import dev.signalbox.worker.output.PipeReader;
+import dev.signalbox.worker.output.Sink;
 import dev.signalbox.worker.posix.Poller;
 import dev.signalbox.worker.posix.ProcessKiller;
 import dev.signalbox.worker.posix.ProcessKiller.Family;
 import dev.signalbox.worker.supervisor.protocol.Message;
 import dev.signalbox.worker.supervisor.protocol.Message.Ended;
+import dev.signalbox.worker.supervisor.protocol.Message.Order;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +96,26 @@ final class SupervisedAttempt {
     this.serial = serial;
     this.outputPath = outputPath;
     this.family = family;
+  }
+
+  /** Starts to copy its process's stdout and stderr to its output file. */
+  void readOutput(
+      PipeReader.Shared shared, Order order, Spawner.Spawned.Running running, Runnable changed) {
+    var output =
+        new OutputFile(shared.libc(), shared.buffer(), order.output(), order.outputBytesMax());
+    if (order.logTimes()) {
+      output.recordTimes(System::currentTimeMillis);
+    }
+    file = output;
+    Sink out =
+        order.mode() == Message.Mode.FRAMES
+            ? new Sink.Frames(output)
+            : MaskedSink.of(new Sink.Lines(output, FrameCodec.KIND_STDOUT), order.secrets());
+    Sink err = MaskedSink.of(new Sink.Lines(output, FrameCodec.KIND_STDERR), order.secrets());
+    pipes =
+        List.of(
+            new PipeReader(shared, running.out(), output, out, changed),
+            new PipeReader(shared, running.err(), output, err, changed));
   }
 
   /** Gives its process a part of what it reads; tells when there is room for another. */

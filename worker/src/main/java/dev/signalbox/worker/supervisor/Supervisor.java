@@ -3,11 +3,8 @@ package dev.signalbox.worker.supervisor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.rows.output.FrameCodec;
-import dev.signalbox.worker.output.MaskedSink;
 import dev.signalbox.worker.output.OutputFile;
 import dev.signalbox.worker.output.PipeReader;
-import dev.signalbox.worker.output.Sink;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.posix.Poller;
 import dev.signalbox.worker.posix.ProcessKiller;
@@ -15,7 +12,6 @@ import dev.signalbox.worker.posix.ProcessKiller.Family;
 import dev.signalbox.worker.posix.Timers;
 import dev.signalbox.worker.supervisor.Journal.Entry;
 import dev.signalbox.worker.supervisor.protocol.Message.Ended;
-import dev.signalbox.worker.supervisor.protocol.Message.Mode;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -53,6 +49,7 @@ final class Supervisor {
   private final Runners runners;
   private final WaitingOrders waiting;
   private final PendingStatuses statuses;
+  private final ResourceWatch resources;
   private final String incarnation;
   private final Map<AttemptKey, SupervisedAttempt> attempts = new LinkedHashMap<>();
   private final Set<SupervisedAttempt> blocked = new LinkedHashSet<>();
@@ -77,6 +74,7 @@ final class Supervisor {
         new WaitingOrders(
             timers, new WaitingOrders.Room(attemptsMax, this::live), runners::has, this::begin);
     statuses = new PendingStatuses(timers);
+    resources = new ResourceWatch(tools.killer(), timers, tools.threads().syncers());
   }
 
   /** How many attempts have not ended. */
@@ -252,22 +250,8 @@ final class Supervisor {
     attempt.startedMs = System.currentTimeMillis();
     attempt.family.started(running.pid(), running.startTicks());
     tools.killer().add(attempt.family);
-    OutputFile file =
-        new OutputFile(libc, tools.pipes().buffer(), order.output(), order.outputBytesMax());
-    if (order.logTimes()) {
-      file.recordTimes(System::currentTimeMillis);
-    }
-    attempt.file = file;
-    Sink out =
-        order.mode() == Mode.FRAMES
-            ? new Sink.Frames(file)
-            : MaskedSink.of(new Sink.Lines(file, FrameCodec.KIND_STDOUT), order.secrets());
-    Sink err = MaskedSink.of(new Sink.Lines(file, FrameCodec.KIND_STDERR), order.secrets());
-    Runnable changed = () -> outputChanged(attempt);
-    attempt.pipes =
-        List.of(
-            new PipeReader(tools.pipes(), running.out(), file, out, changed),
-            new PipeReader(tools.pipes(), running.err(), file, err, changed));
+    resources.add(attempt, order, running.cgroup());
+    attempt.readOutput(tools.pipes(), order, running, () -> outputChanged(attempt));
     // The child is not collected yet, so its number cannot have another's.
     int pidfd = libc.pidfdOpen(running.pid());
     attempt.process = poller.add(pidfd, Poller.IN, () -> exited(attempt));
@@ -312,6 +296,7 @@ final class Supervisor {
     }
     attempt.outcome = attempt.outcomeOf(attempt.answer << 8);
     attempt.endedMs = System.currentTimeMillis();
+    resources.runnerAnswered(attempt);
     runners.part(attempt, tools.killer().hasOthers(attempt.family));
   }
 
@@ -320,6 +305,7 @@ final class Supervisor {
     if (process == null || libc.waitpid(attempt.family.leader, status) != attempt.family.leader) {
       return;
     }
+    attempt.family.collected = attempt.family.collected.and(libc.collected());
     attempt.process = null;
     poller.remove(process);
     libc.close(process.fd());
@@ -430,7 +416,8 @@ final class Supervisor {
     if (outcome == null) {
       throw new IllegalStateException("an end without an outcome: " + attempt.key);
     }
-    Ended ended = new Ended(attempt.outcomeWith(outcome), attempt.endedMs);
+    Ended ended =
+        new Ended(resources.finish(attempt, attempt.outcomeWith(outcome)), attempt.endedMs);
     append(
         new Entry.Finished(attempt.key, ended, attempt.outputBytes),
         () -> {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Usage;
 import dev.signalbox.worker.supervisor.Journal.Entry;
 import dev.signalbox.worker.supervisor.protocol.Message;
 import dev.signalbox.worker.supervisor.protocol.Message.Ended;
@@ -56,7 +58,8 @@ final class FormatTest {
           true,
           false,
           List.of(),
-          false);
+          false,
+          Resources.NONE);
   private static final Order OPEN =
       new Order(
           Mode.BYTES,
@@ -70,7 +73,8 @@ final class FormatTest {
           false,
           true,
           List.of(),
-          false);
+          false,
+          Resources.NONE);
   private static final Order SECRET =
       new Order(
           Mode.BYTES,
@@ -84,7 +88,8 @@ final class FormatTest {
           false,
           false,
           List.of("hunter22"),
-          false);
+          false,
+          Resources.NONE);
   private static final Order TIMED =
       new Order(
           Mode.BYTES,
@@ -98,7 +103,8 @@ final class FormatTest {
           false,
           false,
           List.of(),
-          true);
+          true,
+          Resources.NONE);
   private static final List<Entry> JOURNAL =
       List.of(
           new Entry.Boot("boot"),
@@ -132,6 +138,26 @@ final class FormatTest {
     }
     if (version >= 5) {
       all.put("Start of one with log times", new Message.Start(KEY, TIMED));
+    }
+    if (version >= 6) {
+      var limited =
+          new Order(
+              Mode.BYTES,
+              List.of("a"),
+              Map.of(),
+              "/",
+              "/out",
+              9,
+              ResourceLimits.NONE,
+              new byte[0],
+              false,
+              false,
+              List.of(),
+              true,
+              Resources.parse(Map.of("cpus", "0.5", "memory", "1GiB")));
+      var measured = new Ended(ENDED.outcome().withUsage(new Usage(1 << 30, 70, true)), 5);
+      all.put("Start of one with resources", new Message.Start(KEY, limited));
+      all.put("Status with usage", new Message.Status(KEY, 0, 5, measured));
     }
     return all;
   }
@@ -186,7 +212,7 @@ final class FormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 4, Message.VERSION})
+  @ValueSource(ints = {2, 3, 4, 5, Message.VERSION})
   void whatAVersionHasWrittenCanBeRead(int version) throws Exception {
     Map<String, byte[]> golden = golden(version);
     messages(version)

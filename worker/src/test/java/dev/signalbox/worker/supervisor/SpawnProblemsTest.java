@@ -3,6 +3,7 @@ package dev.signalbox.worker.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.supervisor.protocol.Message.Mode;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
@@ -27,7 +28,8 @@ final class SpawnProblemsTest {
             false,
             false,
             List.of(),
-            false);
+            false,
+            Resources.NONE);
     try (Arena arena = Arena.ofConfined()) {
       assertThat(SpawnProblems.after(new Libc(arena), Libc.ENOENT, order))
           .startsWith("SB-EXEC-003: the working directory /no/checkout does not exist")

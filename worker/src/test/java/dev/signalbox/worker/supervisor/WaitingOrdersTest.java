@@ -3,6 +3,7 @@ package dev.signalbox.worker.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.posix.Timers;
@@ -104,6 +105,7 @@ final class WaitingOrdersTest {
         serial,
         false,
         List.of(),
-        false);
+        false,
+        Resources.NONE);
   }
 }

@@ -9,6 +9,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
+import dev.signalbox.wire.ResourceMessages;
 import picocli.CommandLine.Command;
 
 /** {@code signalbox workers}: what runs tasks. */
@@ -54,6 +55,10 @@ public final class WorkersCommand extends ClientCommand {
     }
     StringBuilder text = new StringBuilder(table.text(context.terminal()));
     for (Worker worker : info.getWorkersList()) {
+      if (worker.getResourcesCount() > 0) {
+        text.append(
+            worker.getId() + ": " + ResourceMessages.text(worker.getResourcesList()) + "\n");
+      }
       if (worker.getReservedForCount() > 0) {
         text.append(
             worker.getId()

@@ -13,10 +13,13 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.text.ByteSizes;
 import dev.signalbox.wire.doctor.Checks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +85,13 @@ public final class PolicyCommand extends CommandGroup {
     List<String> containerUsers = new ArrayList<>();
 
     @Option(
+        names = "--pod-templates",
+        paramLabel = "NAME",
+        split = ",",
+        description = "Allowed values of pod-template.")
+    List<String> podTemplates = new ArrayList<>();
+
+    @Option(
         names = "--umask",
         paramLabel = "OCTAL",
         description =
@@ -108,6 +118,26 @@ public final class PolicyCommand extends CommandGroup {
     @Nullable String storedMax;
 
     @Option(
+        names = "--resources-max",
+        paramLabel = "NAME=AMOUNT",
+        split = ",",
+        description = "What running tasks may request together, such as cpus=16,memory=64GiB.")
+    Map<String, String> resourcesMax = new TreeMap<>();
+
+    @Option(
+        names = "--default-resources",
+        paramLabel = "NAME=AMOUNT",
+        split = ",",
+        description = "What a task gets of each resource that it does not name.")
+    Map<String, String> defaultResources = new TreeMap<>();
+
+    @Option(
+        names = "--state-max",
+        paramLabel = "SIZE",
+        description = "The size of its replicated state. Default: a share of the servers' heap.")
+    @Nullable String stateMax;
+
+    @Option(
         names = "--workers",
         paramLabel = "LABEL",
         split = ",",
@@ -129,13 +159,13 @@ public final class PolicyCommand extends CommandGroup {
       return given == null ? 0 : given;
     }
 
-    long storedBytesMax() {
-      if (storedMax == null) {
+    static long bytes(String option, @Nullable String given) {
+      if (given == null) {
         return 0;
       }
-      long bytes = ByteSizes.parse(storedMax).orElse(0);
+      long bytes = ByteSizes.parse(given).orElse(0);
       if (bytes == 0) {
-        throw CliException.invalid("--stored-max", storedMax, ByteSizes.FORM);
+        throw CliException.invalid(option, given, ByteSizes.FORM);
       }
       return bytes;
     }
@@ -171,7 +201,11 @@ public final class PolicyCommand extends CommandGroup {
             .setUmask(rules.umask)
             .setTasksMax(Rules.limit("--tasks-max", rules.tasksMax))
             .setRunsMax(Rules.limit("--runs-max", rules.runsMax))
-            .setStoredBytesMax(rules.storedBytesMax())
+            .setStoredBytesMax(Rules.bytes("--stored-max", rules.storedMax))
+            .setStateBytesMax(Rules.bytes("--state-max", rules.stateMax))
+            .putAllResourcesMax(rules.resourcesMax)
+            .putAllDefaultResources(rules.defaultResources)
+            .addAllPodTemplates(rules.podTemplates)
             .addAllWorkers(rules.workers)
             .addAllReservedWorkers(rules.reservedWorkers)
             .build();
@@ -285,6 +319,18 @@ public final class PolicyCommand extends CommandGroup {
     }
     if (policy.getStoredBytesMax() > 0) {
       parts.add(Checks.bytes(policy.getStoredBytesMax()));
+    }
+    if (policy.getStateBytesMax() > 0) {
+      parts.add(Checks.bytes(policy.getStateBytesMax()) + " of state");
+    }
+    if (policy.getResourcesMaxCount() > 0) {
+      parts.add(Resources.parse(policy.getResourcesMaxMap()).toString());
+    }
+    if (policy.getDefaultResourcesCount() > 0) {
+      parts.add("default " + Resources.parse(policy.getDefaultResourcesMap()));
+    }
+    if (policy.getPodTemplatesCount() > 0) {
+      parts.add("pod templates " + cell(policy.getPodTemplatesList()));
     }
     if (policy.getWorkersCount() > 0) {
       parts.add("workers " + cell(policy.getWorkersList()));

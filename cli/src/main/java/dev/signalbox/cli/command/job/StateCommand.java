@@ -12,13 +12,17 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
+import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code signalbox state}: the values that tasks keep between runs. */
@@ -89,16 +93,23 @@ public final class StateCommand extends CommandGroup {
   @Command(
       name = "clear",
       sortOptions = false,
-      description = {"Reset a task's state to its initial values.", ""})
+      description = {"Reset the state of a task, or of a whole job, to its initial values.", ""})
   void clear(
       @Parameters(index = "0", paramLabel = "JOB", description = JOB) String job,
-      @Parameters(index = "1", paramLabel = "TASK", description = TASK) String task,
+      @Parameters(index = "1", arity = "0..1", paramLabel = "TASK", description = TASK)
+          @Nullable String task,
+      @Option(names = "--all", description = "Clear all tasks of the job, even if it is deleted.")
+          boolean all,
       @Mixin NamespaceOption namespace,
       @Mixin TargetOptions target) {
-    var request =
-        ClearTaskStateRequest.newBuilder().setJob(namespace.job(context, job)).setTask(task);
+    if (all == (task != null)) {
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE, "give either a TASK, or --all for the whole job");
+    }
+    var request = ClearTaskStateRequest.newBuilder().setJob(namespace.job(context, job));
+    request.setTask(task == null ? "" : task).setAll(all);
     var state = target.call(context, TaskStateServiceGrpc.getClearMethod(), request.build());
-    target.printer(context).line(state, "the state of " + task + " is cleared");
+    target.printer(context).line(state, "the state of " + (all ? job : task) + " is cleared");
   }
 
   private String text(List<TaskStateValues> states) {

@@ -370,9 +370,10 @@ public final class TaskKeys {
           .key("grace", DURATION, "The time between SIGTERM and SIGKILL when the task is stopped.")
           .byDefault(TaskSpec.GRACE_MS_DEFAULT)
           .maps(TaskSpec::graceMs, TaskSpec::withGraceMs);
+  static final Key<TaskSpec, ?> RESOURCES = ResourceKeys.resources(TABLE);
   static final Key<TaskSpec, ResourceLimits> LIMITS =
       TABLE
-          .key("limits", LimitKeys.TYPE, "[Resource limits](#resource-limits).")
+          .key("limits", LimitKeys.TYPE, "[Limits of each process](#resource-limits).")
           .maps(TaskSpec::limits, TaskSpec::withLimits);
   static final Key<TaskSpec, List<String>> RUNS_ON =
       TABLE
@@ -390,6 +391,8 @@ public final class TaskKeys {
               anyOf(STRING, ContainerKeys.TABLE.type()),
               "Runs the command, script or SQL in a [container](../guides/containers.md): an image such as `python:3.13`, or a [map](#container).")
           .from(task -> ContainerKeys.write(task.container()));
+
+  static final Key<TaskSpec, String> POD_TEMPLATE = ResourceKeys.podTemplate(TABLE);
 
   /** A task has exactly one of these. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =

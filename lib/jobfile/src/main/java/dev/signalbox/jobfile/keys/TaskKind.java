@@ -30,10 +30,10 @@ public enum TaskKind {
   NESTED_JOB(TaskKeys.JOB, "", Group.CALL, "wait separate repeat on-timeout", ""),
   PYTHON(TaskKeys.PYTHON, "", Group.PROGRAM, "requirements params", ""),
   DBT(TaskKeys.DBT, "", Group.PROGRAM, "requirements params", ""),
-  SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container"),
-  LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container"),
-  FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container"),
-  QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container"),
+  SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container pod-template"),
+  LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container pod-template"),
+  FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container pod-template"),
+  QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
   DELAY(TaskKeys.WAIT_FOR, "delay", Group.DELAY, "", "runs-on"),
   TIME(TaskKeys.WAIT_FOR, "time", Group.WAIT, "", ""),
   APPROVAL(TaskKeys.WAIT_FOR, "approval", Group.WAIT, "", ""),
@@ -41,7 +41,7 @@ public enum TaskKind {
   URL(TaskKeys.WAIT_FOR, "url", Group.WAIT, "", ""),
   FILE(TaskKeys.WAIT_FOR, "file", Group.WAIT, "", ""),
   /** It comes last, because checks beside another action are not the task's own action. */
-  CHECKS(TaskKeys.CHECKS, "", Group.CHECKS, "", "container");
+  CHECKS(TaskKeys.CHECKS, "", Group.CHECKS, "", "container pod-template");
 
   /** The keys that every kind accepts. */
   public static final List<String> COMMON =
@@ -65,7 +65,7 @@ public enum TaskKind {
   private enum Group {
     PROGRAM(Group.PROCESS + " repeat checks sends reads-vars sets-vars", ""),
     CHECKS(
-        "datasource setup env secrets secret-files workdir retries timeout pool priority limits runs-on container",
+        "datasource setup env secrets secret-files workdir retries timeout pool priority resources limits runs-on container pod-template",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     CALL("params", "\"job\"; set it in the tasks of that job"),
@@ -74,7 +74,7 @@ public enum TaskKind {
 
     private static final String PROCESS =
         "tears-down datasource env secrets secret-files workdir artifacts artifacts-from artifacts-always retries"
-            + " timeout on-timeout exit-codes state state-key pool priority grace limits runs-on container";
+            + " timeout on-timeout exit-codes state state-key pool priority grace resources limits runs-on container pod-template";
 
     private final String keys;
     private final String conflict;

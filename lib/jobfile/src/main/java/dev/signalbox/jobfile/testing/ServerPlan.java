@@ -2,6 +2,7 @@ package dev.signalbox.jobfile.testing;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Outcome;
@@ -19,8 +20,9 @@ import java.util.TreeMap;
  *
  * @param job the full name of the job whose tasks are stubbed
  * @param labels those that the server's worker needs to take every task
+ * @param resources likewise
  */
-public record ServerPlan(String job, Stubs stubs, List<String> labels) {
+public record ServerPlan(String job, Stubs stubs, List<String> labels, Resources resources) {
   /** Its name in the data directory. */
   public static final String FILE = "test-plan";
 
@@ -38,6 +40,7 @@ public record ServerPlan(String job, Stubs stubs, List<String> labels) {
 
   public byte[] toBytes() {
     ByteWriter out = new ByteWriter(256).string(job).strings(labels, labels.size());
+    resources.write(out);
     stubs
         .given()
         .forEach(
@@ -55,6 +58,7 @@ public record ServerPlan(String job, Stubs stubs, List<String> labels) {
     ByteReader in = new ByteReader(bytes);
     String job = in.string();
     List<String> labels = in.strings();
+    Resources resources = Resources.read(in);
     Map<String, List<End>> given = new TreeMap<>();
     while (in.remaining() > 0) {
       List<End> ends = given.computeIfAbsent(in.string(), _ -> new ArrayList<>());
@@ -62,6 +66,6 @@ public record ServerPlan(String job, Stubs stubs, List<String> labels) {
       Outcome outcome = exitCode < 0 ? End.LOST : Outcome.exited(exitCode);
       ends.add(new End(outcome.with(in.map()), in.varint()));
     }
-    return new ServerPlan(job, new Stubs(given), labels);
+    return new ServerPlan(job, new Stubs(given), labels, resources);
   }
 }

@@ -5,6 +5,7 @@ import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.openlineage.LineageOutbox;
+import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.State;
@@ -31,6 +32,7 @@ final class StateChecks {
   static List<Check> judge(State state, Duration certificateLifetime, Instant now) {
     List<Check> checks = new ArrayList<>();
     checks.add(placement(state));
+    checks.addAll(CapacityChecks.judge(state));
     calendars(state, now.toEpochMilli()).ifPresent(checks::add);
 
     AuthState auth = state.auth();
@@ -79,10 +81,11 @@ final class StateChecks {
   }
 
   private static Check placement(State state) {
+    var shortages = new Shortages(state.lines());
     int waiting = 0;
     String example = "";
     for (Run run : state.runs().values()) {
-      Optional<String> lacking = state.lines().lacking(run);
+      Optional<String> lacking = shortages.overQuota(run).or(() -> shortages.noWorker(run));
       if (lacking.isPresent() && waiting++ == 0) {
         example = run.id() + ": " + lacking.get();
       }
@@ -92,7 +95,7 @@ final class StateChecks {
         : Checks.warning(
             "labels",
             example + (waiting == 1 ? "" : ", and " + Checks.count(waiting - 1, "more run")),
-            "Start or undrain a worker with these labels (see signalbox workers), or correct runs-on.");
+            "Start or undrain a worker with these labels and resources (see signalbox workers), or correct the task.");
   }
 
   /** A short-lived token warns late, and one that has a successor of the same name does not. */

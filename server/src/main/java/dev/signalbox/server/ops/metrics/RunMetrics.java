@@ -39,6 +39,8 @@ public final class RunMetrics {
   private final DurationHistogram attemptStarts = new DurationHistogram(WAIT_SECONDS);
   private final DurationHistogram scheduleLags = new DurationHistogram(WAIT_SECONDS);
 
+  private final UsageMetrics usage = new UsageMetrics();
+
   /** Called with the state's lock held, right after the command was applied. */
   public void applied(State state, Decision.Accepted decision) {
     for (Event event : decision.events()) {
@@ -48,6 +50,7 @@ public final class RunMetrics {
     }
     for (Run run : decision.ended()) {
       runs.incrementAndGet(run.state().ordinal());
+      usage.runEnded(run);
       if (run.startedMs() > 0) {
         durations[run.state().ordinal()].recordMs(run.endedMs() - run.startedMs());
       }
@@ -74,10 +77,12 @@ public final class RunMetrics {
           .ifPresent(attempt -> attemptStarts.recordMs(started.timeMs() - attempt.assignedMs()));
     } else if (event instanceof RunEvent.AttemptEnded ended) {
       attempts.incrementAndGet(ended.outcome().state().ordinal());
+      usage.attemptEnded(ended.outcome().usage());
     }
   }
 
   public void collect(Scrape scrape) {
+    usage.collect(scrape);
     var causes = scrape.counters("signalbox_runs_submitted_total", "Runs that were created.");
     for (Cause cause : EnumSet.complementOf(EnumSet.of(Cause.EMPTY_POLL))) {
       causes.add(submitted.get(cause.ordinal()), "cause", label(cause));

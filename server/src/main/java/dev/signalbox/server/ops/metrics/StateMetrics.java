@@ -47,7 +47,9 @@ public final class StateMetrics {
     workers(scrape);
     queues(scrape, state, nowMs);
     pools(scrape);
-    NamespaceMetrics.collect(scrape, replica.read(now -> now.lines().quotas().all()));
+    var quotas = replica.read(now -> now.lines().quotas().all());
+    NamespaceMetrics.collect(scrape, quotas);
+    CapacityMetrics.collect(scrape, state, quotas);
     DatasetMetrics.collect(scrape, state.datasets(), nowMs);
     new JobMetrics(replica, nowMs).collect(scrape, state);
   }

@@ -171,7 +171,8 @@ public final class ConfigLoader {
   }
 
   private void option(String name, String value) {
-    String key = worker && WORKER_OPTIONS.contains(name) ? "worker." + name : name;
+    boolean ofWorker = WORKER_OPTIONS.contains(name) || name.startsWith("resources.");
+    String key = worker && ofWorker ? "worker." + name : name;
     if (key.equals("config")) {
       file = value;
       return;

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -134,13 +135,15 @@ public record ServerConfig(
    * @param labels what tasks can ask for
    * @param docker the daemon for tasks in containers, if there is one
    * @param kubernetes where pods run, if anywhere
+   * @param resources the amounts that replace or add to those that the worker detects
    */
   public record WorkerConfig(
       int slots,
       List<String> envPass,
       List<String> labels,
       Optional<DockerHost> docker,
-      Optional<KubernetesEngine.Place> kubernetes) {
+      Optional<KubernetesEngine.Place> kubernetes,
+      Map<String, Long> resources) {
     public WorkerConfig {
       labels = List.copyOf(labels);
       envPass = List.copyOf(envPass);
@@ -252,16 +255,24 @@ public record ServerConfig(
         settings.many("worker.env-pass", ServerConfig::variable),
         settings.many("worker.labels", ServerConfig::label),
         docker(settings, trusted),
-        kubernetes(settings));
+        kubernetes(settings),
+        ResourceSettings.from(settings));
   }
 
   private static Optional<KubernetesEngine.Place> kubernetes(Settings settings) {
     String namespace = settings.one("kubernetes.namespace", "none", ServerConfig::podNamespace);
     Optional<Path> config = settings.one("kubernetes.config", "auto", ServerConfig::fileOrAuto);
     Optional<Path> pod = settings.one("kubernetes.pod", "auto", ServerConfig::fileOrAuto);
+    Map<String, Path> named = new TreeMap<>();
+    for (String name : settings.names("kubernetes.pod-templates.", "", Bounds::isName)) {
+      settings
+          .named(
+              "kubernetes.pod-templates." + name, ServerConfig::fileOrAuto, Optional.<Path>empty())
+          .ifPresent(file -> named.put(name, file));
+    }
     return namespace.equals("none")
         ? Optional.empty()
-        : Optional.of(new KubernetesEngine.Place(config, namespace, pod));
+        : Optional.of(new KubernetesEngine.Place(config, namespace, pod, named));
   }
 
   private static String podNamespace(String text) {

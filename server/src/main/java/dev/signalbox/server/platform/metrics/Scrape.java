@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** One response of /metrics while its sources fill it. Used by one thread. */
 public final class Scrape {
-  private static final int OMITTED_KINDS = 6;
+  private static final int OMITTED_KINDS = 8;
   private static final double EXACT_MAX = 0x1p53;
 
   /** A metric with labels, which are given as name, value, name, value. */

@@ -337,7 +337,7 @@ public final class Leader {
 
   private void register(QueueCommand.RegisterWorker worker) {
     fillCommands.registering(worker.worker());
-    propose(worker);
+    propose(worker.storableAt(state.level()));
   }
 
   // ---- leases --------------------------------------------------------------------------------
@@ -352,7 +352,7 @@ public final class Leader {
     if (losing.contains(worker.worker())) {
       return false;
     }
-    if (!state.registered(worker)) {
+    if (!state.registered(worker.storableAt(state.level()))) {
       register(worker);
       return false;
     }

@@ -1,10 +1,11 @@
 package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.attempt.OlderReports;
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
@@ -76,7 +77,7 @@ public final class CommandRouter implements Proposals {
 
   @Override
   public List<CompletionStage<Decision>> submitAll(List<Submission> submissions) {
-    Optional<LogException> refused = exceededLimit();
+    Optional<LogException> refused = exceededLimit(submissions);
     if (refused.isPresent()) {
       return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(refused.get()));
     }
@@ -84,14 +85,31 @@ public final class CommandRouter implements Proposals {
     return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();
   }
 
-  private Optional<LogException> exceededLimit() {
-    if (applier.state().liveRuns() >= limits.liveRuns()) {
+  private Optional<LogException> exceededLimit(List<Submission> submissions) {
+    StateBudget budget = applier.state().budget();
+    if (submissions.stream()
+        .anyMatch(
+            each ->
+                budget.exceedsCount(each.spec().name(), StateKind.RUNS, 1, limits.liveRuns()))) {
       return full(limits.liveRuns() + " live runs");
     }
-    if (applier.state().liveBytes() >= limits.bytes()) {
+    if (exceedsHeap(StateKind.RUNS)) {
       return full(limits.bytes() / MEBIBYTE + " MiB for live runs");
     }
     return refusal().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
+  }
+
+  /** Below feature level 5 there is no budget, so each server protects its own heap. */
+  private boolean exceedsHeap(StateKind kind) {
+    StateBudget budget = applier.state().budget();
+    return budget.clusterLimitBytes() == 0 && budget.clusterBytes(kind) >= limits.bytes();
+  }
+
+  private boolean addsTooMany(RegistryCommand.ChangeJobs change) {
+    StateBudget budget = applier.state().budget();
+    long added = change.added();
+    return change.changes().stream()
+        .anyMatch(each -> budget.exceedsCount(each.job(), StateKind.JOBS, added, limits.jobs()));
   }
 
   private static Optional<LogException> full(String what) {
@@ -113,8 +131,7 @@ public final class CommandRouter implements Proposals {
   @Override
   public CompletionStage<Decision> propose(Command command) {
     if (command instanceof RegistryCommand.ChangeJobs change && change.keeps()) {
-      JobRegistry jobs = applier.state().jobs();
-      if (jobs.count() + change.added() > limits.jobs() || jobs.bytes() > limits.bytes()) {
+      if (addsTooMany(change) || exceedsHeap(StateKind.JOBS)) {
         String message =
             ErrorCode.TOO_MANY_JOBS.message(
                 "this server has reached its limit of "

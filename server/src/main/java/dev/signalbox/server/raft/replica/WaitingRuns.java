@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.queue.Shortages;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
@@ -27,10 +28,15 @@ final class WaitingRuns {
               + queue
               + " --concurrency N`, or cancel the run");
     }
-    return state
-        .lines()
-        .lacking(run)
-        .map(why -> waiting(run, why + ", but none is available; see signalbox workers"))
+    var shortages = new Shortages(state.lines());
+    return shortages
+        .overQuota(run)
+        .or(
+            () ->
+                shortages
+                    .noWorker(run)
+                    .map(why -> why + ", but none is available; see signalbox workers"))
+        .map(why -> waiting(run, why))
         .orElse(run);
   }
 

@@ -13,6 +13,7 @@ import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.State;
@@ -20,6 +21,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.wire.ResourceMessages;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,13 +51,12 @@ public record PolicyService(AuthStore store) {
             or(request.getDataSourcesList(), omitted),
             or(request.getNetworksList(), omitted),
             or(request.getContainerUsersList(), omitted),
-            new Quota(
-                request.getTasksMax(),
-                request.getRunsMax(),
-                request.getStoredBytesMax(),
-                request.getWorkersList(),
-                request.getReservedWorkersList()),
-            request.getUmask());
+            quota(request),
+            request.getUmask(),
+            // An empty list allows the server's user all, and earlier levels can store it.
+            server && request.getPodTemplatesList().contains(NamespacePolicy.ANY)
+                ? List.of()
+                : request.getPodTemplatesList());
     Optional<String> problem = PolicyCheck.invalid(policy);
     if (problem.isPresent()) {
       throw new ServiceException(ErrorCode.POLICY_INVALID, problem.get());
@@ -70,6 +71,27 @@ public record PolicyService(AuthStore store) {
                         policy.with(
                             policy.quota(), umask(policy, before.orElse(NamespacePolicy.OPEN)))))
             .orElseThrow());
+  }
+
+  private static Quota quota(Policy request) {
+    if (request.getResourcesMaxMap().containsValue("0")) {
+      throw new ServiceException(
+          ErrorCode.POLICY_INVALID,
+          "a quota cannot be 0; to keep a namespace from some workers, use --workers");
+    }
+    try {
+      return new Quota(
+          request.getTasksMax(),
+          request.getRunsMax(),
+          request.getStoredBytesMax(),
+          request.getWorkersList(),
+          request.getReservedWorkersList(),
+          Resources.parse(request.getResourcesMaxMap()),
+          Resources.parse(request.getDefaultResourcesMap()),
+          request.getStateBytesMax());
+    } catch (IllegalArgumentException e) {
+      throw new ServiceException(ErrorCode.POLICY_INVALID, String.valueOf(e.getMessage()));
+    }
   }
 
   /**
@@ -159,6 +181,10 @@ public record PolicyService(AuthStore store) {
         .addAllWorkers(policy.quota().workers())
         .addAllReservedWorkers(policy.quota().reservedWorkers())
         .setUmask(policy.umask())
+        .putAllResourcesMax(ResourceMessages.texts(policy.quota().resourcesMax()))
+        .putAllDefaultResources(ResourceMessages.texts(policy.quota().defaultResources()))
+        .setStateBytesMax(policy.quota().stateBytesMax())
+        .addAllPodTemplates(policy.podTemplates())
         .addAllWarnings(warnings(policy))
         .build();
   }

@@ -1,17 +1,20 @@
 package dev.signalbox.server.service.admin;
 
 import dev.signalbox.api.v1.DeleteQueueRequest;
+import dev.signalbox.api.v1.GetNamespaceUsageRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListNamespacesResponse;
 import dev.signalbox.api.v1.ListQueuesRequest;
 import dev.signalbox.api.v1.ListQueuesResponse;
 import dev.signalbox.api.v1.Namespace;
+import dev.signalbox.api.v1.NamespaceUsage;
 import dev.signalbox.api.v1.Queue;
 import dev.signalbox.api.v1.SetNamespaceRequest;
 import dev.signalbox.api.v1.SetQueueRequest;
-import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -24,6 +27,7 @@ import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.Quotas;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.state.Holders;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
@@ -34,12 +38,17 @@ import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.wire.ResourceMessages;
+import java.util.Comparator;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Queues and namespaces. All of it may wait for other members. */
 public record LimitService(ReplicatedState replica, Proposals proposals) {
+  private static final int HOLDERS_DEFAULT = 5;
+
   public void register(OperationTable table) {
     table.blocking(LimitServiceGrpc.getSetQueueMethod(), this::setQueue);
     table.blocking(LimitServiceGrpc.getListQueuesMethod(), this::listQueues);
@@ -47,6 +56,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     table.blocking(LimitServiceGrpc.getSetNamespaceMethod(), this::setNamespace);
     table.blocking(
         LimitServiceGrpc.getListNamespacesMethod(), (caller, request) -> listNamespaces(caller));
+    table.blocking(LimitServiceGrpc.getGetNamespaceUsageMethod(), this::getUsage);
   }
 
   public Queue setQueue(Caller caller, SetQueueRequest request) {
@@ -121,10 +131,13 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     replica
         .read(state -> state.lines().namespaceCounts())
         .forEach(each -> all.put(each.name(), each));
-    Stream.concat(
-            replica.jobs().all().stream().map(RegisteredJob::name),
-            replica.values().all(SharedValue.Kind.DATA_SOURCE).stream().map(SharedValue::name))
-        .map(FullName::namespace)
+    StateBudget budget = replica.state().budget();
+    budget.namespaces().stream()
+        .filter(
+            name ->
+                budget.bytes(name)
+                    > budget.bytes(name, StateKind.REQUEST_IDS)
+                        + budget.bytes(name, StateKind.TOKENS))
         .forEach(
             namespace ->
                 all.computeIfAbsent(
@@ -150,9 +163,58 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
           .setStoredBytes(usage.storedBytes())
           .setTasksMax(usage.quota().tasksMax())
           .setRunsMax(usage.quota().runsMax())
-          .setStoredBytesMax(usage.quota().storedBytesMax());
+          .setStoredBytesMax(usage.quota().storedBytesMax())
+          .addAllResources(ResourceMessages.usage(usage.resources(), usage.quota().resourcesMax()))
+          .setStateBytes(budget.bytes(each.name()))
+          .setStateBytesMax(budget.limitBytes(each.name()));
     }
     return answer.build();
+  }
+
+  private NamespaceUsage getUsage(Caller caller, GetNamespaceUsageRequest request) {
+    String name = request.getNamespace();
+    SpecCheck.name("namespace", name)
+        .ifPresent(
+            problem -> {
+              throw ApiErrors.badRequest(problem.toString());
+            });
+    caller.require(Role.VIEWER, name);
+    int holdersMax = request.getHoldersMax() == 0 ? HOLDERS_DEFAULT : request.getHoldersMax();
+    if (holdersMax < 1 || holdersMax > ListQueries.PAGE_MAX) {
+      throw ApiErrors.badRequest("holders_max must be from 1 to " + ListQueries.PAGE_MAX);
+    }
+    StateBudget budget = replica.state().budget();
+    return NamespaceUsage.newBuilder()
+        .setNamespace(name)
+        .setStateBytes(budget.bytes(name))
+        .setStateBytesMax(budget.limitBytes(name))
+        .addAllKinds(
+            Stream.of(StateKind.values())
+                .filter(kind -> budget.bytes(name, kind) > 0)
+                .map(kind -> usage(name, kind, holdersMax))
+                .sorted(Comparator.comparingLong(NamespaceUsage.Kind::getBytes).reversed())
+                .toList())
+        .build();
+  }
+
+  private NamespaceUsage.Kind usage(String namespace, StateKind kind, int holdersMax) {
+    StateBudget budget = replica.state().budget();
+    List<Holders.Holder> holders = Holders.of(replica.state(), namespace, kind);
+    var message =
+        NamespaceUsage.Kind.newBuilder()
+            .setName(kind.word())
+            .setBytes(budget.bytes(namespace, kind))
+            .setCount(budget.count(namespace, kind))
+            .setRemedy(kind.remedy())
+            .setOmittedHolders(Math.max(0, holders.size() - holdersMax));
+    for (Holders.Holder each : holders.subList(0, Math.min(holders.size(), holdersMax))) {
+      message
+          .addHoldersBuilder()
+          .setName(each.name())
+          .setBytes(each.bytes())
+          .setCount(each.count());
+    }
+    return message.build();
   }
 
   private Queue queue(String name) {

@@ -1,6 +1,7 @@
 package dev.signalbox.server.service.common;
 
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.Approval;
 import dev.signalbox.api.v1.JobStatus;
@@ -29,6 +30,7 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.Usage;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.token.SecretSeal;
@@ -158,6 +160,12 @@ public final class RunMessages {
     if (run.endedMs() > 0) {
       message.setEndTime(time(run.endedMs()));
     }
+    Usage usage = Usage.of(run);
+    if (!usage.equals(Usage.NONE)) {
+      message
+          .setPeakMemoryBytes(usage.peakMemoryBytes())
+          .setCpuTime(Durations.fromMillis(usage.cpuMs()));
+    }
     return message;
   }
 
@@ -243,6 +251,11 @@ public final class RunMessages {
     }
     if (attempt.endedMs() > 0) {
       message.setEndTime(time(attempt.endedMs()));
+    }
+    Usage usage = attempt.usage();
+    message.setPeakMemoryBytes(usage.peakMemoryBytes()).setOutOfMemory(usage.outOfMemory());
+    if (usage.cpuMs() > 0) {
+      message.setCpuTime(Durations.fromMillis(usage.cpuMs()));
     }
     return message.build();
   }

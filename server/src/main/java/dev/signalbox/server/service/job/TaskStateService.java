@@ -15,6 +15,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.taskstate.ClearJobState;
 import dev.signalbox.core.taskstate.SetTaskState;
 import dev.signalbox.core.taskstate.TaskStates;
 import dev.signalbox.core.text.Quoting;
@@ -86,6 +87,15 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   }
 
   private TaskStateValues clear(Caller caller, ClearTaskStateRequest request) {
+    if (request.getAll()) {
+      Roles.require(caller, Role.EDITOR, request.getJob());
+      if (!request.getTask().isEmpty()) {
+        throw ApiErrors.badRequest("give either a task or all");
+      }
+      var _ = states(request.getJob());
+      change(new ClearJobState(request.getJob()));
+      return TaskStateValues.getDefaultInstance();
+    }
     StateKey key = new StateKey(request.getJob(), request.getTask());
     var _ = editableNames(caller, key);
     change(new SetTaskState(key, Map.of(), ""));

@@ -148,6 +148,8 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .withEnv(env)
         .withRunsOn(labels.toArray(String[]::new))
         .withRetry(((Action.Sql) task.action()).retryStatement() ? RetryPolicy.NONE : task.retry())
+        .with(TaskOption.RESOURCES, task.get(TaskOption.RESOURCES))
+        .with(TaskOption.POD_TEMPLATE, task.get(TaskOption.POD_TEMPLATE))
         .with(TaskOption.POOL, task.get(TaskOption.POOL))
         .with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY))
         .with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST))

@@ -30,7 +30,7 @@ final class RunChain {
 
   /** The options that apply to each task of the chain. */
   private static final List<TaskOption<?>> SHARED =
-      List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST);
+      List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST, TaskOption.RESOURCES);
 
   private final TaskSpec task;
   private final RunProgram program;

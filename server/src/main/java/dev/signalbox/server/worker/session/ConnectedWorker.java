@@ -80,7 +80,9 @@ final class ConnectedWorker implements WorkerPort {
   @Override
   public void begin(List<Held> held) {
     held.forEach(each -> send(message -> message.setHeld(told(each))));
-    send(message -> message.setBegin(Begin.newBuilder().setReadsDatasets(true)));
+    send(
+        message ->
+            message.setBegin(Begin.newBuilder().setReadsDatasets(true).setReadsLevel5(true)));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.signalbox.server.worker.session;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.members.v1.Begin;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
 import dev.signalbox.api.members.v1.Input;
@@ -14,6 +15,9 @@ import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.attempt.OlderReports;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.DecisionCodec;
@@ -97,7 +101,10 @@ public final class ServerSession implements Reports, AutoCloseable {
   private final RenewalPace pace = new RenewalPace(BootClock.nanos());
   private volatile String mismatch = "";
   private @Nullable WorkerPort worker;
-  private volatile boolean oldServer;
+
+  /** The highest level whose reports the server can decode. */
+  private volatile FeatureLevel readable = FeatureLevel.CURRENT;
+
   private @Nullable Capabilities reported;
 
   /**
@@ -130,6 +137,7 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setSlots(self.worker().slots())
             .setBuild(Builds.OWN)
             .addAllLabels(self.worker().labels())
+            .setCapacity(UnsafeByteOperations.unsafeWrap(self.worker().capacity().toBytes()))
             .build();
     WorkersGrpc.newStub(channel).work(request, new Told());
     CompletableFuture.anyOf(open, over)
@@ -218,6 +226,13 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   // ---- what the server tells -----------------------------------------------------------------
 
+  private static FeatureLevel readableBy(Begin begin) {
+    if (begin.getReadsLevel5()) {
+      return FeatureLevel.L5;
+    }
+    return begin.getReadsDatasets() ? FeatureLevel.L4 : FeatureLevel.L3;
+  }
+
   private synchronized boolean begun() {
     return worker != null;
   }
@@ -252,7 +267,7 @@ public final class ServerSession implements Reports, AutoCloseable {
           held.add(SessionMessages.held(message.getHeld()));
         }
         case BEGIN -> {
-          oldServer = !message.getBegin().getReadsDatasets();
+          readable = readableBy(message.getBegin());
           begin();
         }
         case START -> worker().start(SessionMessages.held(message.getStart()));
@@ -335,7 +350,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   @Override
   public CompletionStage<Decision> report(Command command) {
-    if (oldServer
+    if (!readable.has(Feature.DATASETS)
         && command instanceof AttemptCommand.ReportEnded end
         && !end.datasets().isNone()) {
       // The server would fail to decode it, however often it is repeated.
@@ -343,14 +358,11 @@ public final class ServerSession implements Reports, AutoCloseable {
           new Decision.Rejected(
               Decision.Reason.FEATURE_LEVEL, "datasets need feature level 4; upgrade the servers"));
     }
-    Command readable =
-        (oldServer && command instanceof AttemptCommand.ReportEnded end)
-            ? end.withoutOutputBytes()
-            : command;
     CompletableFuture<Decision> decided = new CompletableFuture<>();
     ReportRequest request =
         ReportRequest.newBuilder()
-            .setCommand(UnsafeByteOperations.unsafeWrap(Entry.encode(readable)))
+            .setCommand(
+                UnsafeByteOperations.unsafeWrap(Entry.encode(OlderReports.at(readable, command))))
             .build();
     WorkersGrpc.newStub(channel)
         .withDeadlineAfter(REPORT_MS_MAX, TimeUnit.MILLISECONDS)

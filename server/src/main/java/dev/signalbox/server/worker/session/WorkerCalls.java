@@ -22,6 +22,7 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.DecisionCodec;
 import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capability;
+import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -161,9 +162,12 @@ public final class WorkerCalls implements AutoCloseable {
     }
     var stream = (ServerCallStreamObserver<WorkResponse>) observer;
     WorkerId id = new WorkerId(request.getWorker());
+    // Only servers hold the state, so a worker must not lower its budget.
+    var capacity = Capacity.fromBytes(request.getCapacity().toByteArray()).withStateBytes(0);
     ConnectedWorker worker =
         new ConnectedWorker(
-            new QueueCommand.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
+            new QueueCommand.RegisterWorker(
+                id, request.getSlots(), request.getLabelsList(), capacity),
             stream,
             replica::index,
             decrypt);

@@ -116,7 +116,8 @@ class ConfigLoaderTest {
                 List.of("HOME", "PATH"),
                 List.of("gpu", "disk=ssd"),
                 Optional.of(DockerHost.parse("unix:///run/d.sock")),
-                Optional.empty()));
+                Optional.empty(),
+                Map.of()));
     assertThat(config.limits().liveRuns()).isEqualTo(1_000);
     assertThat(config.fake()).isTrue();
   }

@@ -91,7 +91,12 @@ public final class Cluster {
     try {
       var bytes = new ByteArrayOutputStream();
       StateCodec.copy(state).write(bytes);
+      long chargedBytes = state.budget().clusterBytes();
       state = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
+      if (state.budget().clusterBytes() != chargedBytes) {
+        throw new Mismatch(
+            "budget", chargedBytes + " bytes became " + state.budget().clusterBytes());
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

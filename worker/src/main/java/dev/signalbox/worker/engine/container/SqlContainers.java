@@ -7,6 +7,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.rows.sql.ContainerOrder;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +42,7 @@ public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
     if (problem.isPresent()) {
       throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());
     }
-    long asked = task.limits().memoryBytes();
-    long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);
+    long memoryBytes = AttemptResources.sqlEngineBytes(task, memoryBytesMax);
     Map<String, String> connection = order.source().settings();
     RetryPolicy retry = sql.retryStatement() ? task.retry() : RetryPolicy.NONE;
     byte[] file =

@@ -62,6 +62,7 @@ final class ContainerAttempt {
   private final Tools tools;
   private final AttemptKey key;
   private final String container;
+  private final ContainerMeter meter;
   private final Note noted;
   private final AttemptThread thread;
   private final LeasePeriod lease;
@@ -103,6 +104,7 @@ final class ContainerAttempt {
     this.tools = tools;
     this.key = key;
     this.container = container;
+    this.meter = new ContainerMeter(tools.docker(), container);
     this.noted = noted;
     this.maker = maker;
     lease = tools.lease().period();
@@ -319,8 +321,13 @@ final class ContainerAttempt {
 
   private void copy(HttpExchange from, OutputWriter to) throws IOException, InterruptedException {
     SqlLog sql = new SqlLog(to);
-    LogReader.copy(
-        from.body(), noted.sql() ? sql : to, bytes -> tools.listener().output(key, bytes));
+    Thread sampling = meter.start();
+    try {
+      LogReader.copy(
+          from.body(), noted.sql() ? sql : to, bytes -> tools.listener().output(key, bytes));
+    } finally {
+      sampling.interrupt();
+    }
     to.flush();
     resultsWhole = !noted.sql() || sql.isWhole();
   }
@@ -369,7 +376,7 @@ final class ContainerAttempt {
                   "the container exited while Docker was unavailable, so the end of"
                       + " its log may be missing"));
     }
-    return new End(outcome, bytes, endedMs);
+    return new End(outcome.withUsage(outcome.usage().and(meter.usage())), bytes, endedMs);
   }
 
   private Outcome withValues(Outcome outcome) throws IOException {

@@ -6,13 +6,21 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
+import dev.signalbox.worker.posix.OomScore;
+import java.util.List;
 
 /** What a Docker daemon is told of an attempt. All of it travels as data; no shell reads it. */
 final class ContainerConfig {
   static final String CLUSTER_LABEL = "dev.signalbox.cluster";
   static final String WORKER_LABEL = "dev.signalbox.worker";
+
+  /** Marks the container of a task with resources. */
+  static final String RESOURCES_LABEL = "dev.signalbox.resources";
 
   /** Where a script lies in its container. */
   static final String SCRIPT = "signalbox-script";
@@ -49,6 +57,7 @@ final class ContainerConfig {
         .put("dev.signalbox.attempt", order.key().toString())
         .put("dev.signalbox.job", order.job());
     host(config.putObject("HostConfig"), container, order.task().limits());
+    resources(config, order.task());
     if (!order.policy().runsAsServer()) {
       config.withObject("/HostConfig").putArray("SecurityOpt").add("no-new-privileges");
     }
@@ -98,14 +107,30 @@ final class ContainerConfig {
     }
     ArrayNode mounts = host.putArray("Binds");
     container.mounts().forEach(mounts::add);
-    long memory = container.memoryBytes() > 0 ? container.memoryBytes() : limits.memoryBytes();
-    // The same for both: no swap besides.
-    host.put("Memory", memory).put("MemorySwap", memory);
-    host.put("NanoCpus", container.cpuMillis() * 1_000_000);
     ArrayNode ulimits = host.putArray("Ulimits");
     ulimit(ulimits, "cpu", limits.cpuSeconds());
     ulimit(ulimits, "nofile", limits.openFiles());
     ulimit(ulimits, "fsize", limits.fileBytes());
+  }
+
+  private static void resources(ObjectNode config, TaskSpec task) {
+    ObjectNode host = config.withObject("/HostConfig");
+    long memory = AttemptResources.containerBytes(task);
+    // The same for both: no swap besides.
+    host.put("Memory", memory).put("MemorySwap", memory);
+    host.put("NanoCpus", AttemptResources.containerCpuMillis(task) * 1_000_000);
+    host.put("OomScoreAdj", OomScore.OF_TASKS);
+    Resources limits = AttemptResources.limits(task);
+    if (!limits.isEmpty()) {
+      config.withObject("/Labels").put(RESOURCES_LABEL, limits.toString());
+      host.put("PidsLimit", limits.get(Resources.PROCESSES));
+    }
+    List<String> gpus = AttemptResources.gpus(task);
+    if (!gpus.isEmpty()) {
+      ObjectNode request = host.putArray("DeviceRequests").addObject();
+      gpus.forEach(request.putArray("DeviceIDs")::add);
+      request.putArray("Capabilities").addArray().add("gpu");
+    }
   }
 
   private static void ulimit(ArrayNode ulimits, String name, long value) {

@@ -1,9 +1,8 @@
 package dev.signalbox.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.worker.engine.container.OutOfMemory;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
@@ -18,6 +17,7 @@ import java.util.regex.Pattern;
  * @param startedMs wall time, milliseconds since 1970
  * @param endedMs the same; only if it has ended
  * @param memoryBytes its limit; 0 for none
+ * @param hasResources if so, any OOM kill fails it, even if its program goes on and succeeds
  */
 record ContainerState(
     boolean running,
@@ -28,7 +28,8 @@ record ContainerState(
     String error,
     long startedMs,
     long endedMs,
-    long memoryBytes) {
+    long memoryBytes,
+    boolean hasResources) {
   /** What Docker's init process says when it finds no program, and how it exits then. */
   private static final String INIT_FAILED = "[FATAL tini";
 
@@ -51,7 +52,8 @@ record ContainerState(
         state.path("Error").asText(),
         startedMs,
         time(state.path("FinishedAt").asText()),
-        inspected.path("HostConfig").path("Memory").asLong());
+        inspected.path("HostConfig").path("Memory").asLong(),
+        inspected.path("Config").path("Labels").has(ContainerConfig.RESOURCES_LABEL));
   }
 
   /**
@@ -69,16 +71,8 @@ record ContainerState(
     if (exitCode != 0 && podman.find()) {
       return ContainerMaker.refused(podman.group(1)).outcome();
     }
-    if (outOfMemory && exitCode != 0) {
-      String limit =
-          memoryBytes > 0 ? "its limit of " + memoryBytes + " bytes" : "the machine's free memory";
-      return new Outcome(
-          AttemptState.FAILED,
-          exitCode,
-          0,
-          ErrorCode.CONTAINER_OUT_OF_MEMORY.message(
-              "out of memory: the container needed more than %s; increase container.memory"
-                  .formatted(limit)));
+    if (outOfMemory && (exitCode != 0 || hasResources)) {
+      return OutOfMemory.of(exitCode, memoryBytes);
     }
     Outcome outcome = Outcome.exited(exitCode);
     return exitCode == 0 ? outcome : outcome.because(lastError);

@@ -155,6 +155,14 @@ final class DockerApi {
     }
   }
 
+  /** What a running container uses at this moment. */
+  JsonNode stats(String name) throws IOException {
+    String query = "/stats?stream=false&one-shot=true";
+    try (HttpExchange exchange = open(request("GET", "/containers/" + name + query))) {
+      return read(exchange);
+    }
+  }
+
   /** All that it writes from now on, as it comes, in the daemon's frames. */
   HttpExchange attach(String name) throws IOException {
     return open(request("POST", "/containers/" + name + "/attach?stream=1&stdout=1&stderr=1"));

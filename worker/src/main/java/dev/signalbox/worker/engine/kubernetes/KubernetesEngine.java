@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
@@ -33,7 +34,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Runs attempts in pods. A pod is named by its attempt, so a second one is refused by the cluster;
@@ -47,8 +47,17 @@ public final class KubernetesEngine implements Engine {
    *     the account of the pod that this program runs in
    * @param namespace of the pods
    * @param template what each pod has besides: a file with a pod; empty for nothing
+   * @param named the templates that a task can choose instead
    */
-  public record Place(Optional<Path> kubeconfig, String namespace, Optional<Path> template) {}
+  public record Place(
+      Optional<Path> kubeconfig,
+      String namespace,
+      Optional<Path> template,
+      Map<String, Path> named) {
+    public Place(Optional<Path> kubeconfig, String namespace, Optional<Path> template) {
+      this(kubeconfig, namespace, template, Map.of());
+    }
+  }
 
   /**
    * What attempts get.
@@ -73,7 +82,7 @@ public final class KubernetesEngine implements Engine {
 
   private final Owner owner;
   private final Workload.Kind workflows;
-  private final Supplier<Pod> template;
+  private final Place place;
   private final PodAttempt.Tools tools;
   private final PodLeftovers leftovers;
 
@@ -96,8 +105,7 @@ public final class KubernetesEngine implements Engine {
       Config config, Pods pods, Workload.Kind workflows, AttemptListener listener, long roundMs) {
     this.workflows = workflows;
     owner = new Owner(pods.cluster(), config.worker());
-    Place place = config.place();
-    template = () -> template(place);
+    place = config.place();
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("kubernetes"));
 
@@ -112,11 +120,15 @@ public final class KubernetesEngine implements Engine {
   }
 
   /** Read for each pod, so that it may change. */
-  private static Pod template(Place place) {
-    if (place.template().isEmpty()) {
+  private Pod template(String name) {
+    if (name.isEmpty() && place.template().isEmpty()) {
       return new PodBuilder().build();
     }
-    try (InputStream in = Files.newInputStream(place.template().get())) {
+    Path file = name.isEmpty() ? place.template().get() : place.named().get(name);
+    if (file == null) {
+      throw new IllegalArgumentException("this worker has no such template");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
       Pod pod =
           new PodBuilder(Serialization.unmarshal(in, Pod.class))
               .editOrNewSpec()
@@ -190,7 +202,7 @@ public final class KubernetesEngine implements Engine {
               inPod(order),
               name,
               owner,
-              template,
+              () -> template(order.task().get(TaskOption.POD_TEMPLATE)),
               tools.secrets(order.key()),
               tools.workspace(order.key()));
       attempts.computeIfAbsent(

@@ -8,6 +8,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.validation.Engines;
@@ -23,7 +24,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -172,7 +172,7 @@ public record PodSpecs(
     program(main, asked);
     files(main, volumes);
     mounts(main, asked, volumes);
-    resources(main, asked);
+    PodResources.addTo(main, order.task());
     user(main, asked.user());
     PodBuilder pod =
         base.editOrNewMetadata()
@@ -238,9 +238,11 @@ public record PodSpecs(
       return template.get();
     } catch (RuntimeException e) {
       // Its parsers throw many kinds.
+      String named = order.task().get(TaskOption.POD_TEMPLATE);
+      String key = named.isEmpty() ? "kubernetes.pod" : "kubernetes.pod-templates." + named;
       throw new CannotRunException(
           ErrorCode.CONTAINER_REJECTED,
-          "the pod template in kubernetes.pod cannot be used: " + e.getMessage());
+          "the pod template in " + key + " cannot be used: " + e.getMessage());
     }
   }
 
@@ -403,21 +405,6 @@ public record PodSpecs(
           parts[0].startsWith("/")
               ? of.withNewHostPath(parts[0], "").build()
               : of.withNewPersistentVolumeClaim(parts[0], false).build());
-    }
-  }
-
-  private void resources(ContainerBuilder main, Container asked) {
-    Map<String, Quantity> limits = new TreeMap<>();
-    long memory =
-        asked.memoryBytes() > 0 ? asked.memoryBytes() : order.task().limits().memoryBytes();
-    if (memory > 0) {
-      limits.put("memory", new Quantity(Long.toString(memory)));
-    }
-    if (asked.cpuMillis() > 0) {
-      limits.put("cpu", new Quantity(asked.cpuMillis() + "m"));
-    }
-    if (!limits.isEmpty()) {
-      main.editOrNewResources().addToLimits(limits).endResources();
     }
   }
 

@@ -3,8 +3,8 @@ package dev.signalbox.worker.engine.kubernetes;
 import static dev.signalbox.worker.engine.kubernetes.Kubeconfig.text;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.worker.engine.container.OutOfMemory;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -187,12 +187,13 @@ record PodState(
         false,
         startedMs,
         endedMs == 0 ? System.currentTimeMillis() : endedMs,
-        Optional.of(wasRemoved(pod, ended) ? removed(status) : outcome(status, ended)),
+        Optional.of(wasRemoved(pod, ended) ? removed(status) : outcome(pod, ended)),
         TerminationMessage.of(pod, ended == null ? "" : text(ended.getMessage())),
         pod.getMetadata().getDeletionTimestamp() != null);
   }
 
-  private static Outcome outcome(PodStatus status, @Nullable ContainerStateTerminated ended) {
+  private static Outcome outcome(Pod pod, @Nullable ContainerStateTerminated ended) {
+    PodStatus status = pod.getStatus();
     String reason = text(status.getReason());
     if (TAKEN_AWAY.contains(reason)
         || REJECTED.matcher(reason).matches()
@@ -217,12 +218,7 @@ record PodState(
           "the node has lost the container (%s): %s".formatted(why, text(ended.getMessage())));
     }
     if (why.equals("OOMKilled")) {
-      return new Outcome(
-          AttemptState.FAILED,
-          code,
-          0,
-          ErrorCode.CONTAINER_OUT_OF_MEMORY.message(
-              "out of memory: the container exceeded its limit; increase" + " container.memory"));
+      return OutOfMemory.of(code, PodResources.memoryBytes(pod));
     }
     // In a workflow it is Argo's executor that looks for the program.
     boolean notFound =

@@ -73,4 +73,9 @@ final class Renewals {
       supervisor.accept(new Message.Renew(leftMs, deadlineNs));
     }
   }
+
+  /** That of the supervisor which was connected last. */
+  synchronized int version() {
+    return version;
+  }
 }

@@ -9,6 +9,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.supervisor.SupervisorDirectory;
 import dev.signalbox.worker.supervisor.protocol.Message;
@@ -212,6 +213,9 @@ public abstract class SupervisedEngine implements Engine {
 
   private void begin(AttemptOrder asked) throws IOException {
     AttemptKey key = asked.key();
+    if (!AttemptResources.limits(asked.task()).isEmpty()) {
+      supervisors.requireResources();
+    }
     if (!asked.policy().runsAsServer()) {
       beginAsUser(asked);
       return;
@@ -230,6 +234,7 @@ public abstract class SupervisedEngine implements Engine {
     if (!launch.serial()) {
       env.put("SIGNALBOX_VALUES", valuesFile(order.key()).toString());
       env.putAll(order.variables());
+      env.putAll(AttemptResources.processVariables(order.task()));
     }
     env.putAll(launch.env());
     send(order, launch, new UserDirectory.Invocation(launch.argv(), env), workdir);
@@ -251,6 +256,7 @@ public abstract class SupervisedEngine implements Engine {
     Map<String, String> env = directory.baseEnv(config.baseEnv());
     env.put("SIGNALBOX_VALUES", directory.valuesFile().toString());
     env.putAll(order.variables());
+    env.putAll(AttemptResources.processVariables(order.task()));
     env.putAll(launch.env());
     send(order, launch, directory.invocation(launch.argv(), env, workdir), "/");
   }
@@ -271,7 +277,8 @@ public abstract class SupervisedEngine implements Engine {
             launch.serial(),
             order.task().input(),
             hidden(key),
-            order.logTimes());
+            order.logTimes(),
+            AttemptResources.limits(order.task()));
     supervisors.with(key).start(key, wanted, order.lease(), listener);
   }
 

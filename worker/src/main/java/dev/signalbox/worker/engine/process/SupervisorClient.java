@@ -114,7 +114,7 @@ final class SupervisorClient implements AutoCloseable {
   /** What the supervisor is to say when the lease is over. */
   private final Map<AttemptKey, Message.AtLeaseEnd> words = new ConcurrentHashMap<>();
 
-  private final Renewals renewals = new Renewals();
+  final Renewals renewals = new Renewals();
   private volatile @Nullable SupervisorConnection link;
   private volatile int pid;
   private volatile boolean closed;

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.worker.posix.Cgroups;
 import dev.signalbox.worker.supervisor.SupervisorDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -38,6 +39,7 @@ record SupervisorStarter(Path directory, List<String> command) {
           "SIGNALBOX_JAVA_HOME",
           "SIGNALBOX_LAUNCHER",
           "SIGNALBOX_KEEPER_OPTS",
+          Cgroups.VARIABLE,
           "SIGNALBOX_WARM_UP",
           "SIGNALBOX_AOT_TRAIN");
 

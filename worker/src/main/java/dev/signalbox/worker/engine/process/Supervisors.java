@@ -1,5 +1,7 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
@@ -109,6 +111,16 @@ public final class Supervisors implements AutoCloseable {
   /** Fails while new attempts go to an inherited supervisor that cannot change to the user. */
   public void requireSwitch(OsUser user) throws IOException {
     own.requireSwitch(user);
+  }
+
+  /** Fails while new attempts go to a supervisor of an earlier release, which ignores limits. */
+  void requireResources() throws IOException {
+    if (own.renewals.version() < Message.VERSION_WITH_RESOURCES) {
+      throw new CodedIOException(
+          ErrorCode.EXEC_INVALID_LIMIT,
+          "this worker's task supervisor is from before the upgrade, and cannot enforce resources."
+              + " It is replaced as soon as it has no tasks; drain the worker until then");
+    }
   }
 
   /** Who has this attempt, or shall have it. */

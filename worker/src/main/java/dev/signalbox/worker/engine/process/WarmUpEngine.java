@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.process;
 
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
@@ -55,7 +56,8 @@ public final class WarmUpEngine implements Engine {
             false,
             false,
             List.of(),
-            true);
+            true,
+            Resources.NONE);
     supervisors.with(key).start(key, fixed, order.lease(), new Renaming(order.key(), listener));
   }
 

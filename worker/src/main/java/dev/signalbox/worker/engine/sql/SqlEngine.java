@@ -7,12 +7,14 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.rows.sql.SqlHandover;
 import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.engine.process.AttemptPlace;
 import dev.signalbox.worker.engine.process.SupervisedEngine;
 import dev.signalbox.worker.engine.process.Supervisors;
@@ -65,8 +67,8 @@ public final class SqlEngine extends SupervisedEngine {
     }
 
     /** With the options of its JVM. */
-    private Map<String, String> env(long memoryBytes, long outputBytesMax, long fileBytes) {
-      long bytes = memoryBytes == 0 ? memoryBytesMax : Math.min(memoryBytes, memoryBytesMax);
+    private Map<String, String> env(TaskSpec task, long outputBytesMax, long fileBytes) {
+      long bytes = AttemptResources.sqlEngineBytes(task, memoryBytesMax);
       Map<String, String> all = new TreeMap<>(env);
       all.put(
           "SIGNALBOX_SQL_OPTS",
@@ -124,6 +126,7 @@ public final class SqlEngine extends SupervisedEngine {
     boolean serial =
         ofUser.isEmpty()
             && limits.equals(ResourceLimits.NONE)
+            && AttemptResources.limits(order.task()).isEmpty()
             && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
             // After an upgrade, an idle child may be too old for these two.
             && !sql.retryStatement()
@@ -145,7 +148,7 @@ public final class SqlEngine extends SupervisedEngine {
           ErrorCode.SQL_RESULT_TOO_LARGE, "the data source's settings are too long");
     }
     Map<String, String> env =
-        child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
+        child.env(order.task(), outputBytesMax, new File(programFile).length());
     addVariables(env, order, made, connection);
 
     return new Launch(

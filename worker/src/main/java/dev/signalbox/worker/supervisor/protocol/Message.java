@@ -4,12 +4,14 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Usage;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ public sealed interface Message {
    * its golden file. A supervisor outlives restarts of its server, so a change in how it runs
    * attempts raises it too: a server replaces one of an earlier version as soon as that is idle.
    */
-  int VERSION = 5;
+  int VERSION = 6;
 
   /**
    * The version that had no {@link TaggedFields}; it wants to hear its own number from everybody.
@@ -44,6 +46,15 @@ public sealed interface Message {
 
   /** Of {@link Start}: the order's {@link Order#logTimes}. */
   int LOG_TIMES_TAG = 3;
+
+  /** Of {@link Start}: the order's {@link Order#resources}. */
+  int RESOURCES_TAG = 4;
+
+  /** The first version that enforces them. */
+  int VERSION_WITH_RESOURCES = 6;
+
+  /** Of an {@link Ended}: its outcome's usage. */
+  int USAGE_TAG = 1;
 
   /** Of {@link Hello} and {@link Welcome}. */
   int VERSION_TAG = 1;
@@ -127,7 +138,22 @@ public sealed interface Message {
   record Newer(int kind) implements Message {}
 
   /** An attempt's end. */
-  record Ended(Outcome outcome, long endedMs) {}
+  record Ended(Outcome outcome, long endedMs) {
+    /** Nothing but other tagged fields may follow. */
+    public void writeUsage(ByteWriter out) {
+      if (!outcome.usage().equals(Usage.NONE)) {
+        ByteWriter value = new ByteWriter(16);
+        outcome.usage().write(value);
+        TaggedFields.write(USAGE_TAG, value, out);
+      }
+    }
+
+    /** Reads the rest of the message. */
+    public Ended withUsage(ByteReader in) {
+      Usage usage = new TaggedFields(in).get(USAGE_TAG).map(Usage::read).orElse(Usage.NONE);
+      return new Ended(outcome.withUsage(usage), endedMs);
+    }
+  }
 
   /** What stdout carries. */
   enum Mode {
@@ -151,6 +177,7 @@ public sealed interface Message {
    * @param open more follows the input by {@link Input}, until its end is said
    * @param secrets what its log must not show
    * @param logTimes whether its log frames get times
+   * @param resources the limits of all its processes together; empty for none
    */
   record Order(
       Mode mode,
@@ -164,7 +191,8 @@ public sealed interface Message {
       boolean serial,
       boolean open,
       List<String> secrets,
-      boolean logTimes) {
+      boolean logTimes,
+      Resources resources) {
     /** So much is taken at once by a socket that nobody reads yet. */
     public static final int INPUT_BYTES_MAX = 96 * 1024;
 
@@ -320,7 +348,7 @@ public sealed interface Message {
     out.bool(ended != null);
     if (ended != null) {
       writeOutcome(ended.outcome(), out);
-      out.varint(ended.endedMs());
+      ended.writeUsage(out.varint(ended.endedMs()));
     }
   }
 
@@ -329,7 +357,10 @@ public sealed interface Message {
     long startedMs = in.varint();
     long outputBytes = in.varint();
     return new Status(
-        key, startedMs, outputBytes, in.bool() ? new Ended(readOutcome(in), in.varint()) : null);
+        key,
+        startedMs,
+        outputBytes,
+        in.bool() ? new Ended(readOutcome(in), in.varint()).withUsage(in) : null);
   }
 
   private static void writeOrder(Order order, ByteWriter out) {
@@ -349,6 +380,11 @@ public sealed interface Message {
         .bool(order.serial());
     if (order.logTimes()) {
       TaggedFields.write(LOG_TIMES_TAG, new ByteWriter(1).bool(true), out);
+    }
+    if (!order.resources().isEmpty()) {
+      ByteWriter value = new ByteWriter(64);
+      order.resources().write(value);
+      TaggedFields.write(RESOURCES_TAG, value, out);
     }
   }
 
@@ -376,6 +412,7 @@ public sealed interface Message {
         serial,
         more.get(OPEN_TAG).isPresent(),
         more.get(SECRETS_TAG).map(ByteReader::strings).orElse(List.of()),
-        more.get(LOG_TIMES_TAG).isPresent());
+        more.get(LOG_TIMES_TAG).isPresent(),
+        more.get(RESOURCES_TAG).map(Resources::read).orElse(Resources.NONE));
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -300,7 +302,30 @@ final class DockerEngineTest extends ProgramContract {
     Outcome outcome =
         run(new Action.Script("x=$(head -c 60000000 /dev/zero | tr '\\0' 'y'); echo ${#x}"));
     assertThat(outcome.state()).isEqualTo(AttemptState.FAILED);
-    assertThat(outcome.message()).startsWith("SB-CONTAINER-507").contains("33554432 bytes");
+    assertThat(outcome.message()).startsWith("SB-CONTAINER-507").contains("its limit of 32 MiB");
+  }
+
+  private Outcome runWith(String script, Map<String, String> resources) {
+    AttemptOrder order = order(KEY, new Action.Script(script));
+    current()
+        .start(order.withTask(order.task().with(TaskOption.RESOURCES, Resources.parse(resources))));
+    return recorder.awaitEnd(KEY);
+  }
+
+  @Test
+  void withResourcesAKilledChildFailsTheTask() {
+    Outcome outcome = runWith("tail /dev/zero; sleep 1; true", Map.of("memory", "40MiB"));
+    assertThat(outcome.message()).startsWith("SB-CONTAINER-507").contains("40 MiB");
+    assertThat(recorder.told(KEY).usage.outOfMemory()).isTrue();
+  }
+
+  @Test
+  void itsUsageIsSampled() {
+    String holds = "{ head -c 20000000 /dev/zero; sleep 6; } | tail -n 1 >/dev/null";
+    assertThat(runWith(holds, Map.of("memory", "200MiB", "cpus", "1")))
+        .isEqualTo(Outcome.exited(0));
+    assertThat(recorder.told(KEY).usage.peakMemoryBytes()).isBetween(19_000_000L, 200L << 20);
+    assertThat(recorder.told(KEY).usage.cpuMs()).isPositive();
   }
 
   @Test

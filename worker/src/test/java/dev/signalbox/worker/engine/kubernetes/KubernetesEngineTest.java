@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Container.Pull;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -47,6 +49,7 @@ final class KubernetesEngineTest extends ProgramContract {
   private final String owner = "t" + System.nanoTime();
   private Container container = Container.of(KubernetesCluster.IMAGE);
   private Optional<Path> template = Optional.empty();
+  private Map<String, Path> named = Map.of();
   private String worker = "w1";
   private final Set<RunId> endedRuns = ConcurrentHashMap.newKeySet();
 
@@ -54,7 +57,7 @@ final class KubernetesEngineTest extends ProgramContract {
   protected Engine open(AttemptListener listener) {
     var place =
         new KubernetesEngine.Place(
-            Optional.of(namespace.cluster().kubeconfig()), namespace.name(), template);
+            Optional.of(namespace.cluster().kubeconfig()), namespace.name(), template, named);
     Pods pods = new Pods(place, owner);
     return new KubernetesEngine(
         new KubernetesEngine.Config(
@@ -356,6 +359,33 @@ final class KubernetesEngineTest extends ProgramContract {
     current().start(order(key, new Action.Script("echo $FROM $(id -u) $(id -g)")));
     assertThat(recorder.awaitEnd(key).message()).isEmpty();
     assertThat(stdout()).isEqualTo("template 1000 77\n");
+  }
+
+  @Test
+  void aTaskChoosesANamedTemplateAndGetsItsResources() throws Exception {
+    String pod =
+        """
+        spec:
+          containers:
+          - name: main
+            env:
+            - {name: CPU, valueFrom: {resourceFieldRef: {resource: requests.cpu, divisor: 1m}}}
+            - {name: MIB, valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: 1Mi}}}
+        """;
+    named = Map.of("small", Files.writeString(directory.resolve("small.yaml"), pod));
+    reopen();
+    AttemptOrder order = order(KEY, new Action.Script("echo $CPU $MIB; tail /dev/zero"));
+    Resources resources = Resources.parse(Map.of("cpus", "0.25", "memory", "40MiB"));
+    current()
+        .start(
+            order.withTask(
+                order
+                    .task()
+                    .with(TaskOption.POD_TEMPLATE, "small")
+                    .with(TaskOption.RESOURCES, resources)));
+    assertThat(recorder.awaitEnd(KEY).message())
+        .contains("SB-CONTAINER-507", "its limit of 40 MiB");
+    assertThat(stdout()).isEqualTo("250 40\n");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Usage;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.StreamKind;
@@ -34,7 +35,11 @@ public final class Recorder implements AttemptListener {
     public String waits = "";
     public int starts;
     public long bytes;
+
+    /** Without its usage, which differs from run to run. */
     public @Nullable Outcome outcome;
+
+    public Usage usage = Usage.NONE;
     public final List<String> mistakes = new ArrayList<>();
   }
 
@@ -78,7 +83,8 @@ public final class Recorder implements AttemptListener {
       told.mistakes.add("ended twice or with less output than before");
     }
     told.bytes = outputBytes;
-    told.outcome = outcome;
+    told.outcome = outcome.withUsage(Usage.NONE);
+    told.usage = outcome.usage();
   }
 
   public synchronized Told told(AttemptKey key) {

@@ -1,0 +1,67 @@
+package dev.signalbox.core.attempt;
+
+import dev.signalbox.core.budget.HeapSize;
+import dev.signalbox.core.budget.StateBudget.Purpose;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunSize;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.value.Values;
+import java.util.Optional;
+
+/** Applies the state budget to attempts: before the work if possible, and otherwise after it. */
+final class AttemptBudget {
+  private AttemptBudget() {}
+
+  /** Why the task fails instead of starting. Clean-up tasks always start, and pods are adopted. */
+  static Optional<String> beforeStart(AttemptView state, Run run, int task) {
+    String job = run.spec().name();
+    TaskSpec spec = run.taskSpec(task);
+    if (spec.when().rule() == TriggerRule.ALWAYS
+        || !spec.get(TaskOption.TEARS_DOWN).isEmpty()
+        || run.task(task).last().filter(Adoption::isHandedOver).isPresent()) {
+      return Optional.empty();
+    }
+    Optional<String> stores =
+        spec.options().isEmpty()
+            ? Optional.empty()
+            : ownerOfNewState(state, run, task)
+                .flatMap(
+                    name -> state.budget().refusal(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
+    return stores.or(() -> state.budget().refusal(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
+  }
+
+  /** The job or dataset for which the task's success would store something new. */
+  private static Optional<String> ownerOfNewState(AttemptView state, Run run, int task) {
+    if (!run.taskSpec(task).get(TaskOption.STATE).isEmpty()
+        && state.taskStates().find(run, task).isEmpty()) {
+      return Optional.of(run.spec().name());
+    }
+    return TaskDatasets.produces(run, task)
+        .filter(name -> state.datasets().get(name).isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * The outcome, or a failure if there is no room for its results. Outputs count twice, because
+   * task state and variables are copies of them.
+   */
+  static Outcome afterEnd(AttemptView state, Run run, AttemptCommand.ReportEnded end) {
+    Outcome outcome = end.outcome();
+    long bytes = 2 * HeapSize.of(outcome.values().encoded()) + (end.datasets().hasUse() ? 1 : 0);
+    return state
+        .budget()
+        .refusal(run.spec().name(), bytes, Purpose.PROGRESS)
+        .map(
+            why ->
+                outcome.state() == AttemptState.SUCCEEDED
+                    ? Outcome.failed(why)
+                    : outcome.with(Values.NONE).withNote(why))
+        .orElse(outcome);
+  }
+}

@@ -1,0 +1,212 @@
+package dev.signalbox.core.budget;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.text.ByteSizes;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/**
+ * What each namespace holds in the replicated state, and how much more it may add.
+ *
+ * <p>A namespace may use four fifths of what the others leave of the cluster's budget. So one
+ * namespace can use most of it, and never all. The figures are derived from the state, and are the
+ * same after a restore. Other threads may read them, and may then miss the latest change.
+ */
+public final class StateBudget {
+  /** The owner of the cluster's settings, and of request ids that are older than the budget. */
+  public static final String CLUSTER = "";
+
+  /** At this share of its limit, a namespace gets a warning. */
+  private static final int WARNING_PERCENT = 75;
+
+  private static final int KINDS = StateKind.values().length;
+
+  /** The limits that the state records. An amount of 0 is no limit. */
+  public interface Limits {
+    long clusterBytes();
+
+    long policyBytes(String namespace);
+
+    /** What the cluster's own records take, such as alerts. */
+    long overheadBytes();
+  }
+
+  /**
+   * What the memory is for. Work that has progressed further may exceed the limit by more, so that
+   * a full namespace can still finish its runs and consume its pending updates.
+   */
+  public enum Purpose {
+    /** A client adds something. */
+    REQUEST(100),
+    /** Something that exists grows, or a task is about to start that will store something new. */
+    GROWTH(104),
+    /** A window is added to a job's pending updates, without the update's fields. */
+    PENDING(106),
+    /** A schedule, backfill or trigger creates a run. */
+    RUN(108),
+    /** A live run makes progress. */
+    PROGRESS(112);
+
+    private final int percent;
+
+    Purpose(int percent) {
+      this.percent = percent;
+    }
+  }
+
+  private static final class Account {
+    final long[] bytes = new long[KINDS];
+    final long[] counts = new long[KINDS];
+    long totalBytes;
+
+    void add(StateKind kind, long addedBytes, long addedCount) {
+      bytes[kind.ordinal()] += addedBytes;
+      counts[kind.ordinal()] += addedCount;
+      totalBytes += addedBytes;
+    }
+  }
+
+  private final NavigableMap<String, Account> accounts = new ConcurrentSkipListMap<>();
+  private final Account all = new Account();
+  private final Account empty = new Account();
+  private final Optional<Limits> limits;
+
+  public StateBudget(Limits limits) {
+    this.limits = Optional.of(limits);
+  }
+
+  /** One that only counts. */
+  public StateBudget() {
+    this.limits = Optional.empty();
+  }
+
+  /** Records a change of the job, dataset or other object with this full name. */
+  public void charge(String fullName, StateKind kind, long bytes, long count) {
+    if (bytes != 0 || count != 0) {
+      chargeNamespace(FullName.namespace(fullName), kind, bytes, count);
+    }
+  }
+
+  public void chargeNamespace(String namespace, StateKind kind, long bytes, long count) {
+    Account account = accounts.computeIfAbsent(namespace, _ -> new Account());
+    account.add(kind, bytes, count);
+    all.add(kind, bytes, count);
+    if (account.totalBytes == 0 && Arrays.equals(account.counts, empty.counts)) {
+      accounts.remove(namespace);
+    }
+  }
+
+  /** Those that hold something, sorted. */
+  public Set<String> namespaces() {
+    return Collections.unmodifiableSet(accounts.tailMap(CLUSTER, false).keySet());
+  }
+
+  public long bytes(String namespace) {
+    return of(namespace).totalBytes;
+  }
+
+  public long bytes(String namespace, StateKind kind) {
+    return of(namespace).bytes[kind.ordinal()];
+  }
+
+  public long count(String namespace, StateKind kind) {
+    return of(namespace).counts[kind.ordinal()];
+  }
+
+  public long clusterBytes(StateKind kind) {
+    return all.bytes[kind.ordinal()];
+  }
+
+  public long clusterBytes() {
+    return all.totalBytes + limits.map(Limits::overheadBytes).orElse(0L);
+  }
+
+  /** 0 until a server has registered its heap at feature level 5. */
+  public long clusterLimitBytes() {
+    return limits.map(Limits::clusterBytes).orElse(0L);
+  }
+
+  /** The namespace's limit as things are now, which is at least 1; 0 if there is none. */
+  public long limitBytes(String namespace) {
+    long policyBytes = limits.map(each -> each.policyBytes(namespace)).orElse(0L);
+    if (clusterLimitBytes() == 0) {
+      return policyBytes;
+    }
+    long othersBytes = clusterBytes() - bytes(namespace);
+    long shareBytes = Math.max(1, (clusterLimitBytes() - othersBytes) / 5 * 4);
+    return policyBytes == 0 ? shareBytes : Math.min(policyBytes, shareBytes);
+  }
+
+  public boolean isNearlyFull(String namespace) {
+    long limitBytes = limitBytes(namespace);
+    return limitBytes > 0 && bytes(namespace) * 100 >= limitBytes * WARNING_PERCENT;
+  }
+
+  /** Whether the owner of this full name may add so much. What adds nothing always fits. */
+  public boolean fits(String fullName, long addedBytes, Purpose purpose) {
+    if (addedBytes <= 0) {
+      return true;
+    }
+    String namespace = FullName.namespace(fullName);
+    long limitBytes = limitBytes(namespace);
+    return limitBytes == 0 || (bytes(namespace) + addedBytes) * 100 <= limitBytes * purpose.percent;
+  }
+
+  /** The error message with its code, unless the addition {@link #fits}. */
+  public Optional<String> refusal(String fullName, long addedBytes, Purpose purpose) {
+    return fits(fullName, addedBytes, purpose)
+        ? Optional.empty()
+        : Optional.of(
+            ErrorCode.STATE_BUDGET_FULL.message(
+                "there is no %s, for %s more. To see what to delete, run: signalbox namespace usage %s"
+                    .formatted(
+                        room(FullName.namespace(fullName)),
+                        ByteSizes.text(addedBytes),
+                        FullName.namespace(fullName))));
+  }
+
+  /** Completes "waits for" and "there is no". */
+  public String room(String namespace) {
+    return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";
+  }
+
+  /** For example "120 MiB of 170 MiB used, mostly by task state". */
+  public String summary(String namespace) {
+    StateKind largest =
+        Stream.of(StateKind.values())
+            .max(Comparator.comparingLong(kind -> bytes(namespace, kind)))
+            .orElseThrow();
+    return ByteSizes.text(bytes(namespace))
+        + " of "
+        + ByteSizes.text(limitBytes(namespace))
+        + " used"
+        + (bytes(namespace) == 0 ? "" : ", mostly by " + largest.description());
+  }
+
+  /**
+   * Whether the objects that the owner of this name adds exceed a count that all namespaces share.
+   */
+  public boolean exceedsCount(String fullName, StateKind kind, long added, long countMax) {
+    long own = count(FullName.namespace(fullName), kind);
+    return added > 0 && exceedsShared(own + added, all.counts[kind.ordinal()] + added, countMax);
+  }
+
+  /**
+   * A shared limit spares a namespace with at most a tenth of it, so that one namespace cannot lock
+   * the others out. Twice the limit is the end for all.
+   */
+  public static boolean exceedsShared(long own, long total, long max) {
+    return total > max && (own > max / 10 || total > 2 * max);
+  }
+
+  private Account of(String namespace) {
+    return accounts.getOrDefault(namespace, empty);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.budget.HeapSize;
+import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the records of datasets take in the state budget, and which namespace pays for each. */
+public final class DatasetSizes {
+  /** A record with its places in the indexes. */
+  private static final long RECORD_BYTES = 500;
+
+  private static final long UPDATE_BYTES = 200;
+
+  /** With the texts of its two bounds. */
+  static final long WINDOW_BYTES = 250;
+
+  private DatasetSizes() {}
+
+  /** Null stands for a record that does not exist. Pending updates: see {@link PendingBudget}. */
+  static void charge(
+      StateBudget budget, @Nullable DatasetRecord before, @Nullable DatasetRecord after) {
+    if (before != null) {
+      charge(budget, before, -1);
+    }
+    if (after != null) {
+      charge(budget, after, 1);
+    }
+  }
+
+  private static void charge(StateBudget budget, DatasetRecord record, int sign) {
+    StateKind kind = record instanceof Inbox ? StateKind.PENDING_UPDATES : StateKind.DATASETS;
+    budget.charge(owner(record), kind, sign * of(record), record instanceof Dataset ? sign : 0);
+  }
+
+  /** The full name of the job or dataset that holds it. */
+  public static String owner(DatasetRecord record) {
+    return switch (record) {
+      case Freshness limit -> limit.job();
+      case Hold hold -> hold.job();
+      case Dataset _, Inbox _, ReportedUse _, OffTimes _, Profile _ -> record.name();
+    };
+  }
+
+  public static long of(DatasetRecord record) {
+    return RECORD_BYTES
+        + HeapSize.of(record.name())
+        + switch (record) {
+          case Dataset dataset ->
+              of(dataset.coverage()) + dataset.updates().stream().mapToLong(DatasetSizes::of).sum();
+          case Inbox inbox ->
+              HeapSize.of(inbox.notice())
+                  + of(inbox.runs().windows())
+                  + WINDOW_BYTES * (inbox.runs().started().size() + inbox.alerted().size());
+          case Freshness limit -> HeapSize.of(limit.job());
+          case ReportedUse use ->
+              RECORD_BYTES * (use.use().reads().size() + use.use().produces().size());
+          case Hold hold -> WINDOW_BYTES + of(hold.repaired());
+          case OffTimes times -> WINDOW_BYTES * times.spans().size();
+          case Profile profile -> 2 * profile.bytes() + RECORD_BYTES * profile.history().size();
+        };
+  }
+
+  private static long of(Coverage coverage) {
+    return WINDOW_BYTES * coverage.series().size();
+  }
+
+  static long of(DatasetUpdate update) {
+    var by = update.producer();
+    return UPDATE_BYTES
+        + (update.content().window() == null ? 0 : WINDOW_BYTES)
+        + HeapSize.of(update.content().fields())
+        + HeapSize.of(List.of(update.dataset(), by.requestId()));
+  }
+}

@@ -1,0 +1,185 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.job.Resources;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a large task from starving behind small ones: a later task may start only if it leaves room
+ * for the earlier ones that wait for resources. It is derived anew for each choice.
+ *
+ * <p>A waiting task reserves its resources on one fixed worker, so the others stay in use. It also
+ * reserves them in its quota. While it lacks them, it keeps the last place in its queue, pool and
+ * task quota, without which its reservation would lapse.
+ */
+final class Reservations {
+  /** Of one namespace. The others get their reservation when these have started. */
+  private static final int WAITERS_MAX = 16;
+
+  /** The first task of a line. */
+  record Head(Demand demand, Demand.Line line, QueuePosition position) {
+    Requirements asked() {
+      return demand.asked();
+    }
+
+    String namespace() {
+      return line.namespace();
+    }
+
+    boolean isBefore(Head other) {
+      return position.compareTo(other.position) < 0;
+    }
+  }
+
+  /**
+   * @param fitting the workers that have its resources free
+   * @param target the worker that it reserves; null while its quota or pool has no room
+   */
+  private record Waiter(Head head, List<WorkerSlots> fitting, @Nullable WorkerSlots target) {
+    /** Only running attempts delay it then, so waiting for it cannot deadlock. */
+    boolean waitsForAttempts() {
+      return fitting.isEmpty() || target == null;
+    }
+  }
+
+  private final ReadyQueues lines;
+  private final List<Waiter> waiters = new ArrayList<>(0);
+
+  Reservations(ReadyQueues lines) {
+    this.lines = lines;
+    List<Head> heads = new ArrayList<>(0);
+    for (Demand demand : lines.demands()) {
+      if (!demand.asked().resources().isEmpty() && demand.isEligible(lines.pools())) {
+        demand.lines().forEach((line, all) -> heads.add(new Head(demand, line, all.first())));
+      }
+    }
+    heads.sort(Comparator.comparing(Head::position));
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Head head : heads) {
+      if (counts.getOrDefault(head.namespace(), 0) < WAITERS_MAX && add(head)) {
+        counts.merge(head.namespace(), 1, Integer::sum);
+      }
+    }
+  }
+
+  /** A task reserves nothing if it could not start even with its resources. */
+  private boolean add(Head head) {
+    Quotas quotas = lines.quotas();
+    Requirements asked = head.asked();
+    if (!(head.line().begun() || lines.hasRoom(head.line().queue()))
+        || quotas.lacksSlot(head.namespace(), asked).isPresent()
+        || quotas.tooSmall(head.namespace(), asked).isPresent()) {
+      return false;
+    }
+    List<WorkerSlots> capable = Shortages.capable(lines, head.namespace(), head.demand());
+    if (capable.isEmpty()) {
+      return false;
+    }
+    boolean hasRoom =
+        quotas.lacksResources(head.namespace(), asked).isEmpty()
+            && asked.claims().stream().allMatch(lines.pools()::hasRoom);
+    int spread = (int) ((head.position().run() + head.position().task()) % capable.size());
+    return waiters.add(
+        new Waiter(
+            head,
+            capable.stream().filter(worker -> worker.fits(asked.onWorker())).toList(),
+            hasRoom ? capable.get(spread) : null));
+  }
+
+  /** The task for which this one must leave the worker's resources. */
+  Optional<Head> holderOf(WorkerSlots worker, Head next) {
+    for (Waiter waiter : waiters) {
+      Head first = waiter.head();
+      if (worker.equals(waiter.target())
+          && precedesAt(worker, first, next)
+          && !bothFit(first.asked().onWorker(), next.asked().onWorker(), worker::free)) {
+        return Optional.of(first);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean precedesAt(WorkerSlots worker, Head first, Head next) {
+    long own = lines.namespaces().aheadAt(worker.id(), first.namespace());
+    long other = lines.namespaces().aheadAt(worker.id(), next.namespace());
+    return own != other ? own < other : first.isBefore(next);
+  }
+
+  /** The task for which this one must leave room in a quota, queue or pool. */
+  Optional<Head> holderOfLimit(Head next) {
+    for (Waiter waiter : waiters) {
+      Head first = waiter.head();
+      boolean holds =
+          waiter.waitsForAttempts()
+              ? takesQuotaOf(first, next) || takesLastPlaceOf(first, next)
+              : takesQuotaOf(first, next)
+                  && waiter.fitting().stream().anyMatch(each -> holderOf(each, first).isEmpty());
+      if (holds) {
+        return Optional.of(first);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean takesQuotaOf(Head first, Head next) {
+    Resources own = first.asked().resources();
+    return sharedPayers(first, next).stream()
+        .anyMatch(
+            payer ->
+                !bothFit(own, next.asked().resources(), name -> lines.quotas().free(payer, name)));
+  }
+
+  private static List<String> sharedPayers(Head first, Head next) {
+    List<String> others = Quotas.payers(next.namespace(), next.asked());
+    return first.isBefore(next)
+        ? Quotas.payers(first.namespace(), first.asked()).stream().filter(others::contains).toList()
+        : List.of();
+  }
+
+  private boolean takesLastPlaceOf(Head first, Head next) {
+    return takesLastRunOf(first, next)
+        || (first.isBefore(next) && takesLastClaimOf(first, next))
+        || sharedPayers(first, next).stream()
+            .map(lines.quotas()::usage)
+            .anyMatch(now -> now.tasks() + 1 == now.quota().tasksMax());
+  }
+
+  private boolean takesLastRunOf(Head first, Head next) {
+    String queue = first.line().queue();
+    if (first.line().begun()
+        || !queue.equals(next.line().queue())
+        || lines.queue(queue).orElseThrow().free() > 1) {
+      return false;
+    }
+    long own = lines.namespaces().ahead(queue, first.namespace());
+    long other = lines.namespaces().ahead(queue, next.namespace());
+    return own != other ? own < other : first.isBefore(next);
+  }
+
+  private boolean takesLastClaimOf(Head first, Head next) {
+    Pools pools = lines.pools();
+    for (Claim own : first.asked().claims()) {
+      for (Claim other : next.asked().claims()) {
+        if (Claim.BY_LIMIT.compare(own, other) == 0
+            && pools.used(own) + own.weight() + other.weight() > pools.slots(own)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Of the resources that both need. */
+  private static boolean bothFit(Resources first, Resources next, ToLongFunction<String> free) {
+    return next.amounts().keySet().stream()
+        .allMatch(
+            name ->
+                first.get(name) == 0 || first.get(name) + next.get(name) <= free.applyAsLong(name));
+  }
+}

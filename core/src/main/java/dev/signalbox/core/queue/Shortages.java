@@ -1,0 +1,163 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskRef;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.WorkerId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/** Describes what workers and quotas lack for a ready task. */
+public record Shortages(ReadyQueues lines) {
+  private static final int OBSTACLES_SHOWN_MAX = 3;
+
+  /** The workers that could take these tasks if they ran nothing, sorted by id. */
+  static List<WorkerSlots> capable(ReadyQueues lines, String namespace, Demand demand) {
+    return lines.workers().stream()
+        .filter(worker -> lines.takesTasks(worker) && demand.metBy(worker))
+        .filter(worker -> worker.isLargeEnough(demand.asked().onWorker()))
+        .filter(worker -> lines.mayUse(namespace, demand.asked(), worker))
+        .toList();
+  }
+
+  /** Describes the first ready task that no worker could take. May be called by any thread. */
+  public Optional<String> noWorker(Run run) {
+    return first(run, task -> noWorker(run, task).map("waits for "::concat));
+  }
+
+  /** The same for a task that exceeds a quota all by itself. */
+  public Optional<String> overQuota(Run run) {
+    return first(run, task -> overQuota(run, task));
+  }
+
+  public Optional<String> overQuota(Run run, int task) {
+    return lines
+        .quotas()
+        .tooSmall(Quotas.namespaceOf(run), Requirements.of(run, task))
+        .map("cannot start: "::concat);
+  }
+
+  private static Optional<String> first(Run run, IntFunction<Optional<String>> problem) {
+    // Thousands of tasks can have the same requirements.
+    Set<Requirements> seen = new TreeSet<>();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      if (run.task(task).state() == TaskState.READY && seen.add(Requirements.of(run, task))) {
+        Optional<String> text = problem.apply(task);
+        if (text.isPresent()) {
+          return Optional.of("task \"" + run.taskSpec(task).name() + "\" " + text.get());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Describes the worker that the task needs, if no worker with slots could take it. */
+  public Optional<String> noWorker(Run run, int task) {
+    Requirements asked = Requirements.of(run, task);
+    Demand demand = new Demand(asked);
+    String namespace = asked.namespace(Quotas.namespaceOf(run));
+    // One example of each obstacle.
+    Map<String, WorkerId> obstacles = new TreeMap<>();
+    List<WorkerSlots> tooSmall = new ArrayList<>();
+    for (WorkerSlots worker : lines.workers()) {
+      if (lines.takesTasks(worker) && demand.metBy(worker)) {
+        var obstacle = lines.quotas().access().obstacle(namespace, asked.engine(), worker);
+        if (obstacle.isPresent()) {
+          obstacles.putIfAbsent(obstacle.get(), worker.id());
+        } else if (worker.isLargeEnough(asked.onWorker())) {
+          return Optional.empty();
+        } else {
+          tooSmall.add(worker);
+        }
+      }
+    }
+    if (!tooSmall.isEmpty()) {
+      return Optional.of(larger(asked, tooSmall));
+    }
+    String needed = "a worker" + with(asked.labels());
+    return Optional.of(
+        obstacles.isEmpty()
+            ? needed
+            : obstacles.entrySet().stream()
+                .limit(OBSTACLES_SHOWN_MAX)
+                .map(each -> each.getValue() + ": " + each.getKey())
+                .collect(
+                    Collectors.joining(
+                        "; ", needed + " that namespace " + namespace + " can use (", ")")));
+  }
+
+  private static String with(String list) {
+    return list.isEmpty() ? "" : " with " + list.replace(",", ", ");
+  }
+
+  private static String larger(Requirements asked, List<WorkerSlots> workers) {
+    Resources needed = asked.onWorker();
+    String labels = asked.labels().isEmpty() ? "" : asked.labels() + ",";
+    for (String name : needed.amounts().keySet()) {
+      Resources largest =
+          workers.stream()
+              .map(worker -> worker.capacity().resources())
+              .max(Comparator.comparingLong(each -> each.get(name)))
+              .orElseThrow();
+      if (largest.get(name) < needed.get(name)) {
+        return "a worker"
+            + with(labels + name + "=" + needed.exact(name))
+            + (largest.get(name) == 0 ? "" : " (the largest has " + largest.text(name) + ")");
+      }
+    }
+    return "a worker" + with(labels + needed);
+  }
+
+  /** Names the resource that no capable worker has free now. Needs the state's lock. */
+  public Optional<String> inUse(Run run, int task) {
+    Demand demand = new Demand(Requirements.of(run, task));
+    Resources needed = demand.asked().onWorker();
+    List<WorkerSlots> capable =
+        needed.isEmpty() ? List.of() : capable(lines, Quotas.namespaceOf(run), demand);
+    if (capable.isEmpty() || capable.stream().anyMatch(worker -> worker.fits(needed))) {
+      return Optional.empty();
+    }
+    for (String name : needed.amounts().keySet()) {
+      WorkerSlots best =
+          capable.stream().max(Comparator.comparingLong(each -> each.free(name))).orElseThrow();
+      if (best.free(name) < needed.get(name)) {
+        return Optional.of(
+            "waits for %s: it needs %s, and worker %s, which has the most free, uses %s of %s"
+                .formatted(
+                    name,
+                    needed.text(name),
+                    best.id(),
+                    best.used().text(name),
+                    best.capacity().resources().text(name)));
+      }
+    }
+    return Optional.of("waits until one worker has " + needed + " free");
+  }
+
+  /** The earlier task whose reservation delays this one. Needs the state's lock. */
+  public Optional<TaskRef> reservedFor(Run run, int task) {
+    Demand demand = new Demand(Requirements.of(run, task));
+    String namespace = Quotas.namespaceOf(run);
+    var line = new Demand.Line(run.state() == RunState.QUEUED ? run.spec().queue() : "", namespace);
+    var head = new Reservations.Head(demand, line, ReadyQueues.position(run, task));
+    var reservations = new Reservations(lines);
+    List<Optional<Reservations.Head>> holders =
+        capable(lines, namespace, demand).stream()
+            .filter(worker -> worker.fits(demand.asked().onWorker()))
+            .map(worker -> reservations.holderOf(worker, head))
+            .toList();
+    boolean everywhere = !holders.isEmpty() && holders.stream().allMatch(Optional::isPresent);
+    return (everywhere ? holders.getFirst() : reservations.holderOfLimit(head))
+        .map(first -> new TaskRef(first.position().run(), first.position().task()));
+  }
+}

@@ -1,0 +1,55 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.Engines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** Decides which resources an attempt gets. Placement and the engines both ask here. */
+public final class TaskResources {
+  private TaskResources() {}
+
+  /** Of the task's live attempt, or else of its next one. */
+  public static Resources of(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    Resources asked = spec.get(TaskOption.RESOURCES);
+    long maxBytes = spec.get(TaskOption.MEMORY_MAX);
+    long bytes = asked.get(Resources.MEMORY);
+    if (maxBytes <= bytes) {
+      return asked;
+    }
+    for (Attempt attempt : run.task(task).attempts()) {
+      bytes = attempt.usage().outOfMemory() ? Math.min(2 * bytes, maxBytes) : bytes;
+    }
+    return asked.with(Resources.MEMORY, bytes);
+  }
+
+  /**
+   * The run's job with the defaults of each task's namespace, from this task on. Tasks keep them if
+   * the policy changes, so that what an attempt releases is what it took.
+   */
+  public static JobSpec withDefaults(Run run, int from, Function<String, Resources> defaults) {
+    List<TaskSpec> tasks = new ArrayList<>(run.spec().tasks());
+    boolean changed = false;
+    for (int task = from; task < tasks.size(); task++) {
+      TaskSpec spec = tasks.get(task);
+      Resources given = defaults.apply(FullName.namespace(TaskDatasets.job(run, task)));
+      if (!given.isEmpty() && spec.action().takesSlot() && Engines.isProgram(spec)) {
+        // A container's own limits replace the defaults, and so count for the quota.
+        Resources ofContainer =
+            Resources.NONE
+                .with(Resources.MEMORY, spec.container().memoryBytes())
+                .with(Resources.CPUS, spec.container().cpuMillis());
+        Resources all = spec.get(TaskOption.RESOURCES).or(ofContainer).or(given);
+        tasks.set(task, spec.with(TaskOption.RESOURCES, all));
+        changed = true;
+      }
+    }
+    return changed ? run.spec().withTasks(tasks) : run.spec();
+  }
+}

@@ -1,0 +1,41 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+
+/**
+ * What an attempt has used. A figure of 0 was not measured.
+ *
+ * @param peakMemoryBytes the most memory that its processes held at one time
+ * @param cpuMs their user and system time
+ * @param outOfMemory it was ended for lack of memory
+ */
+public record Usage(long peakMemoryBytes, long cpuMs, boolean outOfMemory) {
+  public static final Usage NONE = new Usage(0, 0, false);
+
+  /** Of all attempts of a run: the highest peak, and the total time. */
+  public static Usage of(Run run) {
+    Usage all = NONE;
+    for (Task task : run.tasks()) {
+      for (Attempt attempt : task.attempts()) {
+        all = all.and(attempt.usage());
+      }
+    }
+    return all;
+  }
+
+  public Usage and(Usage other) {
+    return new Usage(
+        Math.max(peakMemoryBytes, other.peakMemoryBytes),
+        cpuMs + other.cpuMs,
+        outOfMemory || other.outOfMemory);
+  }
+
+  public void write(ByteWriter out) {
+    out.varint(peakMemoryBytes).varint(cpuMs).bool(outOfMemory);
+  }
+
+  public static Usage read(ByteReader in) {
+    return new Usage(in.varint(), in.varint(), in.bool());
+  }
+}

@@ -1,0 +1,88 @@
+package dev.signalbox.core.state;
+
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.dataset.DatasetSizes;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.run.RunSize;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds what fills a namespace's state budget. It scans the state, and needs no lock. */
+public final class Holders {
+  /** Something that a user can delete, such as a job's task state. */
+  public record Holder(String name, long bytes, long count) {}
+
+  private final String namespace;
+  private final Map<String, Holder> byName = new TreeMap<>();
+
+  private Holders(String namespace) {
+    this.namespace = namespace;
+  }
+
+  /** The largest first. Request ids have no names, and only admins may list tokens. */
+  public static List<Holder> of(State state, String namespace, StateKind kind) {
+    Holders found = new Holders(namespace);
+    long count = state.budget().count(namespace, kind);
+    if (count > 0) {
+      found.scan(state, kind, state.budget().bytes(namespace, kind) / count);
+    }
+    return found.byName.values().stream()
+        .sorted(Comparator.comparingLong(Holder::bytes).reversed())
+        .toList();
+  }
+
+  private void scan(State state, StateKind kind, long meanBytes) {
+    switch (kind) {
+      case RUNS -> state.runs().values().forEach(run -> add(run.spec().name(), RunSize.of(run)));
+      case JOBS -> state.jobs().all().forEach(job -> add(job.name(), job.heapBytes()));
+      case TASK_STATE ->
+          state.taskStates().all().forEach(each -> add(each.key().job(), each.bytes()));
+      case DATASETS ->
+          state.datasets().after("").forEach(each -> add(each.name(), DatasetSizes.of(each)));
+      // Inboxes share their updates, so each entry gets the mean.
+      case PENDING_UPDATES ->
+          state
+              .datasets()
+              .inboxes()
+              .filter(inbox -> inbox.size() > 0)
+              .forEach(each -> add(each.name(), each.name(), meanBytes * each.size(), each.size()));
+      case NOTES ->
+          state
+              .notes()
+              .all()
+              .forEach(note -> add(note.job(), note.run().toString(), note.heapBytes(), 1));
+      case VALUES ->
+          state.values().all().stream()
+              .filter(value -> value.kind() != SharedValue.Kind.RETIRED_SECRET)
+              .forEach(value -> add(value.name(), value.bytes()));
+      case BACKFILLS ->
+          state
+              .backfills()
+              .all()
+              .forEach(each -> add(each.job(), each.id(), each.order().bytes(), 1));
+      case QUEUES ->
+          state.queues().stream()
+              .filter(queue -> !queue.name().equals(JobSpec.QUEUE_DEFAULT))
+              .forEach(queue -> add(queue.name(), meanBytes));
+      case POOLS -> state.lines().pools().sizes().keySet().forEach(pool -> add(pool, meanBytes));
+      case TOKENS, REQUEST_IDS -> {}
+    }
+  }
+
+  private void add(String fullName, long bytes) {
+    add(fullName, fullName, bytes, 1);
+  }
+
+  private void add(String owner, String name, long bytes, long count) {
+    if (FullName.namespace(owner).equals(namespace)) {
+      byName.merge(
+          name,
+          new Holder(name, bytes, count),
+          (a, b) -> new Holder(name, a.bytes() + b.bytes(), a.count() + b.count()));
+    }
+  }
+}

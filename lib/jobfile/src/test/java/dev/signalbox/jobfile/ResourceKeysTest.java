@@ -1,0 +1,58 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ResourceKeysTest {
+  private static JobSpec read(String text) {
+    return ((JobFile.Result.Good) JobDriver.read(text)).spec();
+  }
+
+  @Test
+  void theyAreWrittenAsTheyWereRead() {
+    JobSpec job =
+        read(
+            "{script: x, retries: 1, resources: {cpus: .25, memory: 1500MB, memory-max: 8GiB, example.com/fpga: 2, gpu: 0}}");
+    assertThat(job.tasks().getFirst().get(TaskOption.RESOURCES).amounts())
+        .isEqualTo(Map.of("cpus", 250L, "memory", 1_500_000_000L, "example.com/fpga", 2L));
+    assertThat(read(JobWriter.definition(job, 0, List.of())).tasks()).isEqualTo(job.tasks());
+  }
+
+  @Test
+  void defaultsReachOnlyTasksThatRunAProgram() {
+    JobSpec job =
+        read(
+            "{defaults: {resources: {cpus: 2}}, tasks: {a: {sql: select 1}, b: {wait-for: {delay: 1s}}}}");
+    assertThat(job.tasks())
+        .map(task -> task.get(TaskOption.RESOURCES).toString())
+        .containsExactly("cpus=2", "");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          resources: {cpu: 2} | write cpus
+          resources: {cpus: 500m} | such as 0.5 or 2
+          resources: {cpus: -1} | such as 0.5 or 2
+          resources: {memory: 512} | a size from 6MiB
+          resources: {memory: 4Gi} | such as 512MiB or 4GiB
+          resources: {gpu: 0.5} | a whole number
+          resources: {memory: {max: 1GiB}} | a size from 6MiB
+          resources: {CPUS: 1} | lowercase
+          resources: 4GiB | must be a map
+          resources: {memory: 1GiB, memory-max: 2GiB} | add retries
+          retries: 1, resources: {memory-max: 2GiB} | smaller resources.memory
+          """)
+  void aMistakeIsExplained(String keys, String advice) {
+    assertThat(JobDriver.read("{script: x, " + keys + "}").toString()).contains(advice);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.signalbox.server.worker;
+
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.queue.Capacity;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.worker.engine.AttemptResources;
+import dev.signalbox.worker.posix.Cgroups;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds what this machine offers to tasks. The configuration overrides each resource. */
+public final class MachineCapacity {
+  private static final long MEBIBYTE = 1 << 20;
+
+  /** For the supervisor, the JVM's memory beside its heap, and the system. */
+  private static final long RESERVED_BYTES = 512 * MEBIBYTE;
+
+  private MachineCapacity() {}
+
+  /** Of a separate worker. */
+  public static Capacity of(ServerConfig.WorkerConfig worker) {
+    Runtime jvm = Runtime.getRuntime();
+    long totalBytes = Cgroups.memoryBytes();
+    long reservedBytes = Math.min(jvm.maxMemory() + RESERVED_BYTES, totalBytes / 2);
+    Map<String, Long> amounts = new TreeMap<>();
+    amounts.put(Resources.CPUS, jvm.availableProcessors() * 1_000L);
+    amounts.put(Resources.MEMORY, (totalBytes - reservedBytes) / MEBIBYTE * MEBIBYTE);
+    amounts.put(Resources.GPU, (long) Math.min(AttemptResources.gpus().size(), Resources.GPUS_MAX));
+    amounts.putAll(worker.resources());
+    return new Capacity(Resources.of(amounts), 0, Cgroups.find().description());
+  }
+
+  /**
+   * Of a server's own worker. One namespace can use four fifths of the state's budget, which is a
+   * third of the heap. Snapshots, entries in flight and responses need the rest.
+   */
+  static Capacity ofServer(ServerConfig.WorkerConfig worker) {
+    return of(worker).withStateBytes(Runtime.getRuntime().maxMemory() / 12 * 5);
+  }
+}

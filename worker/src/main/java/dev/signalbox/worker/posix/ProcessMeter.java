@@ -1,0 +1,54 @@
+package dev.signalbox.worker.posix;
+
+/** Reads what living processes use. A process that has ended uses nothing. */
+public record ProcessMeter(ProcessTable table) {
+  private static final long KIB = 1024;
+  private static final long MS_PER_TICK = 10;
+
+  /** In /proc/PID/stat after the name: the user and system time, and those of its children. */
+  private static final int FIRST_TIME_FIELD = 11;
+
+  private static final int TIME_FIELDS = 4;
+
+  /**
+   * One process at one moment, in bytes.
+   *
+   * @param peak the most that was resident since it started its program
+   * @param anonymous the resident memory that is not a file, and so cannot be reclaimed
+   */
+  public record Sample(int pid, long resident, long peak, long anonymous, long threads) {}
+
+  public Sample sample(int pid) {
+    String status = table.text("/proc/" + pid + "/status");
+    return new Sample(
+        pid,
+        KIB * KeyedNumbers.get(status, "VmRSS:"),
+        KIB * KeyedNumbers.get(status, "VmHWM:"),
+        KIB * (KeyedNumbers.get(status, "RssAnon:") + KeyedNumbers.get(status, "RssShmem:")),
+        KeyedNumbers.get(status, "Threads:"));
+  }
+
+  /**
+   * The anonymous memory, with each page divided among the processes that share it. It is slow, and
+   * the kernel does not tell it about another user's process; the sample's figure is returned then.
+   */
+  public long proportionalBytes(Sample sample) {
+    String sums = table.text("/proc/" + sample.pid() + "/smaps_rollup");
+    return sums.contains("Pss_Anon:")
+        ? KIB * (KeyedNumbers.get(sums, "Pss_Anon:") + KeyedNumbers.get(sums, "Pss_Shmem:"))
+        : sample(sample.pid()).anonymous();
+  }
+
+  /** The CPU time of the process and of the children that it has collected. */
+  public long cpuMs(int pid) {
+    String stat = table.text("/proc/" + pid + "/stat");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+    long ticks = 0;
+    for (int i = FIRST_TIME_FIELD;
+        i < Math.min(fields.length, FIRST_TIME_FIELD + TIME_FIELDS);
+        i++) {
+      ticks += Long.parseLong(fields[i]);
+    }
+    return ticks * MS_PER_TICK;
+  }
+}

@@ -1,0 +1,141 @@
+package dev.signalbox.worker.supervisor;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Resources;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Usage;
+import dev.signalbox.core.text.ByteSizes;
+import dev.signalbox.worker.posix.Cgroup;
+import dev.signalbox.worker.posix.ProcessKiller.Family;
+import dev.signalbox.worker.posix.ProcessMeter;
+import dev.signalbox.worker.posix.ProcessMeter.Sample;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Measures one attempt, and notices when it exceeds a limit. Belongs to the loop's thread. */
+final class AttemptMeter {
+  final Family family;
+  final long startedNs = System.nanoTime();
+  final @Nullable Cgroup cgroup;
+
+  /** When its processes are sampled next. */
+  long dueNs = startedNs;
+
+  private final ProcessMeter processes;
+  private final Resources limits;
+
+  /** Its process has served earlier attempts, whose CPU time and peak are not this one's. */
+  private final boolean reused;
+
+  private final long earlierCpuMs;
+  private long peakBytes;
+  private long runnerCpuMs;
+  private String violation = "";
+
+  AttemptMeter(
+      ProcessMeter processes,
+      Family family,
+      Resources limits,
+      @Nullable Cgroup cgroup,
+      boolean reused) {
+    this.processes = processes;
+    this.family = family;
+    this.limits = limits;
+    this.cgroup = cgroup;
+    this.reused = reused;
+    earlierCpuMs = reused ? processes.cpuMs(family.leader) : 0;
+  }
+
+  /** Whether only samples can enforce its limits. */
+  boolean needsSamples() {
+    return cgroup == null && !limits.isEmpty();
+  }
+
+  boolean hasViolation() {
+    return !violation.isEmpty();
+  }
+
+  /** Takes the processes that live now, or just its first one. */
+  void sample(List<Integer> pids) {
+    List<Sample> samples = pids.stream().map(processes::sample).toList();
+    long heldBytes = 0;
+    long threads = 0;
+    for (Sample each : samples) {
+      peakBytes = Math.max(peakBytes, reused ? each.resident() : each.peak());
+      heldBytes += each.anonymous();
+      threads += each.threads();
+    }
+    long limitBytes = needsSamples() ? limits.get(Resources.MEMORY) : 0;
+    if (samples.size() > 1
+        && (heldBytes > peakBytes || (limitBytes > 0 && heldBytes > limitBytes))) {
+      // Forked processes share pages, which the sum has counted for each of them.
+      heldBytes = samples.stream().mapToLong(processes::proportionalBytes).sum();
+    }
+    peakBytes = Math.max(peakBytes, heldBytes);
+    if (limitBytes > 0 && heldBytes > limitBytes) {
+      violation = overMemoryLimit();
+    } else if (needsSamples() && threads > limits.get(Resources.PROCESSES)) {
+      violation = overProcessLimit();
+    }
+  }
+
+  /** The kernel kills or refuses one process. The others could go on, and even succeed. */
+  void checkCgroup() {
+    if (cgroup == null || hasViolation()) {
+      return;
+    }
+    if (cgroup.hadOomKill(processes.table())) {
+      boolean own = cgroup.hasReached(limits.get(Resources.MEMORY));
+      peakBytes = own ? limits.get(Resources.MEMORY) : peakBytes;
+      violation =
+          own
+              ? overMemoryLimit()
+              : ErrorCode.EXEC_OUT_OF_MEMORY.message(
+                  "out of memory: the machine ran out of memory, and the kernel killed the task;"
+                      + " give the tasks on this worker resources.memory");
+    } else if (cgroup.hadRefusedFork(processes.table())) {
+      violation = overProcessLimit();
+    }
+  }
+
+  private String overMemoryLimit() {
+    return ErrorCode.EXEC_OUT_OF_MEMORY.message(
+        "out of memory: the task exceeded its limit of "
+            + ByteSizes.text(limits.get(Resources.MEMORY))
+            + "; raise resources.memory");
+  }
+
+  private String overProcessLimit() {
+    return ErrorCode.EXEC_PROCESS_LIMIT.message(
+        "the task exceeded its limit of "
+            + limits.get(Resources.PROCESSES)
+            + " processes and threads; start fewer, or raise resources.processes");
+  }
+
+  /** Its process has answered, and lives on for another attempt. */
+  void runnerAnswered() {
+    sample(List.of(family.leader));
+    runnerCpuMs = processes.cpuMs(family.leader);
+  }
+
+  /**
+   * The outcome with the usage. A violated limit fails the attempt, unless it was stopped anyway.
+   *
+   * @param collectedPeakBytes the highest peak that the kernel reported for its ended processes
+   */
+  Outcome applyTo(Outcome outcome, long collectedPeakBytes) {
+    long bytes = Math.max(peakBytes, reused ? 0 : collectedPeakBytes);
+    if (bytes == 0 && cgroup != null) {
+      bytes = cgroup.peakBytes(processes.table());
+    }
+    long cpuMs = Math.max(0, Math.max(runnerCpuMs, family.collected.cpuMs()) - earlierCpuMs);
+    boolean fails =
+        hasViolation()
+            && (outcome.state() == AttemptState.SUCCEEDED
+                || outcome.state() == AttemptState.FAILED);
+    boolean outOfMemory = fails && ErrorCode.EXEC_OUT_OF_MEMORY.isCodeOf(violation);
+    return (fails ? Outcome.failed(violation) : outcome)
+        .withUsage(new Usage(bytes, cpuMs, outOfMemory));
+  }
+}

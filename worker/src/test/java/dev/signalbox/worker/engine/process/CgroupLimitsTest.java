@@ -1,0 +1,39 @@
+package dev.signalbox.worker.engine.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.signalbox.worker.posix.Cgroups;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** With the cgroups that this machine has. testing/cgroup-v2/run runs it on a kernel with v2. */
+@Tag("slow")
+@Tag("root")
+class CgroupLimitsTest extends ResourceLimitsContract {
+  @Override
+  List<String> prefix() {
+    String found = Cgroups.find().description();
+    assumeTrue(found.matches("cgroup v[12]"), found);
+    return List.of();
+  }
+
+  @Test
+  void aTaskHasItsOwnCgroupWithACpuQuotaUntilItEnds() throws Exception {
+    String script =
+        """
+        line=$(grep -E '^0::/.*signalbox-|:cpu(,cpuacct)?:' /proc/self/cgroup)
+        path=${line#*:*:}
+        cd /sys/fs/cgroup/cpu$path 2>/dev/null || cd /sys/fs/cgroup$path
+        pwd; cat cpu.cfs_quota_us 2>/dev/null || cut -d' ' -f1 cpu.max
+        """;
+    List<String> lines = output(start(script, Map.of("cpus", "0.5"))).lines().toList();
+    assertThat(lines.getFirst()).matches(".*/signalbox-[0-9]+-[0-9]+");
+    assertThat(lines.getLast()).isEqualTo("50000");
+    recorder.await(() -> !Files.exists(Path.of(lines.getFirst())));
+  }
+}

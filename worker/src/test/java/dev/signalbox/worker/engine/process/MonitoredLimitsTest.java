@@ -1,0 +1,15 @@
+package dev.signalbox.worker.engine.process;
+
+import dev.signalbox.worker.posix.Cgroups;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/** Without cgroups. */
+@Tag("slow")
+@Tag("python")
+class MonitoredLimitsTest extends ResourceLimitsContract {
+  @Override
+  List<String> prefix() {
+    return List.of("env", Cgroups.VARIABLE + "=off");
+  }
+}
