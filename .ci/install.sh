@@ -48,11 +48,14 @@ link_to_cache() { # LINK VERSION FILE...
 }
 
 # Lint runs as nobody, who cannot use a Node.js in root's home directory, and may lack root's npm configuration.
-install_web_tools() {
-  local path=$node/bin:$system_path
-  PATH=$path bash -c 'command -v npm && node -e "process.exit(+(parseInt(process.versions.node) < 20))"' >/dev/null ||
+install_node() {
+  PATH=$node/bin:$system_path bash -c 'command -v npm && node -e "process.exit(+(parseInt(process.versions.node) < 20))"' >/dev/null ||
     conda_packages "$node" nodejs=22
-  PATH=$path retry web/check --install
+}
+
+install_web_tools() {
+  install_node
+  PATH=$node/bin:$system_path retry web/check --install
 }
 
 # Unpacked, because installing Debian's prometheus would start its service. Newer releases have promtool in its own package.
@@ -108,6 +111,7 @@ install_part_readme() {
 }
 
 install_part_guards() {
+  install_node
   retry testing/e2e/python/make-clients "$python_clients"
   retry testing/e2e/python/make-arrow-reader "$python_clients/arrow"
   retry testing/e2e/python/make-reference "$python_clients/reference"
@@ -147,6 +151,7 @@ install_part_airflow() {
 }
 
 install_part_containers() {
+  install_node
   install_docker
   [[ -d /usr/lib/cni ]] || packages containernetworking-plugins
   type kubelet coredns helm docker-compose &>/dev/null ||

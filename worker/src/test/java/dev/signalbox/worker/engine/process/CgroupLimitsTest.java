@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** With the cgroups that this machine has. testing/cgroup-v2/run runs it on a kernel with v2. */
 @Tag("slow")
-@Tag("root")
+@Tag("docker")
 class CgroupLimitsTest extends ResourceLimitsContract {
   @Override
   List<String> prefix() {
