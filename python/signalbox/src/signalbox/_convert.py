@@ -92,10 +92,12 @@ def backfill(message: Any) -> models.Backfill:
 
 def _attempt_info(attempt: Any) -> models.AttemptInfo:
     return models.AttemptInfo(
-        **_copy(attempt, "number state message worker"),
+        **_copy(attempt, "number state message worker out_of_memory"),
         exit_code=_exit_code(attempt),
         start_time=_time(attempt, "start_time"),
         end_time=_time(attempt, "end_time"),
+        peak_memory_bytes=attempt.peak_memory_bytes or None,
+        cpu_time=_duration(attempt.cpu_time) if attempt.HasField("cpu_time") else None,
     )
 
 

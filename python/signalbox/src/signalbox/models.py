@@ -26,6 +26,12 @@ class AttemptInfo:
     worker: str
     start_time: datetime | None
     end_time: datetime | None
+    peak_memory_bytes: int | None = None
+    """The most memory that the attempt's processes held together. None if it was not measured."""
+    cpu_time: timedelta | None = None
+    """The user and system time of the attempt's processes. None if it was not measured."""
+    out_of_memory: bool = False
+    """Whether the attempt was killed at its memory limit."""
 
 
 @dataclass(frozen=True)
