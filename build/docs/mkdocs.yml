@@ -67,6 +67,7 @@ nav:
           - guides/polling.md
           - guides/webhooks.md
           - guides/limits.md
+          - guides/resources.md
       - Watch and repair:
           - guides/web-ui.md
           - guides/logs.md
@@ -144,6 +145,8 @@ nav:
           - reference/dbt.md
           - reference/git.md
           - reference/files.md
+          - reference/resources.md
+          - reference/containers.md
           - reference/python.md
           - reference/airflow-import.md
       - Command line and server:

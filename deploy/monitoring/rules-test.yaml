@@ -159,6 +159,24 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{namespace="bad"}', value: 1}]
 
+  - name: SignalboxStateBudgetAlmostFull
+    interval: 1m
+    input_series:
+      - {series: 'signalbox_namespace_state_bytes{job="signalbox", namespace="bad", instance="a", namespace_name="etl", kind="jobs"}', values: 40x30}
+      - {series: 'signalbox_namespace_state_bytes{job="signalbox", namespace="bad", instance="a", namespace_name="etl", kind="runs"}', values: 40x30}
+      - {series: 'signalbox_namespace_max_state_bytes{job="signalbox", namespace="bad", instance="a", namespace_name="etl"}', values: 100x30}
+      - {series: 'signalbox_leads{job="signalbox", namespace="bad", instance="a"}', values: 1x30}
+      - {series: 'signalbox_namespace_state_bytes{job="signalbox", namespace="good", instance="a", namespace_name="etl", kind="jobs"}', values: 70x30}
+      - {series: 'signalbox_namespace_max_state_bytes{job="signalbox", namespace="good", instance="a", namespace_name="etl"}', values: 100x30}
+      - {series: 'signalbox_leads{job="signalbox", namespace="good", instance="a"}', values: 1x30}
+      - {series: 'signalbox_namespace_state_bytes{job="signalbox", namespace="good", instance="b", namespace_name="etl", kind="jobs"}', values: 90x30}
+      - {series: 'signalbox_namespace_max_state_bytes{job="signalbox", namespace="good", instance="b", namespace_name="etl"}', values: 100x30}
+      - {series: 'signalbox_leads{job="signalbox", namespace="good", instance="b"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="SignalboxStateBudgetAlmostFull", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{namespace="bad"}', value: 1}]
+
   - name: SignalboxJobFailing
     interval: 1m
     input_series:
@@ -258,6 +276,17 @@ tests:
     promql_expr_test:
       - expr: count by (namespace) (ALERTS{alertname="SignalboxArchiveFailing", alertstate="firing"})
         eval_time: 20m
+        exp_samples: [{labels: '{namespace="bad"}', value: 1}]
+
+  - name: SignalboxArchiveDeletionPostponed
+    interval: 1m
+    input_series:
+      - {series: 'signalbox_archive_deletion_postponed{job="signalbox", namespace="bad", instance="a"}', values: 1x200 0x200}
+      - {series: 'signalbox_archive_deletion_postponed{job="signalbox", namespace="bad", instance="b"}', values: 0x200 1x200}
+      - {series: 'signalbox_archive_deletion_postponed{job="signalbox", namespace="good", instance="a"}', values: 1x200 0x60 1x140}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="SignalboxArchiveDeletionPostponed", alertstate="firing"})
+        eval_time: 380m
         exp_samples: [{labels: '{namespace="bad"}', value: 1}]
 
   - name: SignalboxDiskSpaceLow

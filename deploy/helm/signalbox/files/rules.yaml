@@ -115,6 +115,18 @@ groups:
         annotations:
           summary: "The dataset {{ $labels.dataset }} has not been updated for {{ $value | humanizeDuration }}."
           runbook: "`signalbox lineage DATASET` shows its producers and their last runs. Repair the one that has failed or waits."
+      - alert: SignalboxStateBudgetAlmostFull
+        expr: |-
+          max by (cluster, namespace, job, namespace_name) (
+            sum without (kind) (signalbox_namespace_state_bytes) / signalbox_namespace_max_state_bytes
+            and on (cluster, namespace, job, instance) signalbox_leads == 1
+          ) > 0.75
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Namespace {{ $labels.namespace_name }} uses {{ $value | humanizePercentage }} of its state budget."
+          runbook: "`signalbox namespace usage NAME` lists what to delete. Otherwise raise its `--state-max`, or give every server a larger heap."
       - alert: SignalboxJobFailing
         expr: |-
           max by (cluster, namespace, job, job_name) (
@@ -193,6 +205,14 @@ groups:
         annotations:
           summary: "Server {{ $labels.instance }} cannot use the archive's bucket."
           runbook: "`signalbox doctor` shows the cause. Until it is repaired, new output stays on the disks, and moved output may be unreadable."
+      - alert: SignalboxArchiveDeletionPostponed
+        expr: max by (cluster, namespace, job) (signalbox_archive_deletion_postponed) == 1
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Expired objects are not being deleted from the archive's bucket."
+          runbook: "`signalbox doctor` names the server that cannot confirm that objects are unused. Start, upgrade, replace or remove it. The bucket grows until then."
       - alert: SignalboxDiskSpaceLow
         expr: signalbox_disk_free_bytes / signalbox_disk_size_bytes < 0.1
         for: 10m
