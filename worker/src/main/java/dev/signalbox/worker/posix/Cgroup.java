@@ -61,6 +61,15 @@ public final class Cgroup {
     return all().stream().map(each -> each + (unified ? "/cgroup.procs" : "/tasks")).toList();
   }
 
+  /**
+   * Whether the kernel has dropped its limits, as it does with v2 when the service stops. Setting
+   * them again would not help, because the memory that is already in use would not count.
+   */
+  public boolean hasLostLimits(ProcessTable table) {
+    return unified
+        && KeyedNumbers.get(table.text(file(Cgroups.PIDS, "pids.max").toString()), "") == 0;
+  }
+
   /** Whether the kernel has killed one of its processes, for its limit or for the machine's. */
   public boolean hadOomKill(ProcessTable table) {
     String events = table.text(memory("memory.events", "memory.oom_control").toString());

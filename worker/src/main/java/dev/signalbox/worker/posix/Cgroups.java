@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -18,7 +19,10 @@ import java.util.TreeMap;
  * delegated to it, or else in the v1 hierarchies.
  */
 public final class Cgroups {
-  /** With the value {@code off}, no cgroups are used. */
+  /**
+   * With the value {@code off}, no cgroups are used. The systemd units set it to {@code service},
+   * which allows the use of a service's own cgroup.
+   */
   public static final String VARIABLE = "SIGNALBOX_CGROUPS";
 
   /** The start of {@link #description} if there are none. */
@@ -34,7 +38,7 @@ public final class Cgroups {
 
   /**
    * A v2 cgroup with controllers for its children can have no processes, so ours are in a child of
-   * this name. The systemd units put them there.
+   * this name. Since version 254, systemd starts the services there.
    */
   private static final String LEAF = "signalbox";
 
@@ -57,19 +61,26 @@ public final class Cgroups {
 
   /** Changes nothing. */
   public static Cgroups find() {
-    return "off".equals(System.getenv(VARIABLE)) ? none(VARIABLE + " is off") : in(own());
+    String mode = System.getenv(VARIABLE);
+    return "off".equals(mode) ? none(VARIABLE + " is off") : in(own(), "service".equals(mode));
   }
 
-  /** Chooses among the directories of this process's cgroups, by controller. */
-  static Cgroups in(Map<String, Path> own) {
+  /**
+   * Chooses among the directories of this process's cgroups, by controller.
+   *
+   * @param restartable whether its systemd unit disables the controllers when the service stops.
+   *     Otherwise systemd cannot start the service again while the supervisor runs.
+   */
+  static Cgroups in(Map<String, Path> own, boolean restartable) {
     Map<String, Path> parents = new TreeMap<>();
     Path leaf = own.get(UNIFIED);
     if (leaf != null && !own.containsKey(MEMORY)) {
       Path parent = leaf.endsWith(LEAF) ? leaf.resolve("..").normalize() : leaf;
       List<String> available = List.of(read(parent.resolve("cgroup.controllers")).split("\\s"));
       CONTROLLERS.stream().filter(available::contains).forEach(each -> parents.put(each, parent));
+      boolean service = parent.toString().endsWith(".service");
       boolean usable =
-          (leaf.endsWith(LEAF) || mayDivide(leaf))
+          (service ? restartable : leaf.endsWith(LEAF) || mayDivide(leaf))
               && Files.isWritable(parent.resolve("cgroup.subtree_control"))
               && hasRequired(parents);
       return usable
@@ -94,16 +105,14 @@ public final class Cgroups {
 
   /**
    * Whether all processes of the cgroup may be moved to a child: it is the root, as in a container,
-   * or systemd has delegated it. A service is excluded, because systemd could not restart it while
-   * tasks run.
+   * or systemd has delegated it.
    */
   private static boolean mayDivide(Path cgroup) {
     if (!Files.exists(cgroup.resolve("../cgroup.controllers"))) {
       return true;
     }
     try {
-      return !cgroup.toString().endsWith(".service")
-          && Files.readAttributes(cgroup, "user:*").containsKey("delegate");
+      return Files.readAttributes(cgroup, "user:*").containsKey("delegate");
     } catch (IOException | UnsupportedOperationException e) {
       return false;
     }
@@ -185,11 +194,12 @@ public final class Cgroups {
     if (!prepared) {
       for (Path parent : new LinkedHashSet<>(parents.values())) {
         removeAbandoned(parent);
-        if (unified) {
-          enableControllers(parent);
-        }
       }
       prepared = true;
+    }
+    if (unified) {
+      // Each restart of the service disables them.
+      enableControllers(Objects.requireNonNull(parents.get(MEMORY)));
     }
     return PREFIX + pid + "-" + created++;
   }
@@ -207,6 +217,10 @@ public final class Cgroups {
   }
 
   private void enableControllers(Path parent) throws IOException {
+    Path control = parent.resolve("cgroup.subtree_control");
+    if (List.of(read(control).split("\\s")).containsAll(parents.keySet())) {
+      return;
+    }
     // Only the machine's root has no type, and only it may have both processes and controllers.
     if (Files.exists(parent.resolve("cgroup.type"))) {
       Path leaf = Files.createDirectories(parent.resolve(LEAF));
@@ -219,8 +233,7 @@ public final class Cgroups {
         }
       }
     }
-    Cgroup.write(
-        parent.resolve("cgroup.subtree_control"), "+" + String.join(" +", parents.keySet()));
+    Cgroup.write(control, "+" + String.join(" +", parents.keySet()));
   }
 
   /** Empty if the file cannot be read. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,11 +35,14 @@ class CgroupsTest {
   }
 
   @Test
-  void aServiceNeedsItsOwnSubgroup() throws IOException {
+  void aServiceUsesItsCgroupOnlyIfItsUnitAllowsThat() throws IOException {
     cgroup("system.slice", "cpu memory pids");
     Path service = cgroup("system.slice/a.service", "memory pids");
     Path leaf = cgroup("system.slice/a.service/signalbox", "");
-    assertThat(Cgroups.in(Map.of("", service)).description()).startsWith(Cgroups.FALLBACK);
-    assertThat(Cgroups.in(Map.of("", leaf)).description()).isEqualTo("cgroup v2 without cpu");
+    for (Path own : List.of(service, leaf)) {
+      assertThat(Cgroups.in(Map.of("", own), false).description()).startsWith(Cgroups.FALLBACK);
+      assertThat(Cgroups.in(Map.of("", own), true).description())
+          .isEqualTo("cgroup v2 without cpu");
+    }
   }
 }
