@@ -40,6 +40,8 @@ def python_type(schema: dict[str, Any]) -> str:
     if kind == "array":
         return f"Sequence[{python_type(schema['items'])}]"
     if kind == "object":
+        if "properties" in schema:
+            return "Mapping[str, str | float]"  # The amounts of resources have different units.
         return f"Mapping[str, {python_type(schema['additionalProperties'])}]"
     if isinstance(kind, list):
         # A value of any type can become text.

@@ -74,7 +74,7 @@ class Job(TypedDict, total=False):
     sets_vars: str | Sequence[str]
     pool: str | float | Pool
     grace: str | timedelta
-    resources: Mapping[str, int]
+    resources: Mapping[str, str | float]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
@@ -167,7 +167,7 @@ class Defaults(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
-    resources: Mapping[str, int]
+    resources: Mapping[str, str | float]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
@@ -225,7 +225,7 @@ class Hook(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
-    resources: Mapping[str, int]
+    resources: Mapping[str, str | float]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container
@@ -430,7 +430,7 @@ class FunctionKeys(TypedDict, total=False):
     pool: str | float | Pool
     priority: int
     grace: str | timedelta
-    resources: Mapping[str, int]
+    resources: Mapping[str, str | float]
     limits: Limits
     runs_on: str | Sequence[str]
     container: str | Container

@@ -50,7 +50,7 @@ public final class ValueDecisions {
 
   /** Whether the namespace of this full name may not change the values to these. */
   static boolean isTooMany(ValueView state, String name, SharedValues after) {
-    long added = after.all().size() - state.values().all().size();
+    int added = after.all().size() - state.values().all().size();
     return state.level().has(Feature.STATE_BUDGET)
         ? state.budget().exceedsCount(name, StateKind.VALUES, added, SharedValues.COUNT_MAX)
         : after.tooMany();

@@ -123,7 +123,7 @@ public final class Placement {
         Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
         WorkerSlots own =
             hasRoom && reserved.holderOfLimit(head).isEmpty()
-                ? forNamespace(lines, able, demand, line, worker, unreserved)
+                ? forNamespace(lines, able, head, worker, unreserved)
                 : null;
         if (own != null) {
           heads.add(
@@ -142,10 +142,11 @@ public final class Placement {
   private static @Nullable WorkerSlots forNamespace(
       ReadyQueues lines,
       Workers able,
-      Demand demand,
-      Demand.Line line,
+      Reservations.Head head,
       WorkerSlots best,
       Predicate<WorkerSlots> unreserved) {
+    Demand demand = head.demand();
+    Demand.Line line = head.line();
     if (lines.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
       return null;
     }
@@ -197,7 +198,8 @@ public final class Placement {
       for (var waiting : demand.lines().entrySet()) {
         QueuePosition first = waiting.getValue().first();
         if (waiting.getKey().begun() && (next == null || first.compareTo(next.position()) < 0)) {
-          WorkerSlots own = forNamespace(lines, able, demand, waiting.getKey(), worker, _ -> true);
+          var head = new Reservations.Head(demand, waiting.getKey(), first);
+          WorkerSlots own = forNamespace(lines, able, head, worker, _ -> true);
           next = own == null ? next : new Choice(first, own);
         }
       }

@@ -67,6 +67,16 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
+  /** A server has been removed from the cluster, so its heap no longer limits the state. */
+  record ForgetServer(WorkerId server) implements QueueCommand {
+    private static final int TAG = 56;
+
+    @Override
+    public void write(ByteWriter out) {
+      out.uses(Feature.STATE_BUDGET).u8(TAG).string(server.value());
+    }
+  }
+
   /** Stops or resumes giving new tasks to a worker. */
   record DrainWorker(WorkerId worker, boolean drained) implements QueueCommand {
     private static final int TAG = 34;
@@ -183,6 +193,7 @@ public sealed interface QueueCommand extends Command {
               Capacity.read(in));
       case ReportCapabilities.TAG ->
           new ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
+      case ForgetServer.TAG -> new ForgetServer(new WorkerId(in.string()));
       case DrainWorker.TAG -> new DrainWorker(new WorkerId(in.string()), in.bool());
       case SetLease.TAG -> new SetLease(in.varint());
       case ExpireOutput.TAG -> new ExpireOutput(StoredOutput.Expiry.read(in));

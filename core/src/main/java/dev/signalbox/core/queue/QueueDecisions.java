@@ -9,6 +9,7 @@ import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.Map;
@@ -32,6 +33,7 @@ public final class QueueDecisions {
     return switch (command) {
       case QueueCommand.RegisterWorker c -> register(step, c);
       case QueueCommand.ReportCapabilities c -> capabilities(step, c);
+      case QueueCommand.ForgetServer c -> forget(step, c.server());
       case QueueCommand.DrainWorker c -> drain(step, c);
       case QueueCommand.SetLease c -> setLease(step, c.leaseMs());
       case QueueCommand.ExpireOutput c -> expireOutput(step, c.expiry());
@@ -160,6 +162,14 @@ public final class QueueDecisions {
       return Step.rejected(Reason.UNKNOWN_WORKER, report.worker().value());
     }
     step.emit(new QueueEvent.CapabilitiesChanged(report.worker(), report.capabilities()));
+    return step.accepted();
+  }
+
+  static Decision forget(Step<? extends QueueView> step, WorkerId server) {
+    // A server registers its heap again only after its worker was lost.
+    if (step.state().worker(server).isEmpty()) {
+      step.emit(new QueueEvent.ServerForgotten(server.value()));
+    }
     return step.accepted();
   }
 

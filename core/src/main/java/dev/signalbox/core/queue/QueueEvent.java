@@ -15,6 +15,8 @@ public sealed interface QueueEvent extends Event {
 
   record CapabilitiesChanged(WorkerId worker, Capabilities capabilities) implements QueueEvent {}
 
+  record ServerForgotten(String server) implements QueueEvent {}
+
   record PolicyChanged(WorkerPolicy policy) implements QueueEvent {}
 
   record OutputExpired(StoredOutput.Expiry expiry) implements QueueEvent {}

@@ -1,5 +1,6 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.budget.ServerHeaps;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.expression.JobParameters;
@@ -55,7 +56,7 @@ public final class ReadyQueues {
   private final Namespaces namespaces = new Namespaces();
   private final Pools pools;
   private final Quotas quotas;
-  private volatile long stateBytesMax;
+  private final ServerHeaps heaps = new ServerHeaps();
 
   private final Function<Submission, RunLimits> limits;
 
@@ -211,26 +212,17 @@ public final class ReadyQueues {
     Optional.ofNullable(workers.remove(worker.value())).ifPresent(ranking::remove);
     namespaces.forget(worker);
     reopen();
-    findSmallestHeap();
   }
 
   public void configure(WorkerId worker, Capacity capacity) {
     worker(worker).ifPresent(known -> known.capacity(capacity));
-    findSmallestHeap();
+    if (capacity.stateBytes() > 0) {
+      heaps.set(worker.value(), capacity.stateBytes());
+    }
   }
 
-  /** How much state the smallest registered server can hold; 0 if none has reported that. */
-  public long stateBytesMax() {
-    return stateBytesMax;
-  }
-
-  private void findSmallestHeap() {
-    stateBytesMax =
-        workers.values().stream()
-            .mapToLong(worker -> worker.capacity().stateBytes())
-            .filter(bytes -> bytes > 0)
-            .min()
-            .orElse(0);
+  public ServerHeaps heaps() {
+    return heaps;
   }
 
   private void reopen() {
@@ -418,6 +410,7 @@ public final class ReadyQueues {
       case QueueEvent.WorkerRegistered e -> register(e.worker(), e.slots(), e.labels());
       case QueueEvent.WorkerLost e -> remove(e.worker());
       case QueueEvent.CapacityChanged e -> configure(e.worker(), e.capacity());
+      case QueueEvent.ServerForgotten e -> heaps.set(e.server(), 0);
       case QueueEvent.CapabilitiesChanged e -> configure(e.worker(), e.capabilities());
       case QueueEvent.PolicyChanged e -> configure(e.policy());
       case QueueEvent.OutputExpired e -> quotas.stored().expire(e.expiry());

@@ -25,7 +25,7 @@ record Charges(State state) implements StateBudget.Limits {
 
   @Override
   public long clusterBytes() {
-    return state.lines().stateBytesMax();
+    return state.lines().heaps().smallestBytes();
   }
 
   @Override

@@ -48,6 +48,7 @@ final class SnapshotHead {
   private static final Extensions.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
   private static final Extensions.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
   private static final Extensions.Field CAPACITIES = FIELDS.field(14, Feature.RESOURCES);
+  private static final Extensions.Field HEAPS = FIELDS.field(15, Feature.STATE_BUDGET);
 
   private SnapshotHead() {}
 
@@ -73,6 +74,7 @@ final class SnapshotHead {
     fields.get(LINEAGE).ifPresent(state.lineageOutbox()::read);
     fields.get(STORED_OUTPUT).ifPresent(state.lines().quotas().stored()::read);
     ReadyQueues lines = state.lines();
+    fields.get(HEAPS).ifPresent(lines.heaps()::read);
     fields
         .get(CAPABILITIES)
         .ifPresent(
@@ -146,6 +148,9 @@ final class SnapshotHead {
       fields.put(
           CAPABILITIES,
           out -> checked.forEach(each -> each.capabilities().write(out.string(each.id().value()))));
+    }
+    if (!state.lines().heaps().servers().isEmpty()) {
+      fields.put(HEAPS, state.lines().heaps()::write);
     }
     List<WorkerSlots> sized =
         state.workers().stream().filter(each -> !each.capacity().equals(Capacity.NONE)).toList();

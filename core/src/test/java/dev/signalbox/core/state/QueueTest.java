@@ -212,7 +212,7 @@ class QueueTest {
 
   @Test
   void thereAreOnlySoManyQueues() {
-    for (int n = story.state.queues().size(); n < QueueDecisions.QUEUES_MAX; n++) {
+    for (int n = 0; n < QueueDecisions.QUEUES_MAX; n++) {
       story.accept(new QueueCommand.SetQueue("q" + n, 1));
     }
     assertThat(story.refuse(new QueueCommand.SetQueue("more", 1)))

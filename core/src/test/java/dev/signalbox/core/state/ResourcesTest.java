@@ -52,7 +52,8 @@ class ResourcesTest {
   private static Resources resources(String text) {
     return Resources.parse(
         Stream.of(text.split(","))
-            .collect(Collectors.toMap(each -> each.split("=")[0], each -> each.split("=")[1])));
+            .collect(
+                Collectors.toMap(each -> each.split("=", -1)[0], each -> each.split("=", -1)[1])));
   }
 
   private static TaskSpec task(String resources) {

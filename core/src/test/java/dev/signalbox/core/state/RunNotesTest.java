@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class RunNotesTest {
   private static final String LARGEST = "x".repeat(RunNote.TEXT_BYTES_MAX);
-  private final Story story = new Story();
+  private Story story = new Story();
 
   private static RunNote note(long run, String namespace, String id, String text) {
     return new RunNote(new RunId(run), namespace + "/job", 1, id, "analyst", 2, text);
@@ -38,7 +38,8 @@ class RunNotesTest {
   }
 
   @Test
-  void theLimitsOfNamespacesAndTheClusterSurviveASnapshot() throws IOException {
+  void theLimitsOfLevelFourSurviveASnapshot() throws IOException {
+    story = new Story(FeatureLevel.L4);
     long run = 1;
     for (String namespace : List.of("a", "b", "c", "d")) {
       long first = run;

@@ -225,6 +225,18 @@ class StateBudgetTest {
   }
 
   @Test
+  void aServerThatIsDownCountsUntilItIsRemoved() {
+    var small = new WorkerId("small");
+    long before = story.state.budget().clusterLimitBytes();
+    register(small, 100_000);
+    story.accept(new QueueCommand.ForgetServer(small));
+    story.accept(new AttemptCommand.LoseWorker(small, 0, false));
+    assertThat(story.state.budget().clusterLimitBytes()).isEqualTo(100_000);
+    story.accept(new QueueCommand.ForgetServer(small));
+    assertThat(story.state.budget().clusterLimitBytes()).isEqualTo(before);
+  }
+
+  @Test
   void aSharedCountSparesTheNamespacesThatHoldLittle() {
     register(Story.WORKER, 1L << 30);
     assertThat(new StateFiller(story, "alpha", "").fill(StateKind.POOLS).detail())

@@ -97,9 +97,9 @@ class StateCodecTest {
   @Test
   void aLaterVersionIsRefused() {
     byte[] bytes = StateBytes.of(new State());
-    bytes[3] = 10;
+    bytes[3] = 11;
     assertThatThrownBy(() -> StateBytes.read(bytes))
         .isInstanceOf(MalformedException.class)
-        .hasMessageContaining("version 10");
+        .hasMessageContaining("version 11");
   }
 }

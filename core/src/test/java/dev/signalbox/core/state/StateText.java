@@ -62,7 +62,10 @@ final class StateText {
           "WorkerRegistered(" + e.worker() + " slots=" + e.slots() + ")";
       case QueueEvent.WorkerLost e -> "WorkerLost(" + e.worker() + ")";
       case ClusterEvent.ClockSet e -> "ClockSet(" + e.aheadMs() + ")";
-      case QueueEvent.CapabilitiesChanged _, QueueEvent.OutputExpired _ -> event.toString();
+      case QueueEvent.CapabilitiesChanged _,
+          QueueEvent.ServerForgotten _,
+          QueueEvent.OutputExpired _ ->
+          event.toString();
       case QueueEvent.PolicyChanged e -> "PolicyChanged(" + e.policy() + ")";
       case ClusterEvent.LevelRaised e -> "LevelRaised(" + e.level() + ")";
       case QueueEvent.QueueConfigured e ->

@@ -1,13 +1,19 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.setting.ChangeSettings;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.Quota;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.ChangeDatasets;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
+import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
+import dev.signalbox.core.queue.Capacity;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.registry.RegistryCommand;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.state.State;
@@ -15,6 +21,7 @@ import dev.signalbox.core.state.StateCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -64,16 +71,24 @@ class PendingUpdatesTest {
 
   @Test
   void beyondTheBudgetWindowsStayPendingWithoutTheirFields() throws Exception {
-    JobDriver driver = withPausedConsumers(FeatureLevel.CURRENT, 2);
-    IntStream.range(0, 12_000).forEach(day -> update(driver.state, day));
-    assertThat(snapshotBytes(driver.state)).isBetween(30_000_000, 34_000_000);
-    assertThat(driver.state.datasets().inbox("c1").updateCount()).isEqualTo(12_000);
-    assertThat(new DatasetDriver(driver).reasons("c1").getLast())
+    var driver = new JobDriver();
+    var quota = Quota.NONE.withResources(Resources.NONE, Resources.NONE, 2_000_000);
+    driver.apply(
+        new ChangeSettings(List.of(), List.of(NamespacePolicy.unrestricted("b").with(quota, ""))));
+    for (String name : List.of("c0", "c1")) {
+      driver.register("{namespace: b, name: " + name + ", script: x, on: {any: default/a}}");
+      driver.apply(new RegistryCommand.PauseJob("b/" + name, true));
+    }
+    IntStream.range(0, 390).forEach(day -> update(driver.state, day));
+    assertThat(driver.state.budget().bytes("b")).isBetween(2_000_000L, 2_120_000L);
+    assertThat(driver.state.datasets().inbox("b/c1").updateCount()).isEqualTo(390);
+    assertThat(new DatasetDriver(driver).reasons("b/c1").getLast())
         .contains("run.updates omits the new ones");
-    driver.apply(new ChangeDatasets(new DatasetRequest.Discard("c0")));
-    driver.apply(new ChangeDatasets(new DatasetRequest.Discard("c1")));
+
+    driver.apply(new ChangeDatasets(new DatasetRequest.Discard("b/c0")));
+    driver.apply(new ChangeDatasets(new DatasetRequest.Discard("b/c1")));
     IntStream.range(0, 200).forEach(day -> update(driver.state, day));
-    assertThat(new DatasetDriver(driver).reasons("c1"))
+    assertThat(new DatasetDriver(driver).reasons("b/c1"))
         .noneMatch(reason -> reason.contains("omits"));
   }
 }

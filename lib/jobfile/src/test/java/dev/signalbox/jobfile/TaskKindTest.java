@@ -64,6 +64,8 @@ class TaskKindTest {
           "priority: 1",
           "grace: 1s",
           "limits: {open-files: 100}",
+          "resources: {cpus: 2}",
+          "pod-template: p, container: image, runs-on: kubernetes",
           "runs-on: gpu",
           "container: image");
 
@@ -116,7 +118,7 @@ class TaskKindTest {
         // These also need a timeout, a program, or another name.
         assertThat(
                 kind.accepts(key)
-                    && !List.of("on-timeout", "container", "item-of").contains(key.name()))
+                    && !List.of("on-timeout", "container", "pod-template", "item-of").contains(key.name()))
             .as(file)
             .isFalse();
       }

@@ -6,7 +6,10 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
+import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.Replica;
@@ -68,6 +71,7 @@ public final class ClusterWatch {
     List<Group.Progress> progress = cluster.group().progress();
     watchServers(members, progress);
     watchSettings(members);
+    forgetRemoved(members);
     if (replica.level().has(Feature.SERVER_ALERTS) && !replica.alerts().outboxes().isEmpty()) {
       alert(members, progress);
     }
@@ -112,6 +116,15 @@ public final class ClusterWatch {
       }
     }
     unreachable = silent;
+  }
+
+  private void forgetRemoved(Group.Members members) {
+    State state = replica.state();
+    for (String id : state.lines().heaps().servers()) {
+      if (members.find(id).isEmpty() && state.worker(new WorkerId(id)).isEmpty()) {
+        var _ = replica.commands().report(new QueueCommand.ForgetServer(new WorkerId(id)));
+      }
+    }
   }
 
   private void watchSettings(Group.Members members) {

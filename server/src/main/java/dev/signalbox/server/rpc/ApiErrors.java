@@ -248,7 +248,7 @@ public final class ApiErrors {
             secret ? ErrorCode.TOO_MANY_SECRETS : ErrorCode.TOO_MANY_VARIABLES,
             "the cluster has reached its limit of "
                 + what
-                + " secrets and variables, or 64 MiB in total; delete some");
+                + " secrets and variables (below feature level 5, also 64 MiB in total); delete some");
   }
 
   /** A rejected change of registered jobs. */

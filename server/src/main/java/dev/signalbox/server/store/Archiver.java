@@ -47,8 +47,7 @@ public final class Archiver {
   private final ComponentAlert alert;
   private final OutputMover outputs;
   private final BlobUpkeep blobs;
-  private final References ownReferences;
-  private final References otherReferences;
+  private final Function<OwnDirectory, ArchiveRetention> retention;
   private final long roundMs;
   private final ArchiveRetries retries;
   private final LongAdder uploadedBytes = new LongAdder();
@@ -61,22 +60,22 @@ public final class Archiver {
   private long blobsExpiredMs;
   private String proposedId = "";
 
+  /** The stores whose files move to the bucket. */
+  record Sources(OutputMover outputs, BlobUpkeep blobs) {}
+
   Archiver(
       ServerConfig config,
       Replica replica,
       ArchivedObjects objects,
-      OutputMover outputs,
-      BlobUpkeep blobs,
-      References ownReferences,
-      References otherReferences) {
+      Sources sources,
+      Function<OwnDirectory, ArchiveRetention> retention) {
     this.config = config;
     this.replica = replica;
     this.objects = objects;
     this.alert = new ComponentAlert(replica, "archive");
-    this.outputs = outputs;
-    this.blobs = blobs;
-    this.ownReferences = ownReferences;
-    this.otherReferences = otherReferences;
+    this.outputs = sources.outputs();
+    this.blobs = sources.blobs();
+    this.retention = retention;
     roundMs = Math.clamp(config.archive().after().toMillis() / 10, ROUND_MS_MIN, ROUND_MS_MAX);
     retries = new ArchiveRetries(roundMs, System::nanoTime);
   }
@@ -201,7 +200,7 @@ public final class Archiver {
           outputsEveryMs,
           directory,
           () -> {
-            new ArchiveRetention(directory, ownReferences, otherReferences).expireOutputs(beforeMs);
+            retention.apply(directory).expireOutputs(beforeMs);
             outputsExpiredMs = beforeMs;
           });
     }
@@ -211,7 +210,7 @@ public final class Archiver {
           outputsEveryMs,
           directory,
           () -> {
-            new ArchiveRetention(directory, ownReferences, otherReferences).expireBlobs(beforeMs);
+            retention.apply(directory).expireBlobs(beforeMs);
             blobsExpiredMs = beforeMs;
           });
     }

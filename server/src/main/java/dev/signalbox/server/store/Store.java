@@ -90,10 +90,9 @@ public final class Store {
             context.config(),
             replica,
             objects,
-            outputs.mover(archive::find),
-            blobUpkeep,
-            references,
-            OtherReferences.of(cluster.others()));
+            new Archiver.Sources(outputs.mover(archive::find), blobUpkeep),
+            directory ->
+                new ArchiveRetention(directory, references, OtherReferences.of(cluster.others())));
     context.metrics().add(archiver::metrics);
   }
 

@@ -75,10 +75,11 @@ public final class AttemptResources {
         : List.of(ids.split(",", -1));
   }
 
-  /** Shows a process on the worker's machine only its own GPUs. */
+  /** Shows a process only its own GPUs. Without resources it sees all, as in earlier releases. */
   public static Map<String, String> processVariables(TaskSpec task) {
-    List<String> gpus = gpus(task);
-    return gpus.isEmpty() ? Map.of() : Map.of(CUDA_DEVICES, String.join(",", gpus));
+    return task.get(TaskOption.RESOURCES).isEmpty()
+        ? Map.of()
+        : Map.of(CUDA_DEVICES, String.join(",", gpus(task)));
   }
 
   /** The limits to enforce; empty for a task without resources. */

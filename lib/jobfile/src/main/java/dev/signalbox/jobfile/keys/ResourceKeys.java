@@ -1,6 +1,9 @@
 package dev.signalbox.jobfile.keys;
 
+import static dev.signalbox.jobfile.keys.Type.oneOrMore;
+
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -13,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The keys {@code resources} and {@code pod-template}. A resource can have any name. */
+/** The keys that say what a task needs from its machine. A resource can have any name. */
 final class ResourceKeys {
   private static final String MEMORY_MAX = "memory-max";
 
@@ -49,6 +52,17 @@ final class ResourceKeys {
             (task, asked) ->
                 task.with(TaskOption.RESOURCES, asked.resources())
                     .with(TaskOption.MEMORY_MAX, asked.memoryMaxBytes()));
+  }
+
+  static Key<TaskSpec, List<String>> runsOn(KeyTable<TaskSpec> table) {
+    return table
+        .key(
+            "runs-on",
+            oneOrMore(
+                label -> Bounds.isLabel(label.text()),
+                "worker labels, such as gpu or [gpu, disk=ssd]"),
+            "The labels that a [worker](../operations/cluster.md#workers) must all have to run the task: `gpu`, or `[gpu, disk=ssd]`.")
+        .maps(TaskSpec::runsOn, (task, labels) -> task.withRunsOn(labels.toArray(String[]::new)));
   }
 
   static Key<TaskSpec, String> podTemplate(KeyTable<TaskSpec> table) {

@@ -375,15 +375,7 @@ public final class TaskKeys {
       TABLE
           .key("limits", LimitKeys.TYPE, "[Limits of each process](#resource-limits).")
           .maps(TaskSpec::limits, TaskSpec::withLimits);
-  static final Key<TaskSpec, List<String>> RUNS_ON =
-      TABLE
-          .key(
-              "runs-on",
-              oneOrMore(
-                  label -> Bounds.isLabel(label.text()),
-                  "worker labels, such as gpu or [gpu, disk=ssd]"),
-              "The labels that a [worker](../operations/cluster.md#workers) must all have to run the task: `gpu`, or `[gpu, disk=ssd]`.")
-          .maps(TaskSpec::runsOn, (task, labels) -> task.withRunsOn(labels.toArray(String[]::new)));
+  static final Key<TaskSpec, List<String>> RUNS_ON = ResourceKeys.runsOn(TABLE);
   public static final Key<TaskSpec, Object> CONTAINER =
       TABLE
           .key(

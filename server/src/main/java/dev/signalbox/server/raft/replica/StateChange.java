@@ -124,6 +124,7 @@ public sealed interface StateChange {
             QueueEvent.EnginesConfigured _,
             ClusterEvent.LevelRaised _,
             QueueEvent.CapabilitiesChanged _,
+            QueueEvent.ServerForgotten _,
             QueueEvent.OutputExpired _,
             QueueEvent.PolicyChanged _ ->
             add(Topic.CLUSTER, SHARED);

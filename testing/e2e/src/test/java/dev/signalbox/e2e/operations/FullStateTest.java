@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,11 @@ class FullStateTest {
   /** Adds the nth item, and returns the response of the call that does so. */
   private interface Filler {
     HttpResponse<String> add(int n) throws Exception;
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    server = TestServer.spawnOn("-Xmx512m", temp.resolve("data"));
   }
 
   @AfterEach
@@ -128,17 +134,7 @@ class FullStateTest {
       }
       case VALUES ->
           n -> post("/v1/variables", Map.of("name", "alpha/v" + n, "value", text(60_000, n)));
-      case BACKFILLS -> {
-        ok(apply("hourly", "schedule: '0 * * * *'\nruns-on: nowhere\ncommand: ['true']"));
-        yield n ->
-            post(
-                "/v1/jobs/alpha%2Fhourly:backfill",
-                Map.of(
-                    "from",
-                    (2025 - n / 2) + (n % 2 == 0 ? "-01-01" : "-07-01"),
-                    "to",
-                    (2025 - n / 2) + (n % 2 == 0 ? "-06-30" : "-12-31")));
-      }
+      case BACKFILLS -> backfills();
       case QUEUES -> n -> post("/v1/queues", Map.of("name", "alpha/q" + n, "concurrency", 1));
       case POOLS -> n -> post("/v1/pools", Map.of("name", "alpha/p" + n, "slots", 1));
       case REQUEST_IDS -> {
@@ -151,6 +147,18 @@ class FullStateTest {
       }
       case TOKENS -> throw new IllegalArgumentException("StateBudgetTest fills them");
     };
+  }
+
+  private Filler backfills() throws Exception {
+    ok(apply("hourly", "schedule: '0 * * * *'\nruns-on: nowhere\ncommand: ['true']"));
+    return n ->
+        post(
+            "/v1/jobs/alpha%2Fhourly:backfill",
+            Map.of(
+                "from",
+                (2025 - n / 2) + (n % 2 == 0 ? "-01-01" : "-07-01"),
+                "to",
+                (2025 - n / 2) + (n % 2 == 0 ? "-06-30" : "-12-31")));
   }
 
   /** Returns the first refusal. */
@@ -203,7 +211,6 @@ class FullStateTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKENS")
   void itIsRefusedTheOtherWorksAndTheServerRestarts(StateKind kind) throws Exception {
-    server = TestServer.spawnOn("-Xmx512m", temp.resolve("data"));
     String refusal = fill(filler(kind));
     boolean reachesCountFirst =
         Set.of(StateKind.BACKFILLS, StateKind.QUEUES, StateKind.POOLS).contains(kind);

@@ -70,7 +70,11 @@ class MonitoringTest {
             .stub(LimitServiceGrpc::newBlockingStub)
             .setPool(SetPoolRequest.newBuilder().setName("db").setSlots(1).build());
     var quota =
-        PolicyRuns.policy("team", "server").setTasksMax(1).setRunsMax(1).setStoredBytesMax(1);
+        PolicyRuns.policy("team", "server")
+            .setTasksMax(1)
+            .setRunsMax(1)
+            .setStoredBytesMax(1)
+            .putResourcesMax("gpu", "1");
     var _ = servers.leader().stub(PoliciesGrpc::newBlockingStub).setPolicy(quota.build());
     var jobs = ApplyJobsRequest.newBuilder();
     jobs.addDocumentsBuilder().setText("{name: good, schedule: '0 0 29 2 *', script: 'true'}");

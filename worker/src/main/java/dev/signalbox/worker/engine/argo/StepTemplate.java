@@ -85,7 +85,7 @@ record StepTemplate(ObjectNode json) {
     if (json.toString().contains("{{")) {
       throw new CannotRunException(
           ErrorCode.ARGO_INVALID_TASK,
-          "a path of the task, or the pod template in kubernetes.pod, contains {{,"
+          "a path of the task, or its pod template, contains {{,"
               + " which Argo would expand: remove it, or use runs-on: kubernetes");
     }
     return new StepTemplate(json);

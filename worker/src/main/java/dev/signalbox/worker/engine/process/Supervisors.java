@@ -117,7 +117,7 @@ public final class Supervisors implements AutoCloseable {
   void requireResources() throws IOException {
     if (own.renewals.version() < Message.VERSION_WITH_RESOURCES) {
       throw new CodedIOException(
-          ErrorCode.EXEC_INVALID_LIMIT,
+          ErrorCode.EXEC_SUPERVISOR_OUTDATED,
           "this worker's task supervisor is from before the upgrade, and cannot enforce resources."
               + " It is replaced as soon as it has no tasks; drain the worker until then");
     }

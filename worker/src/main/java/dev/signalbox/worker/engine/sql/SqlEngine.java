@@ -125,9 +125,7 @@ public final class SqlEngine extends SupervisedEngine {
     Optional<UserDirectory> ofUser = made.userDirectory();
     boolean serial =
         ofUser.isEmpty()
-            && limits.equals(ResourceLimits.NONE)
-            && AttemptResources.limits(order.task()).isEmpty()
-            && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
+            && !needsOwnProcess(order.task())
             // After an upgrade, an idle child may be too old for these two.
             && !sql.retryStatement()
             && programFile.isEmpty()
@@ -159,6 +157,12 @@ public final class SqlEngine extends SupervisedEngine {
         // Its engine keeps to what it may take. The address space of a JVM is many times that.
         limits.withoutMemory(),
         serial);
+  }
+
+  private static boolean needsOwnProcess(TaskSpec task) {
+    return !task.limits().equals(ResourceLimits.NONE)
+        || !AttemptResources.limits(task).isEmpty()
+        || !Set.of(FanOut.VARIABLE).containsAll(task.env().keySet());
   }
 
   /** The run's id is not in the environment, because a child serves many runs. */

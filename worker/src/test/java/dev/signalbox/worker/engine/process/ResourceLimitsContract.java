@@ -106,7 +106,7 @@ abstract class ResourceLimitsContract {
         language.equals("java")
             || new ProcessBuilder("sh", "-c", "command -v " + language).start().waitFor() == 0,
         language + " is not installed");
-    String program = Map.of("python3", PYTHON, "node", NODE, "java", JAVA).get(language);
+    String program = Map.of("python3", PYTHON, "node", NODE).getOrDefault(language, JAVA);
     AttemptKey fits = start(program.formatted(100), Map.of("memory", "300MiB"));
     // Without the limit it would never end, and the script alone would succeed.
     AttemptKey exceeds =
@@ -159,7 +159,7 @@ abstract class ResourceLimitsContract {
                 start(
                     "cat /proc/self/oom_score_adj; sleep 0.5; cat /proc/$PPID/oom_score_adj",
                     Map.of()))
-            .split("\n");
+            .split("\n", -1);
     assertThat(Integer.parseInt(scores[0]))
         .isGreaterThanOrEqualTo(500)
         .isGreaterThan(Integer.parseInt(scores[1]));
