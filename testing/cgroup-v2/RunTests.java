@@ -7,13 +7,13 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** Runs CgroupLimitsTest in the guest. A skipped test counts as a failure. */
+/** Runs ServiceCgroupTest in the guest. A skipped test counts as a failure. */
 final class RunTests implements TestExecutionListener {
   public static void main(String[] arguments) {
     String cgroups = Cgroups.find().description();
     var listener = new SummaryGeneratingListener();
     var tests =
-        DiscoverySelectors.selectClass("dev.signalbox.worker.engine.process.CgroupLimitsTest");
+        DiscoverySelectors.selectClass("dev.signalbox.worker.engine.process.ServiceCgroupTest");
     LauncherFactory.create()
         .execute(
             LauncherDiscoveryRequestBuilder.request().selectors(tests).build(),

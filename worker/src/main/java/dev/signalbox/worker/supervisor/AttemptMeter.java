@@ -31,6 +31,7 @@ final class AttemptMeter {
   private final long earlierCpuMs;
   private long peakBytes;
   private long runnerCpuMs;
+  private boolean cgroupLostLimits;
   private String violation = "";
 
   AttemptMeter(
@@ -49,7 +50,7 @@ final class AttemptMeter {
 
   /** Whether only samples can enforce its limits. */
   boolean needsSamples() {
-    return cgroup == null && !limits.isEmpty();
+    return (cgroup == null || cgroupLostLimits) && !limits.isEmpty();
   }
 
   boolean hasViolation() {
@@ -85,6 +86,7 @@ final class AttemptMeter {
     if (cgroup == null || hasViolation()) {
       return;
     }
+    cgroupLostLimits = cgroup.hasLostLimits(processes.table());
     if (cgroup.hadOomKill(processes.table())) {
       boolean own = cgroup.hasReached(limits.get(Resources.MEMORY));
       peakBytes = own ? limits.get(Resources.MEMORY) : peakBytes;
