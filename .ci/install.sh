@@ -8,6 +8,7 @@ mysql=/opt/signalbox-mysql
 node=/opt/signalbox-node
 promtool=/opt/signalbox-promtool
 s3=/opt/signalbox-s3
+vault=/opt/signalbox-vault
 system_path=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export PATH=$PATH:$system_path:$go/bin:$kubernetes/bin:$mysql/bin:$promtool/usr/bin
 
@@ -136,6 +137,8 @@ install_part_integrations() {
   [[ -x $mysql/bin/mysqld ]] || conda_packages "$mysql" mysql-server=8.4
   retry testing/e2e/python/make-dbt "$python_dbt"
   retry testing/e2e/keycloak/fetch
+  [[ -x $vault/bin/vault ]] || conda_packages "$vault" vault
+  retry testing/e2e/python/make-cloud-sdks testing/e2e/target/cloud-sdks
   JAVA_HOME=$JDK retry testing/warehouses/install
   command -v promtool >/dev/null || retry install_promtool
 }

@@ -10,6 +10,8 @@ rules:
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
   # For artifacts, large assets and large results of SQL.
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
+  # For renewing identity tokens.
+  - {apiGroups: [""], resources: [secrets], verbs: [patch]}
   # For Argo.
   - {apiGroups: [""], resources: [secrets], verbs: [delete]}
   - {apiGroups: [argoproj.io], resources: [workflows], verbs: [create, get, list, watch, update]}

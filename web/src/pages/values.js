@@ -19,15 +19,25 @@ function ValueForm({ kind, stored }) {
   const prefix = namePrefix(useLocation().query.get('namespace'));
   const [name, setName] = useState(stored?.name ?? prefix);
   const [value, setValue] = useState(stored?.value ?? '');
-  const onSubmit = () => send(api.setValue(`${kind}s`, { name: name.trim(), value }));
+  const [from, setFrom] = useState(stored?.from ?? '');
+  const source = from.trim() ? { from: from.trim() } : { value };
+  const onSubmit = () => send(api.setValue(`${kind}s`, { name: name.trim(), ...source }));
   return html`<${DialogForm} title=${stored ? `Set ${name}` : `Set a ${kind}`} action="Save" onSubmit=${onSubmit}>
     ${
       !stored &&
       html`<${Field} label="Name" required value=${name} onValue=${setName}
       help="Such as region, or team-a/region in a namespace. A ${kind} with the same name is replaced." />`
     }
-    <${Field} label="Value" rows=${4} required=${kind === 'secret'} value=${value} onValue=${setValue}
-      help=${kind === 'secret' && 'It is stored encrypted, and cannot be shown again.'} />
+    ${
+      !from.trim() &&
+      html`<${Field} label="Value" rows=${4} required=${kind === 'secret'} value=${value} onValue=${setValue}
+      help=${kind === 'secret' && 'It is stored encrypted, and cannot be shown again.'} />`
+    }
+    ${
+      kind === 'secret' &&
+      html`<${Field} label="Location in a store" value=${from} onValue=${setFrom}
+      help="Instead, each attempt can read the secret from a location such as vault:kv/team/db#password." />`
+    }
   <//>`;
 }
 
@@ -67,9 +77,9 @@ function Values({ kind, title, usage }) {
             ['Name', ({ name }) => html`<span class="name"><${FullName} name=${name} /></span>`, 'text'],
             [
               'Value',
-              ({ value }) =>
+              ({ value, from }) =>
                 kind === 'secret'
-                  ? html`<span class="muted">Hidden</span>`
+                  ? html`<span class="muted">${from ? `From ${from}` : 'Hidden'}</span>`
                   : html`<div class="clipped mono" title=${value}>${value}</div>`,
               kind === 'secret' ? 'wide' : 'grow half',
             ],

@@ -37,6 +37,7 @@ import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.rpc.SqlFlowJobIds;
 import dev.signalbox.server.security.Security;
 import dev.signalbox.server.security.ServerKeys;
+import dev.signalbox.server.security.identity.CredentialBroker;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.admin.ServerFacts;
@@ -226,7 +227,9 @@ public final class Server implements AutoCloseable {
   /** From now on other servers can call this one. Users wait at the gate. */
   private void connectHandlers() throws IOException {
     MembersService members = cluster.handlers();
-    var workers = new WorkerCalls(cluster, store.outputs(), rules::open, context.blocking());
+    CredentialBroker credentials = security.credentials(rules);
+    var workers =
+        new WorkerCalls(cluster, store.outputs(), rules::open, credentials, context.blocking());
     context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);
     var sqlFlowIds = new SqlFlowJobIds(dataDir.key());
     security.observe(listeners.dispatcher());
@@ -251,6 +254,7 @@ public final class Server implements AutoCloseable {
     context.closing().add("streams of other servers", members);
     context.closing().add("sessions of workers", workers);
     var syncs = new SyncReports(services.jobs(), security::audit, context.blocking());
+    worker.connect(credentials);
     worker.connect(cluster, store, services.submits(), syncs, context.blocking());
     context.metrics().add(armada::metrics);
     context.metrics().add(services.webhooks()::metrics);

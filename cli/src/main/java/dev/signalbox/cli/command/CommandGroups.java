@@ -22,7 +22,7 @@ final class CommandGroups {
               "secret variable datasource state queue pool namespace alerts"),
           new Group(
               "Operate a cluster", "server worker cluster workers doctor backup restore driver"),
-          new Group("Log in and secure", "login logout whoami context auth audit"));
+          new Group("Log in and secure", "login logout whoami context auth identity audit"));
 
   private CommandGroups() {}
 

@@ -19,9 +19,11 @@ import dev.signalbox.cli.command.admin.WorkersCommand;
 import dev.signalbox.cli.command.auth.AuditCommand;
 import dev.signalbox.cli.command.auth.AuthCommand;
 import dev.signalbox.cli.command.auth.ContextCommand;
+import dev.signalbox.cli.command.auth.IdentityCommand;
 import dev.signalbox.cli.command.auth.LoginCommand;
 import dev.signalbox.cli.command.auth.LogoutCommand;
 import dev.signalbox.cli.command.auth.PolicyCommand;
+import dev.signalbox.cli.command.auth.SecretStoreCommand;
 import dev.signalbox.cli.command.auth.WhoAmICommand;
 import dev.signalbox.cli.command.dataset.DatasetCommand;
 import dev.signalbox.cli.command.dataset.LineageCommand;
@@ -131,7 +133,7 @@ final class CommandTree {
     commands.put("queue", QueueCommand::new);
     commands.put("pool", PoolCommand::new);
     commands.put("namespace", CommandTree::namespace);
-    commands.put("secret", SecretCommand::new);
+    commands.put("secret", CommandTree::secret);
     commands.put("variable", VariableCommand::new);
     commands.put("datasource", DataSourceCommand::new);
     commands.put("driver", DriverCommand::new);
@@ -159,6 +161,7 @@ final class CommandTree {
     commands.put("whoami", WhoAmICommand::new);
     commands.put("context", ContextCommand::new);
     commands.put("auth", AuthCommand::tree);
+    commands.put("identity", IdentityCommand::new);
     commands.put("audit", AuditCommand::new);
     commands.put("backup", BackupCommand::new);
     commands.put("restore", _ -> new RestoreCommand());
@@ -167,6 +170,11 @@ final class CommandTree {
     commands.put("completion", CompletionCommand::new);
     commands.put("manual", ManualCommand::new);
     commands.put("rehearse", RehearseCommand::new);
+  }
+
+  private static CommandLine secret(ProcessContext context) {
+    return new CommandLine(new SecretCommand(context))
+        .addSubcommand(new SecretStoreCommand(context));
   }
 
   private static CommandLine namespace(ProcessContext context) {

@@ -15,6 +15,7 @@ import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
 import dev.signalbox.api.v1.SendEventRequest;
+import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
@@ -149,6 +150,9 @@ public final class OldServer implements ClientInterceptor {
       used.put("--default-resources", policy.getDefaultResourcesCount() > 0);
       used.put("--state-max", policy.getStateBytesMax() > 0);
       used.put("--pod-templates", policy.getPodTemplatesCount() > 0);
+      used.put("--audiences", policy.getAudiencesCount() > 0);
+    } else if (request instanceof SetValueRequest set) {
+      used.put("--from", !set.getFrom().isEmpty());
     }
     used.values().removeAll(List.of(false));
     return List.copyOf(used.keySet());

@@ -12,6 +12,7 @@ public final class Reencryption {
   public static boolean isDue(SharedValue value, int generation) {
     return (value.kind() == SharedValue.Kind.SECRET
             || value.kind() == SharedValue.Kind.RETIRED_SECRET)
+        && value.location().isEmpty()
         && value
             .text()
             .lines()

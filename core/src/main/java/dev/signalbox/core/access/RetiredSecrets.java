@@ -59,7 +59,7 @@ public final class RetiredSecrets {
         .forEach(each -> candidates.put(each.name(), lines(values, each.name())));
     values
         .get(Kind.SECRET, fullName)
-        .filter(old -> !old.text().equals(text))
+        .filter(old -> !old.text().equals(text) && old.location().isEmpty())
         .ifPresent(
             old -> {
               List<String> lines = new ArrayList<>(lines(values, fullName));

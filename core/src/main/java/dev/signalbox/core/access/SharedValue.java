@@ -4,13 +4,14 @@ import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A value that all jobs of a namespace may use.
  *
  * @param kind what it is
  * @param name its full name, with the namespace
- * @param text the value; of a secret its sealed form
+ * @param text the value; of a secret its sealed form, or its {@link SecretLocation}
  * @param author who has set it last, as they say
  * @param timeMs and when
  */
@@ -30,6 +31,11 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
   public SharedValue {
     FullName.require("value", name);
     author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
+  }
+
+  /** Present for a secret whose value is in an external store. */
+  public Optional<SecretLocation> location() {
+    return kind == Kind.SECRET ? SecretLocation.ofStored(text) : Optional.empty();
   }
 
   /** What it takes in the state budget. Its name is also the key of a map. */

@@ -119,6 +119,21 @@ public record TaskSecrets(
         "secret " + fullName + " does not exist; set it with: signalbox secret set " + fullName);
   }
 
+  /** The secrets that are in external stores, by name. Only for values that are still sealed. */
+  public Map<String, SecretLocation> locations() {
+    Map<String, SecretLocation> all = new TreeMap<>();
+    values.forEach(
+        (name, text) -> SecretLocation.ofStored(text).ifPresent(at -> all.put(name, at)));
+    return all;
+  }
+
+  /** With these values too. */
+  public TaskSecrets with(Map<String, String> more) {
+    Map<String, String> all = new TreeMap<>(values);
+    all.putAll(more);
+    return new TaskSecrets(namespace, all, source, target);
+  }
+
   /** The current and former values of these secrets. */
   public List<String> valuesOf(Set<String> names) {
     return values.entrySet().stream()

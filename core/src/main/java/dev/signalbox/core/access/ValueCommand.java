@@ -30,6 +30,11 @@ public sealed interface ValueCommand extends Command {
       if (kind == SharedValue.Kind.DATA_SOURCE) {
         out.uses(Feature.ENVIRONMENTS);
       }
+      if (kind == SharedValue.Kind.SECRET
+          && text != null
+          && SecretLocation.ofStored(text).isPresent()) {
+        out.uses(Feature.SECRET_STORES);
+      }
       out.u8(text == null ? DELETE : TAG).u8(kind.ordinal());
       out.string(name).string(author).string(text == null ? "" : text);
     }

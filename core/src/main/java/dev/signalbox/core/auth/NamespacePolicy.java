@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param containerUsers the allowed values of {@code container.user}
  * @param umask in octal, for tasks that set none; empty for the worker's own
  * @param podTemplates the names that tasks may choose. With {@link #SERVER}, empty allows all
+ * @param audiences those of its identity tokens. With {@link #SERVER}, empty allows all
  */
 public record NamespacePolicy(
     String namespace,
@@ -32,7 +33,8 @@ public record NamespacePolicy(
     List<String> containerUsers,
     Quota quota,
     String umask,
-    List<String> podTemplates)
+    List<String> podTemplates,
+    List<String> audiences)
     implements AuthRecord {
   public static final Kind<NamespacePolicy> KIND =
       new Kind<>(4, NamespacePolicy.class, NamespacePolicy::read);
@@ -41,6 +43,7 @@ public record NamespacePolicy(
   private static final Extensions.Field QUOTA = FIELDS.field(1, Feature.QUOTAS);
   private static final Extensions.Field UMASK = FIELDS.field(2, Feature.QUOTAS);
   private static final Extensions.Field POD_TEMPLATES = FIELDS.field(3, Feature.POD_TEMPLATES);
+  private static final Extensions.Field AUDIENCES = FIELDS.field(4, Feature.IDENTITY);
 
   /** Stands for the OS user of the server or worker. */
   public static final String SERVER = "server";
@@ -57,6 +60,7 @@ public record NamespacePolicy(
     networks = List.copyOf(networks);
     containerUsers = List.copyOf(containerUsers);
     podTemplates = List.copyOf(podTemplates);
+    audiences = List.copyOf(audiences);
   }
 
   /** Without a quota or a umask. */
@@ -78,6 +82,7 @@ public record NamespacePolicy(
         containerUsers,
         Quota.NONE,
         "",
+        List.of(),
         List.of());
   }
 
@@ -92,10 +97,11 @@ public record NamespacePolicy(
         containerUsers,
         otherQuota,
         otherUmask,
-        podTemplates);
+        podTemplates,
+        audiences);
   }
 
-  public NamespacePolicy withPodTemplates(List<String> names) {
+  public NamespacePolicy allowing(List<String> otherPodTemplates, List<String> otherAudiences) {
     return new NamespacePolicy(
         namespace,
         user,
@@ -106,7 +112,8 @@ public record NamespacePolicy(
         containerUsers,
         quota,
         umask,
-        names);
+        otherPodTemplates,
+        otherAudiences);
   }
 
   /** The task with this policy's umask, unless it has its own. A container has its runtime's. */
@@ -153,7 +160,14 @@ public record NamespacePolicy(
         containerUsers,
         quota,
         umask,
-        podTemplates);
+        podTemplates,
+        audiences);
+  }
+
+  public boolean allowsAudience(String audience) {
+    return (runsAsServer() && audiences.isEmpty())
+        || audiences.contains(ANY)
+        || audiences.contains(audience);
   }
 
   public boolean runsAsServer() {
@@ -187,6 +201,9 @@ public record NamespacePolicy(
     if (!podTemplates.isEmpty()) {
       fields.put(POD_TEMPLATES, value -> value.strings(podTemplates, podTemplates.size()));
     }
+    if (!audiences.isEmpty()) {
+      fields.put(AUDIENCES, value -> value.strings(audiences, audiences.size()));
+    }
     fields.write(out);
     out.string(namespace).string(user);
     for (List<String> list : List.of(engines, mounts, dataSources, networks, containerUsers)) {
@@ -206,6 +223,7 @@ public record NamespacePolicy(
         in.strings(),
         fields.get(QUOTA).map(Quota::read).orElse(Quota.NONE),
         fields.get(UMASK).map(ByteReader::string).orElse(""),
-        fields.get(POD_TEMPLATES).map(ByteReader::strings).orElse(List.of()));
+        fields.get(POD_TEMPLATES).map(ByteReader::strings).orElse(List.of()),
+        fields.get(AUDIENCES).map(ByteReader::strings).orElse(List.of()));
   }
 }

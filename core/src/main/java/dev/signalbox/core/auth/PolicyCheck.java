@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.Identity;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -58,6 +59,7 @@ public final class PolicyCheck {
         .or(() -> invalid(policy.networks(), WORD.asMatchPredicate(), "a network's name"))
         .or(() -> invalid(policy.containerUsers(), WORD.asMatchPredicate(), "a user"))
         .or(() -> invalid(policy.podTemplates(), Bounds::isName, "a pod template's name"))
+        .or(() -> invalid(policy.audiences(), Identity::isAudience, Identity.AUDIENCE_FORM))
         .or(() -> invalidQuota(policy))
         .or(() -> invalidResources(policy.quota()));
   }
@@ -178,6 +180,11 @@ public final class PolicyCheck {
     boolean anyTemplate = policy.runsAsServer() && policy.podTemplates().isEmpty();
     if (!template.isEmpty() && !anyTemplate && !allows(policy.podTemplates(), template)) {
       return Optional.of("the pod template " + Quoting.quote(template));
+    }
+    for (String audience : task.get(TaskOption.IDENTITY).tokens().values()) {
+      if (!policy.allowsAudience(audience)) {
+        return Optional.of("the audience " + audience);
+      }
     }
     Container container = task.container();
     if (!List.of("", "none").contains(container.network())

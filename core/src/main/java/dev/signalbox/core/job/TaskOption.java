@@ -161,6 +161,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> POD_TEMPLATE =
       of(37, Feature.POD_TEMPLATES, "", ByteReader::string, (name, out) -> out.string(name));
 
+  public static final TaskOption<Identity> IDENTITY =
+      of(38, Feature.IDENTITY, Identity.NONE, Identity::read, Identity::write);
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;

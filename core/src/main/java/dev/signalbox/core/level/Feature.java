@@ -114,7 +114,9 @@ public enum Feature {
   RESOURCES(FeatureLevel.L5, "resources, their quotas and their usage"),
   POD_TEMPLATES(FeatureLevel.L5, "named pod templates"),
   /** Before, most kinds of state had a fixed limit that all namespaces shared. */
-  STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job");
+  STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job"),
+  IDENTITY(FeatureLevel.L5, "identity tokens for tasks"),
+  SECRET_STORES(FeatureLevel.L5, "secrets from external stores");
 
   private final FeatureLevel since;
   private final String description;

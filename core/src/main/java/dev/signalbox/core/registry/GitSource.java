@@ -13,11 +13,20 @@ import java.util.Optional;
  * @param sync the full name of the {@link GitSync}'s job
  * @param run the number of the sync's run
  * @param fence of that run's attempt, which must be live when the change is applied
+ * @param repository with the ref, what the sync followed then; empty before feature level 5
  */
 public record GitSource(
-    String sync, String commit, long run, long fence, String author, String subject) {
+    String sync,
+    String commit,
+    long run,
+    long fence,
+    String author,
+    String subject,
+    String repository,
+    String ref) {
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field DETAILS = FIELDS.field(1, Feature.COMMIT_DETAILS);
+  private static final Extensions.Field REMOTE = FIELDS.field(2, Feature.IDENTITY);
 
   /** Of the author and of the subject. */
   public static final int TEXT_CHARS_MAX = 200;
@@ -26,12 +35,30 @@ public record GitSource(
   public static final GitSource NONE = new GitSource("", "", 0, 0);
 
   public GitSource(String sync, String commit, long run, long fence) {
-    this(sync, commit, run, fence, "", "");
+    this(sync, commit, run, fence, "", "", "", "");
   }
 
   public GitSource describedAs(String by, String what) {
     return new GitSource(
-        sync, commit, run, fence, Bounds.cut(by, TEXT_CHARS_MAX), Bounds.cut(what, TEXT_CHARS_MAX));
+        sync,
+        commit,
+        run,
+        fence,
+        Bounds.cut(by, TEXT_CHARS_MAX),
+        Bounds.cut(what, TEXT_CHARS_MAX),
+        repository,
+        ref);
+  }
+
+  public GitSource fetchedBy(GitSync from) {
+    return new GitSource(sync, commit, run, fence, author, subject, from.url(), from.ref());
+  }
+
+  /** Whether a version with that source counts as deployed by this one's sync, as it is set now. */
+  public boolean hasDeployed(GitSource version) {
+    return sync.equals(version.sync)
+        && repository.equals(version.repository)
+        && ref.equals(version.ref);
   }
 
   /**
@@ -47,7 +74,15 @@ public record GitSource(
         String owner = job.latest().source().isNone() ? old.sync : job.latest().source().sync;
         return jobs.get(owner).isEmpty()
             ? NONE
-            : new GitSource(owner, old.commit, old.run, old.fence, old.author, old.subject);
+            : new GitSource(
+                owner,
+                old.commit,
+                old.run,
+                old.fence,
+                old.author,
+                old.subject,
+                old.repository,
+                old.ref);
       }
     }
     return NONE;
@@ -58,20 +93,29 @@ public record GitSource(
   }
 
   void write(ByteWriter out) {
+    Extensions fields = new Extensions();
     if (!author.isEmpty() || !subject.isEmpty()) {
-      new Extensions().put(DETAILS, value -> value.string(author).string(subject)).write(out);
+      fields.put(DETAILS, value -> value.string(author).string(subject));
     }
+    if (!repository.isEmpty()) {
+      fields.put(REMOTE, value -> value.string(repository).string(ref));
+    }
+    fields.write(out);
     out.string(sync).string(commit).varint(run).varint(fence);
   }
 
   static GitSource read(ByteReader in) {
-    Optional<ByteReader> details = Extensions.read(in, FIELDS).get(DETAILS);
+    Extensions fields = Extensions.read(in, FIELDS);
+    Optional<ByteReader> details = fields.get(DETAILS);
+    Optional<ByteReader> remote = fields.get(REMOTE);
     return new GitSource(
         in.word(),
         in.word(),
         in.varint(),
         in.varint(),
         details.map(ByteReader::word).orElse(""),
-        details.map(ByteReader::word).orElse(""));
+        details.map(ByteReader::word).orElse(""),
+        remote.map(ByteReader::word).orElse(""),
+        remote.map(ByteReader::word).orElse(""));
   }
 }

@@ -101,7 +101,7 @@ public record RegisteredJob(
 
   /** A sync adopts an equal job with a new version, so that it can later delete it. */
   public boolean is(JobDefinition definition, GitSource from) {
-    return is(definition) && (from.isNone() || from.sync().equals(latest().source().sync()));
+    return is(definition) && (from.isNone() || from.hasDeployed(latest().source()));
   }
 
   RegisteredJob with(JobVersion next, JobDefinition definition, int versionsMax) {

@@ -8,11 +8,13 @@ import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuditSettings;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.GroupBinding;
+import dev.signalbox.core.auth.IdentityIssuer;
 import dev.signalbox.core.auth.IssuedBy;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.RateLimit;
 import dev.signalbox.core.auth.SecretKeyRing;
+import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.core.auth.SsoProvider;
 import dev.signalbox.core.backup.ArchiveOwner;
 import dev.signalbox.core.backup.BackupPlan;
@@ -64,6 +66,8 @@ public record Entry(long timeMs, List<Command> commands) {
           GroupBinding.KIND,
           NamespacePolicy.KIND,
           SecretKeyRing.KIND,
+          IdentityIssuer.KIND,
+          SecretStore.KIND,
           ArchiveOwner.KIND,
           BackupPlan.KIND,
           BackupProgress.KIND);

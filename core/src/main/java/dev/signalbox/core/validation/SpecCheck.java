@@ -179,6 +179,7 @@ public final class SpecCheck {
     duration(".grace", task.graceMs());
     limits(task.limits());
     resources(task);
+    task.get(TaskOption.IDENTITY).problem().ifPresent(why -> add(".identity", why));
     runsOn(task.runsOn());
     container(task);
     count(task.fanOut().over());

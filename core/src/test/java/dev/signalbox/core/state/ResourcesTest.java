@@ -194,11 +194,11 @@ class ResourcesTest {
     List<String> none = List.of();
     var policy = new NamespacePolicy("a", "etl", List.of("kubernetes"), none, none, none, none);
     assertThat(PolicyCheck.problem(policy, pod).orElseThrow()).contains("the pod template \"gpu\"");
-    assertThat(PolicyCheck.problem(policy.withPodTemplates(List.of("gpu")), pod)).isEmpty();
+    assertThat(PolicyCheck.problem(policy.allowing(List.of("gpu"), List.of()), pod)).isEmpty();
     assertThat(PolicyCheck.problem(NamespacePolicy.unrestricted("a"), pod)).isEmpty();
     assertThat(
             PolicyCheck.problem(
-                NamespacePolicy.unrestricted("a").withPodTemplates(List.of("small")), pod))
+                NamespacePolicy.unrestricted("a").allowing(List.of("small"), List.of()), pod))
         .isPresent();
     assertThat(why(start("job", pod))).endsWith("a worker with kubernetes, pod-template=gpu");
   }

@@ -41,6 +41,7 @@ class TaskKindTest {
           "env: {A: b}",
           "secrets: [s]",
           "secret-files: [s]",
+          "identity: vault",
           "workdir: /w",
           "artifacts: [f]",
           "artifacts-from: []",
@@ -118,7 +119,8 @@ class TaskKindTest {
         // These also need a timeout, a program, or another name.
         assertThat(
                 kind.accepts(key)
-                    && !List.of("on-timeout", "container", "pod-template", "item-of").contains(key.name()))
+                    && !List.of("on-timeout", "container", "pod-template", "item-of")
+                        .contains(key.name()))
             .as(file)
             .isFalse();
       }

@@ -56,10 +56,12 @@ public enum CallKind {
   }
 
   /**
-   * The web UI and signalbox doctor call these often, which must not use up an address's logins.
+   * The web UI, signalbox doctor and verifiers of tokens call these often, which must not use up an
+   * address's logins.
    */
   private static boolean isPublicRead(Operation operation) {
     return operation.name().equals("signalbox.v1.Auth/GetLoginOptions")
-        || operation.name().equals("signalbox.v1.Doctor/GetTime");
+        || operation.name().equals("signalbox.v1.Doctor/GetTime")
+        || operation.name().startsWith("signalbox.v1.IdentityService/");
   }
 }

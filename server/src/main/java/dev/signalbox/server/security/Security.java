@@ -1,6 +1,7 @@
 package dev.signalbox.server.security;
 
 import dev.signalbox.api.v1.AuditEntry;
+import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.platform.ServerContext;
@@ -24,11 +25,15 @@ import dev.signalbox.server.security.auth.NodeCheck;
 import dev.signalbox.server.security.auth.SecurityRounds;
 import dev.signalbox.server.security.auth.TokenService;
 import dev.signalbox.server.security.auth.Tokens;
+import dev.signalbox.server.security.identity.CredentialBroker;
+import dev.signalbox.server.security.identity.IssuerService;
+import dev.signalbox.server.security.identity.StoreService;
 import dev.signalbox.server.security.ratelimit.RateLimitService;
 import dev.signalbox.server.security.ratelimit.RateLimiter;
 import dev.signalbox.server.security.rotation.KeyRotation;
 import dev.signalbox.server.security.sso.SsoService;
 import dev.signalbox.server.service.Services;
+import dev.signalbox.server.service.job.SubmissionRules;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -39,6 +44,7 @@ public final class Security {
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
   private static final long ROUND_MS = 200;
   private static final long FILES_ROUND_MS = 2_000;
+  private static final long ROTATION_ROUND_MS = 60_000;
 
   private final ServerContext context;
   private final ServerConfig.Listen listen;
@@ -51,6 +57,7 @@ public final class Security {
   private final KeyRotation rotation;
   private final AuditLog audit;
   private final RateLimiter limiter;
+  private final IssuerService issuer;
 
   /** Must precede the first call to another server. */
   public Security(ServerContext context, ServerKeys keys, Cluster cluster, RunHistory history)
@@ -69,6 +76,7 @@ public final class Security {
     }
     keys.secrets().follow(store::now);
     rotation = new KeyRotation(keys.secrets(), store, others.group(), others.self());
+    issuer = new IssuerService(store, new SecretSeal(keys.secrets()));
     List<Network> proxies = listen.trustedProxies();
     var addresses =
         new ClientAddresses(
@@ -104,6 +112,14 @@ public final class Security {
     audit.add(entry);
   }
 
+  /** Creates what gives attempts their tokens and referenced secrets. Called once. */
+  public CredentialBroker credentials(SubmissionRules rules) {
+    var broker =
+        new CredentialBroker(cluster.replica(), new SecretSeal(keys.secrets()), rules, audit::add);
+    context.metrics().add(broker::metrics);
+    return broker;
+  }
+
   public ServerKeys keys() {
     return keys;
   }
@@ -126,6 +142,8 @@ public final class Security {
     new SsoService(store, key, listen.publicUrl()).register(table);
     new JoinCalls(cluster, store, keys.node(), key, rotation::share).register(table);
     new RateLimitService(store).register(table);
+    issuer.register(table);
+    new StoreService(store).register(table);
     rotation.register(table);
     audit.register(table);
   }
@@ -139,6 +157,13 @@ public final class Security {
     own.every(ROUND_MS, dispatcher::endLapsed);
     keys.files().ifPresent(watched -> own.every(FILES_ROUND_MS, watched::reload));
     registration.every(ROUND_MS, rotation::round);
+    registration.every(
+        ROTATION_ROUND_MS,
+        () -> {
+          if (cluster.replica().leads()) {
+            issuer.rotateIfDue();
+          }
+        });
     registration.every(
         ROUND_MS,
         () -> rounds.register().map(IllegalStateException::new).ifPresent(context.stop()));

@@ -18,6 +18,7 @@ import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.security.identity.CredentialBroker;
 import dev.signalbox.server.service.common.Suspensions;
 import dev.signalbox.server.service.job.SyncReports;
 import dev.signalbox.server.service.run.SubmitService;
@@ -35,6 +36,7 @@ import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.engine.process.WarmUpEngine;
 import dev.signalbox.worker.engine.sql.SqlEngine;
 import dev.signalbox.worker.engine.staging.StagingEngine;
+import dev.signalbox.worker.session.Credentials;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.Worker;
 import dev.signalbox.worker.session.WorkerContext;
@@ -60,7 +62,11 @@ public final class LocalWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalWorker.class);
   private static final long FAKE_TICK_MS = 10;
 
+  /** Below the directory of a worker. */
+  static final String CREDENTIALS = "credentials";
+
   private final CompletableFuture<ServerPort> server = new CompletableFuture<>();
+  private final CompletableFuture<CredentialBroker> broker = new CompletableFuture<>();
   private final Suspensions suspensions;
   private final Supervisors supervisors;
   private final boolean ownsSupervisors;
@@ -130,6 +136,7 @@ public final class LocalWorker implements AutoCloseable {
     var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
         new Worker(context(stores, ticker), new ServerReports(server))
+            .with(this::credentials, directory.resolve(CREDENTIALS))
             .with(
                 List.of("command", "script"),
                 staging.around(
@@ -232,6 +239,16 @@ public final class LocalWorker implements AutoCloseable {
       Cluster cluster, Store store, SubmitService submits, SyncReports syncs, Executor blocking) {
     var copies = new OutputReplication(cluster.others(), store.outputs(), blocking);
     server.complete(new ServerPort(cluster.replica(), store, copies, submits, syncs));
+  }
+
+  /** Attempts that need credentials wait until this is called. */
+  public void connect(CredentialBroker credentials) {
+    broker.complete(credentials);
+  }
+
+  private Credentials.Result credentials(AttemptKey key, boolean withSecrets) {
+    // The worker asks only for attempts that the state has given it.
+    return broker.join().read(key, withSecrets, _ -> true);
   }
 
   /** Connects to the task supervisor, or starts it. Orders wait until then. */

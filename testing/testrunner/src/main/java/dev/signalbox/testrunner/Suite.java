@@ -23,6 +23,7 @@ enum Suite {
   WAREHOUSES(Stage.SHARED, 6_000, "needs Trino, Spark and ClickHouse's engine"),
   DBT(Stage.SHARED, 6_000, "needs root and Python, and installs dbt"),
   KEYCLOAK(Stage.SHARED, 2_000, "downloads and starts Keycloak"),
+  CLOUD(Stage.SHARED, 1_500, "needs Vault and Python, and installs the clouds' SDKs"),
   MONITORING(Stage.SHARED, 2_000, "needs promtool"),
   BROWSER(Stage.BROWSERS, 14_000, "needs Chromium"),
   ROOT(Stage.SHARED, 1_600, "needs root, to mount disks and trace processes"),

@@ -4,6 +4,8 @@ import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Identity;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.run.AttemptKey;
@@ -81,9 +83,14 @@ public record AttemptOrder(
    * @param secrets by the variables that are to name their files
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
-    AttemptOrder order =
-        new AttemptOrder(
-            key, job, task, params, output, assets, Set.of(), policy, lease, source, logTimes);
+    return new AttemptOrder(
+            key, job, task, params, output, assets, Set.of(), policy, lease, source, logTimes)
+        .withSecretFiles(secrets);
+  }
+
+  /** The same with more secrets, by the variables that are to name their files. */
+  public AttemptOrder withSecretFiles(Map<String, String> secrets) {
+    AttemptOrder order = this;
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
       order =
           order.withSecretFile(secret.getKey(), secret.getValue().getBytes(StandardCharsets.UTF_8));
@@ -128,11 +135,16 @@ public record AttemptOrder(
     Map<String, byte[]> all = new TreeMap<>();
     files.forEach(
         (path, bytes) -> all.put(secretFiles.isEmpty() ? ASSETS_PART + "/" + path : path, bytes));
-    all.put(SECRETS_PART + "/" + variable, content);
+    all.put(secretPath(variable), content);
     Set<String> variables = new TreeSet<>(secretFiles);
     variables.add(variable);
     return new AttemptOrder(
         key, job, task, params, output, all, variables, policy, lease, source, logTimes);
+  }
+
+  /** Where a secret's file is among the attempt's files. */
+  public static String secretPath(String variable) {
+    return SECRETS_PART + "/" + variable;
   }
 
   /** Its files without the secrets, by their paths in the job. */
@@ -160,15 +172,20 @@ public record AttemptOrder(
         key, job, task, more, output, secrets, secretFiles, policy, lease, source, logTimes);
   }
 
-  /** The same once its files are in this directory. */
+  /** The same with its files in this directory. Write them afterwards, because one may be added. */
   public AttemptOrder withFilesIn(String directory) {
+    if (secretFiles.contains(Identity.GOOGLE_TOKEN_VARIABLE)
+        && !secretFiles.contains(GoogleCredentials.VARIABLE)) {
+      String token = directory + "/" + secretPath(Identity.GOOGLE_TOKEN_VARIABLE);
+      byte[] config = GoogleCredentials.of(task.get(TaskOption.IDENTITY), token);
+      return withSecretFile(GoogleCredentials.VARIABLE, config).withFilesIn(directory);
+    }
     Map<String, String> more = new TreeMap<>(params);
     if (!assets().isEmpty() || !more.containsKey(ASSETS)) {
       more.put(ASSETS, secretFiles.isEmpty() ? directory : directory + "/" + ASSETS_PART);
     }
     Map<String, String> env = new TreeMap<>(task.env());
-    secretFiles.forEach(
-        variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));
+    secretFiles.forEach(variable -> env.put(variable, directory + "/" + secretPath(variable)));
     return new AttemptOrder(
         key,
         job,

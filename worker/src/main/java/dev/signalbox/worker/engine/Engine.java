@@ -43,6 +43,17 @@ public interface Engine extends AutoCloseable {
   /** Slow work before an attempt of another OS user starts. A stop interrupts it. */
   default void prepareAsUser(AttemptOrder order) throws IOException {}
 
+  /**
+   * Gives a secret file of a live attempt new content. Unlike the other calls, this blocks.
+   *
+   * @param variable the one that names the file
+   * @throws IOException also if the file does not exist yet; the message is for users
+   */
+  default void replaceSecretFile(AttemptKey key, String variable, byte[] content)
+      throws IOException {
+    throw new IOException("this kind of task has no files");
+  }
+
   /** Whether another worker may have adopted an attempt that the state no longer has here. */
   default boolean isShared() {
     return false;

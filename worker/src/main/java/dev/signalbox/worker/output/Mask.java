@@ -3,6 +3,7 @@ package dev.signalbox.worker.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Identity;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,13 +39,22 @@ public final class Mask {
   Mask(Collection<String> values) {
     secrets =
         values.stream()
-            .map(value -> value.getBytes(UTF_8))
-            .filter(value -> value.length >= BYTES_MIN)
-            .flatMap(value -> forms(value).stream())
+            .flatMap(Mask::formsOf)
             .sorted(
                 Comparator.comparingInt((SecretEncoding form) -> form.bytes().length).reversed())
             .toList();
     secrets.forEach(form -> form.begins(first));
+  }
+
+  /** The start that all identity tokens have in common stands for all of them. */
+  private static Stream<SecretEncoding> formsOf(String value) {
+    byte[] bytes = value.getBytes(UTF_8);
+    if (bytes.length < BYTES_MIN) {
+      return Stream.empty();
+    }
+    return value.equals(Identity.TOKEN_START)
+        ? forms(bytes).stream().map(SecretEncoding.Continued::new)
+        : forms(bytes).stream();
   }
 
   private static List<SecretEncoding> forms(byte[] value) {
@@ -158,7 +168,7 @@ public final class Mask {
   /** The length of the secret there; 0 if there is none, -1 if that depends on what comes next. */
   private int secretAt(byte[] bytes, int at, boolean last) {
     for (SecretEncoding secret : secrets) {
-      int length = secret.lengthAt(bytes, at);
+      int length = secret.lengthAt(bytes, at, last);
       if (length > 0 || (length < 0 && !last)) {
         return length;
       }

@@ -30,6 +30,11 @@ sealed interface SecretEncoding {
     return next - at;
   }
 
+  /** The same, where {@code last} says that nothing follows the text. */
+  default int lengthAt(byte[] text, int at, boolean last) {
+    return lengthAt(text, at);
+  }
+
   /** How many bytes of the text are the one of this number; 0 and -1 as above. */
   default int take(int number, byte[] text, int at) {
     return text[at] == bytes()[number] ? 1 : 0;
@@ -98,6 +103,56 @@ sealed interface SecretEncoding {
         next++;
       }
       return next == text.length ? -1 : text[next] == bytes[number] ? next - at + 1 : 0;
+    }
+  }
+
+  /**
+   * The start of a token, and with it all following characters that a token or its encoding has.
+   */
+  record Continued(SecretEncoding start) implements SecretEncoding {
+    /** Far more than a token has. It limits what is held back. */
+    private static final int BYTES_MAX = 32 * 1024;
+
+    /** Encoders break their lines at this length or a greater one. */
+    private static final int FULL_LINE_BYTES = 60;
+
+    @Override
+    public byte[] bytes() {
+      return start.bytes();
+    }
+
+    @Override
+    public void begins(boolean[] first) {
+      start.begins(first);
+    }
+
+    @Override
+    public int lengthAt(byte[] text, int at, boolean last) {
+      int length = start.lengthAt(text, at);
+      if (length <= 0) {
+        return length;
+      }
+      int end = at + length;
+      int lineStart = at;
+      for (int next = at; next - at < BYTES_MAX; next++) {
+        if (next == text.length) {
+          return last ? end - at : -1;
+        }
+        boolean inStart = next < at + length;
+        if (text[next] == '\n'
+            && (inStart || (start instanceof Wrapped && next - lineStart >= FULL_LINE_BYTES))) {
+          lineStart = next + 1;
+        } else if (isTokenByte(text[next])) {
+          end = Math.max(end, next + 1);
+        } else if (!inStart) {
+          break;
+        }
+      }
+      return end - at;
+    }
+
+    private static boolean isTokenByte(byte b) {
+      return b > 0 && (Character.isLetterOrDigit(b) || "_-.+/=%".indexOf(b) >= 0);
     }
   }
 }

@@ -10,6 +10,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.job.Identity;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -114,6 +115,12 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
    * rows.
    */
   List<String> masked() {
+    return task().get(TaskOption.IDENTITY).isNone()
+        ? maskedSecrets()
+        : Stream.concat(maskedSecrets().stream(), Stream.of(Identity.TOKEN_START)).toList();
+  }
+
+  private List<String> maskedSecrets() {
     if (!getsUrl()) {
       return secrets.valuesOf(SecretReferences.names(task()));
     }

@@ -5,10 +5,8 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.Adoption;
@@ -18,19 +16,16 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
-import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.LeasePeriod;
-import dev.signalbox.worker.engine.Transfer;
-import dev.signalbox.worker.python.RunnerScript;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +75,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   private final AttemptMasks masks = new AttemptMasks();
   private final Deadlines deadlines;
   private final LeaseDeadline lease;
+  private Optional<AttemptCredentials> credentials = Optional.empty();
 
   public Worker(WorkerContext context, Reports reports) {
     this(context, reports, new LeaseDeadline());
@@ -96,6 +93,12 @@ public final class Worker implements WorkerPort, AttemptListener {
   public Worker with(List<String> kinds, Function<AttemptListener, Engine> made) {
     Engine engine = made.apply(this);
     kinds.forEach(kind -> engines.put(kind, engine));
+    return this;
+  }
+
+  /** Lets attempts have identities and referenced secrets. Called before anything else. */
+  public Worker with(Credentials server, Path directory) {
+    credentials = Optional.of(new AttemptCredentials(server, directory, this));
     return this;
   }
 
@@ -153,6 +156,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               startedMs.remove(key);
               waits.remove(key);
               masks.remove(key);
+              credentials.ifPresent(all -> all.remove(key));
               deadlines.end(key);
               resumable.remove(key);
               reports.forget(key);
@@ -179,13 +183,16 @@ public final class Worker implements WorkerPort, AttemptListener {
     engines.values().forEach(engine -> expected.put(engine, new HashSet<>()));
     for (Held attempt : held) {
       Engine place = placeOf(attempt);
+      Optional<List<String>> masked = recoverMasks(attempt);
       if (place == null) {
         ended(attempt.key(), noPlace(attempt), 0, 0);
+      } else if (masked.isEmpty()) {
+        String why = "after a reboot, the secrets to mask in its output could not be read again";
+        ended(attempt.key(), Outcome.lost(why), 0, 0);
       } else {
         assign(attempt, place);
-        TaskSecrets secrets = context.opening().apply(attempt.secrets());
-        masks.add(place, attempt.key(), new TaskSource(attempt, secrets).masked());
-        deadlines.begin(attempt.key(), timeoutMs(attempt));
+        masks.add(place, attempt.key(), masked.get());
+        deadlines.begin(attempt.key(), HeldOrders.timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
           deadlines.started(attempt.key());
         }
@@ -195,9 +202,31 @@ public final class Worker implements WorkerPort, AttemptListener {
     // Nothing starts before every engine has said what it knows.
     Set<AttemptKey> never = new HashSet<>();
     expected.forEach((engine, keys) -> never.addAll(engine.recover(keys)));
-    held.stream()
-        .filter(attempt -> never.contains(attempt.key()))
-        .forEach(attempt -> neverHeardOf(attempt, period));
+    credentials.ifPresent(all -> all.retain(places.keySet()));
+    for (Held attempt : held) {
+      if (never.contains(attempt.key())) {
+        neverHeardOf(attempt, period);
+      } else {
+        renewTokens(attempt);
+      }
+    }
+  }
+
+  private Optional<List<String>> recoverMasks(Held attempt) {
+    List<String> now = new TaskSource(attempt, context.opening().apply(attempt.secrets())).masked();
+    return attempt.needsCredentials()
+        ? credentials
+            .orElseThrow()
+            .recoverMasks(attempt)
+            .map(saved -> Stream.concat(now.stream(), saved.stream()).distinct().toList())
+        : Optional.of(now);
+  }
+
+  private void renewTokens(Held attempt) {
+    Engine place = places.get(attempt.key());
+    if (attempt.needsCredentials() && place != null) {
+      credentials.orElseThrow().startRenewing(attempt, place);
+    }
   }
 
   private void assign(Held attempt, Engine place) {
@@ -209,30 +238,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
-    place.expect(attempt.key(), transfer(attempt));
-  }
-
-  private static Transfer transfer(Held attempt) {
-    Run run = attempt.run();
-    TaskSpec task = run.taskSpec(attempt.task());
-    Transfer written =
-        new Transfer(
-            task,
-            run.assets(attempt.task()).archive(),
-            attempt.files(),
-            !attempt.policy().isUnrestricted());
-    try {
-      return written.isNone()
-          ? written
-          : new Transfer(
-              run.resolver(attempt.task()).task(task),
-              written.largeAssets(),
-              written.plan(),
-              written.restricted());
-    } catch (ExpressionException e) {
-      // Such an attempt fails before it starts.
-      return written;
-    }
+    place.expect(attempt.key(), HeldOrders.transfer(attempt));
   }
 
   private void neverHeardOf(Held attempt, LeasePeriod period) {
@@ -263,6 +269,12 @@ public final class Worker implements WorkerPort, AttemptListener {
       }
       return;
     }
+    if (attempt.needsCredentials() && granted(attempt).isEmpty()) {
+      delayed.add(attempt.key());
+      Runnable again = () -> startDelayed(attempt, period);
+      credentials.orElseThrow().fetch(attempt, () -> context.orders().execute(again));
+      return;
+    }
     if (attempt.run().assets(attempt.task()).isNone()) {
       startNow(attempt, period, TaskFiles.NONE);
       return;
@@ -275,6 +287,10 @@ public final class Worker implements WorkerPort, AttemptListener {
         .exceptionally(
             e -> new TaskFiles(Map.of(), ErrorCode.TEMPLATE_PROCESS_FAILED.message(e.toString())))
         .thenAccept(files -> context.orders().execute(() -> compiled(attempt, period, files)));
+  }
+
+  private Optional<Credentials.Granted> granted(Held attempt) {
+    return credentials.flatMap(all -> all.of(attempt.key()));
   }
 
   private void compiled(Held attempt, LeasePeriod period, TaskFiles files) {
@@ -295,7 +311,11 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     AttemptKey key = attempt.key();
     TaskSpec spec = attempt.policy().applyUmask(attempt.run().taskSpec(attempt.task()));
-    TaskSecrets secrets = context.opening().apply(attempt.secrets());
+    Optional<Credentials.Granted> granted = granted(attempt);
+    TaskSecrets secrets =
+        granted
+            .map(Credentials.Granted::secrets)
+            .orElseGet(() -> context.opening().apply(attempt.secrets()));
     TaskSource source = new TaskSource(attempt, secrets);
     Optional<String> problem =
         files.problem().isEmpty()
@@ -306,17 +326,19 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      AttemptOrder order = resolvedOrder(attempt, spec, secrets);
+      AttemptOrder order = HeldOrders.resolved(attempt, spec, secrets, context.files());
       assign(attempt, place);
       masks.add(place, key, source.masked());
-      deadlines.begin(key, timeoutMs(attempt));
+      deadlines.begin(key, HeldOrders.timeoutMs(attempt));
       place.start(
           source
               .applyTo(order)
               .withPolicy(attempt.policy())
               .withLease(period)
               .withLogTimes(attempt.logTimes())
-              .withFiles(files.files(), secrets.files(spec)));
+              .withFiles(files.files(), secrets.files(spec))
+              .withSecretFiles(granted.map(Credentials.Granted::tokens).orElse(Map.of())));
+      renewTokens(attempt);
     } catch (IOException e) {
       // A full disk, most likely: nothing has started, and it can when there is room again.
       LOG.warn("event=start-delayed attempt={} reason=\"{}\"", key, e.toString());
@@ -327,27 +349,6 @@ public final class Worker implements WorkerPort, AttemptListener {
       String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
       ended(key, Outcome.failed(message), 0, 0);
     }
-  }
-
-  private AttemptOrder resolvedOrder(Held attempt, TaskSpec spec, TaskSecrets secrets)
-      throws IOException, ExpressionException {
-    Run run = attempt.run();
-    Resolver resolver = run.resolver(attempt.task());
-    Map<String, String> params = resolver.values().encoded();
-    TaskSpec task =
-        RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
-            .withEnv(resolver.environment(spec, secrets.values()));
-    var output = context.files().file(attempt.key(), attempt.task());
-    task = AttemptResources.applyTo(task, run, attempt.task());
-    return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
-  }
-
-  /** Of the attempt, or of its whole run if that is shorter and ends the task; 0 for none. */
-  private static long timeoutMs(Held attempt) {
-    TaskSpec task = attempt.run().taskSpec(attempt.task());
-    long own = task.timeoutMs();
-    long whole = task.when().rule() == TriggerRule.ALWAYS ? 0 : attempt.run().spec().timeoutMs();
-    return own == 0 || whole == 0 ? Math.max(own, whole) : Math.min(own, whole);
   }
 
   private void timedOut(AttemptKey key) {
@@ -407,6 +408,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       // Of an attempt that is lost nobody knows all that it has written.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
       Outcome told = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
+      told = credentials.isPresent() ? credentials.get().explain(key, told) : told;
       told = told.withMessage(masks.apply(key, told.message()));
       AttemptCommand.ReportEnded end =
           EndReports.of(
@@ -492,6 +494,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   /** Closes the engines, without ending what runs. */
   public void close() {
+    credentials.ifPresent(AttemptCredentials::close);
     new ArrayList<>(engines.values()).forEach(Engine::close);
   }
 }

@@ -18,6 +18,7 @@ public interface WorkerPort {
    * An attempt that the state says the worker holds, with the secrets that its task names.
    *
    * @param environment variables that only a server knows, in which no reference is replaced
+   * @param needsCredentials whether it must get {@link Credentials} before it starts
    */
   record Held(
       AttemptKey key,
@@ -27,7 +28,8 @@ public interface WorkerPort {
       FilePlan files,
       NamespacePolicy policy,
       boolean logTimes,
-      Map<String, String> environment) {}
+      Map<String, String> environment,
+      boolean needsCredentials) {}
 
   /**
    * The worker begins: it finds what it had started before, and reports. Called once before others.

@@ -79,6 +79,14 @@ public record UserDirectory(OsUser user, Path path) {
     return directory;
   }
 
+  /** Replaces one of those files atomically. Fails if its directory does not exist. */
+  public void replace(Path file, byte[] content) throws IOException {
+    String script = "umask 077 && cat >\"$1.next\" && mv -f -- \"$1.next\" \"$1\"";
+    check(
+        user.shell(Subprocess.SHORT, script, file.toString())
+            .run(to -> to.write(content), InputStream::readAllBytes));
+  }
+
   /** Copies the contents of one of the worker's directories. */
   public void copy(Path source, Path target) throws IOException {
     FileSet files = new FileSet();

@@ -3,6 +3,7 @@ package dev.signalbox.worker.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.job.Identity;
 import dev.signalbox.core.text.Quoting;
 import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
@@ -105,5 +106,28 @@ final class MaskTest {
                         Mask.hideInMessage(Quoting.quote("out/" + secret) + " is bad", secrets)))
         .containsExactly("\"out/***…\" is bad", "\"out/***\" is bad");
     assertThat(Mask.hideInMessage("too long… to read", secrets)).isEqualTo("too long… to read");
+  }
+
+  @Test
+  void anyIdentityTokenIsReplacedWholeWhereverItIsCut() {
+    for (int seed = 0; seed < 200; seed++) {
+      Random random = new Random(seed);
+      byte[] rest = new byte[300 + random.nextInt(300)];
+      random.nextBytes(rest);
+      String token =
+          Identity.TOKEN_START + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(rest);
+      String lines =
+          Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(token.getBytes(UTF_8));
+      byte[] text = ("a=\"" + token + "\"\n" + lines + "\n\nnext " + token).getBytes(UTF_8);
+      Mask mask = new Mask(List.of(Identity.TOKEN_START));
+      StringBuilder seen = new StringBuilder();
+      for (int at = 0, end; at < text.length; at = end) {
+        end = Math.min(text.length, at + 1 + random.nextInt(200));
+        seen.append(new String(mask.pass(Arrays.copyOfRange(text, at, end)), UTF_8));
+      }
+      assertThat(seen + new String(mask.rest(), UTF_8))
+          .as("seed " + seed)
+          .isEqualTo("a=\"***\"\n***\n\nnext ***");
+    }
   }
 }

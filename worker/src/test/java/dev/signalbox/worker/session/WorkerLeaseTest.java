@@ -54,7 +54,15 @@ final class WorkerLeaseTest {
     AttemptKey key = new AttemptKey(run.id(), "task", 1, id);
     worker.start(
         new WorkerPort.Held(
-            key, run, 0, TaskSecrets.NONE, FilePlan.NONE, NamespacePolicy.OPEN, false, Map.of()));
+            key,
+            run,
+            0,
+            TaskSecrets.NONE,
+            FilePlan.NONE,
+            NamespacePolicy.OPEN,
+            false,
+            Map.of(),
+            false));
   }
 
   private List<Boolean> leasesAreOver() {

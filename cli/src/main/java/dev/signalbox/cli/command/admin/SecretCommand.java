@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.AuthGrpc;
 import dev.signalbox.api.v1.RotateSecretKeyRequest;
 import dev.signalbox.api.v1.RotateSecretKeyResponse;
 import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SharedValue;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.NamespaceOption;
@@ -26,6 +27,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -38,7 +40,10 @@ import picocli.CommandLine.Parameters;
 /** {@code signalbox secret}: what tasks are given that nobody else may see. */
 @Command(
     name = "secret",
-    customSynopsis = {"Usage: signalbox secret set|list|delete|rotate-key [NAME] [OPTIONS]", ""},
+    customSynopsis = {
+      "Usage: signalbox secret set|list|delete|store|rotate-key [NAME] [OPTIONS]",
+      ""
+    },
     description = {
       "Manage secrets, such as passwords and keys, for tasks.",
       "",
@@ -74,7 +79,8 @@ public final class SecretCommand extends CommandGroup {
         "Examples:",
         "  signalbox secret set db-password",
         "  pass show db | signalbox secret set db-password -n team-a",
-        "  signalbox secret set deploy-key --from-file ~/.ssh/deploy"
+        "  signalbox secret set deploy-key --from-file ~/.ssh/deploy",
+        "  signalbox secret set db-password --from vault:kv/team/db#password"
       })
   void set(
       @Parameters(paramLabel = "NAME", description = "The name of the secret.") String name,
@@ -83,8 +89,26 @@ public final class SecretCommand extends CommandGroup {
               paramLabel = "FILE",
               description = "Read the value from this file.")
           @Nullable Path file,
+      @Option(
+              names = "--from",
+              paramLabel = "STORE:PATH#FIELD",
+              description = "Store only this location. Each attempt reads the value from there.")
+          @Nullable String location,
       @Mixin NamespaceOption namespace,
       @Mixin TargetOptions target) {
+    if (location != null) {
+      if (file != null || location.isEmpty()) {
+        throw CliException.usage(
+            ErrorCode.CLI_INVALID_VALUE,
+            "--from needs a location, and cannot be combined with --from-file");
+      }
+      new SharedValues(context, namespace, target)
+          .set(
+              SecretServiceGrpc.getSetMethod(),
+              name,
+              SetValueRequest.newBuilder().setFrom(location));
+      return;
+    }
     String value = file == null ? given(name) : read(file);
     new SharedValues(context, namespace, target).set(SecretServiceGrpc.getSetMethod(), name, value);
     if (value.indexOf('\n') < 0 && !value.equals(value.strip())) {
@@ -154,12 +178,16 @@ public final class SecretCommand extends CommandGroup {
   }
 
   private String text(List<SharedValue> secrets) {
-    Table table = new Table("SECRET", "SET", "BY");
+    int columns = secrets.stream().allMatch(secret -> secret.getFrom().isEmpty()) ? 3 : 4;
+    Table table = new Table(Arrays.copyOf(new String[] {"SECRET", "SET", "BY", "FROM"}, columns));
     for (SharedValue secret : secrets) {
-      table.row(
-          secret.getName(),
-          Times.full(secret.getTime(), context.clock().getZone()),
-          Cells.printable(secret.getAuthor()));
+      String[] cells = {
+        secret.getName(),
+        Times.full(secret.getTime(), context.clock().getZone()),
+        Cells.printable(secret.getAuthor()),
+        secret.getFrom().isEmpty() ? "-" : Cells.printable(secret.getFrom())
+      };
+      table.row((Object[]) Arrays.copyOf(cells, columns));
     }
     return table.text(context.terminal());
   }

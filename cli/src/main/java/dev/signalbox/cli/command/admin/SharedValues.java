@@ -16,8 +16,14 @@ import java.util.List;
 /** The calls for secrets and variables, whose services use the same messages. */
 record SharedValues(ProcessContext context, NamespaceOption namespace, TargetOptions target) {
   void set(MethodDescriptor<SetValueRequest, SharedValue> method, String name, String value) {
-    var request = SetValueRequest.newBuilder().setName(namespace.job(context, name));
-    request.setValue(value).setAuthor(JobFiles.author(context));
+    set(method, name, SetValueRequest.newBuilder().setValue(value));
+  }
+
+  void set(
+      MethodDescriptor<SetValueRequest, SharedValue> method,
+      String name,
+      SetValueRequest.Builder request) {
+    request.setName(namespace.job(context, name)).setAuthor(JobFiles.author(context));
     SharedValue set = target.call(context, method, request.build());
     target.printer(context).line(set, set.getName() + " is set");
   }

@@ -92,6 +92,13 @@ public final class PolicyCommand extends CommandGroup {
     List<String> podTemplates = new ArrayList<>();
 
     @Option(
+        names = "--audiences",
+        paramLabel = "AUDIENCE",
+        split = ",",
+        description = "The audiences of identity tokens, for tasks and for secret stores.")
+    List<String> audiences = new ArrayList<>();
+
+    @Option(
         names = "--umask",
         paramLabel = "OCTAL",
         description =
@@ -206,6 +213,7 @@ public final class PolicyCommand extends CommandGroup {
             .putAllResourcesMax(rules.resourcesMax)
             .putAllDefaultResources(rules.defaultResources)
             .addAllPodTemplates(rules.podTemplates)
+            .addAllAudiences(rules.audiences)
             .addAllWorkers(rules.workers)
             .addAllReservedWorkers(rules.reservedWorkers)
             .build();
@@ -331,6 +339,9 @@ public final class PolicyCommand extends CommandGroup {
     }
     if (policy.getPodTemplatesCount() > 0) {
       parts.add("pod templates " + cell(policy.getPodTemplatesList()));
+    }
+    if (policy.getAudiencesCount() > 0) {
+      parts.add("audiences " + cell(policy.getAudiencesList()));
     }
     if (policy.getWorkersCount() > 0) {
       parts.add("workers " + cell(policy.getWorkersList()));

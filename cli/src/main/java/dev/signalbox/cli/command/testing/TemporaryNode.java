@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.IdentityServiceGrpc;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.Run;
@@ -15,6 +16,7 @@ import dev.signalbox.api.v1.RunDatasetsRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetDataSourceRequest;
+import dev.signalbox.api.v1.SetIssuerRequest;
 import dev.signalbox.api.v1.SetPoolRequest;
 import dev.signalbox.api.v1.SetTaskStateRequest;
 import dev.signalbox.api.v1.SetValueRequest;
@@ -41,6 +43,7 @@ import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunState;
@@ -151,6 +154,13 @@ final class TemporaryNode implements TestNode {
     ApplyJobsRequest.Builder apply = ApplyJobsRequest.newBuilder().setAuthor("test");
     try (Session session = Session.openQuietly(context, target)) {
       set(session, environment);
+      if (jobs.stream()
+          .flatMap(job -> job.spec().tasks().stream())
+          .anyMatch(task -> !task.get(TaskOption.IDENTITY).isNone())) {
+        // Tasks get their token files, which nothing outside the test trusts.
+        var issuer = SetIssuerRequest.newBuilder().setIssuer("https://signalbox-test.invalid");
+        session.call(IdentityServiceGrpc.getSetIssuerMethod(), issuer.build());
+      }
       for (JobDefinition job : jobs) {
         for (String pool : TestNode.pools(job.spec())) {
           var set = SetPoolRequest.newBuilder().setName(pool).setSlots(PoolUse.SLOTS_MAX).build();

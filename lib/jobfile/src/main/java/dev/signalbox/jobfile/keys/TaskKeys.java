@@ -266,6 +266,7 @@ public final class TaskKeys {
           "secret-files",
           SECRETS.type(),
           "Secrets to pass as files. Each variable holds a file's path.");
+  public static final Key<TaskSpec, Object> IDENTITY = IdentityKeys.identity(TABLE);
   public static final Key<TaskSpec, String> WORKDIR =
       TABLE
           .key(

@@ -65,7 +65,7 @@ public enum TaskKind {
   private enum Group {
     PROGRAM(Group.PROCESS + " repeat checks sends reads-vars sets-vars", ""),
     CHECKS(
-        "datasource setup env secrets secret-files workdir retries timeout pool priority resources limits runs-on container pod-template",
+        "datasource setup env secrets secret-files identity workdir retries timeout pool priority resources limits runs-on container pod-template",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
     CALL("params", "\"job\"; set it in the tasks of that job"),
@@ -73,7 +73,7 @@ public enum TaskKind {
     DELAY("tears-down runs-on", "a delay");
 
     private static final String PROCESS =
-        "tears-down datasource env secrets secret-files workdir artifacts artifacts-from artifacts-always retries"
+        "tears-down datasource env secrets secret-files identity workdir artifacts artifacts-from artifacts-always retries"
             + " timeout on-timeout exit-codes state state-key pool priority grace resources limits runs-on container pod-template";
 
     private final String keys;

@@ -30,6 +30,7 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.keys.ContainerKeys;
 import dev.signalbox.jobfile.keys.CopyKeys;
+import dev.signalbox.jobfile.keys.IdentityKeys;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.PythonKeys;
@@ -275,7 +276,8 @@ final class TaskReader {
     Container container = ContainerKeys.read(fields, CONTAINER.name(), directory, env);
     String workdir = workdir(fields);
     boolean absolute = workdir.startsWith("/");
-    TaskSpec set = task;
+    TaskSpec set =
+        task.with(TaskOption.IDENTITY, IdentityKeys.read(fields, TaskKeys.IDENTITY.name(), env));
     if (!(task.action() instanceof Action.Database)) {
       // Only the SQL process can open the default database.
       String source = TaskKeys.DATASOURCE.get(fields);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.config.S3Config;
+import dev.signalbox.server.platform.tls.TrustedRoots;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -46,8 +45,9 @@ import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * A bucket behind the AWS SDK. Endpoint, region and credentials are always explicit, because the
- * SDK's defaults read profiles and ask the instance metadata service.
+ * A bucket behind the AWS SDK. Endpoint and region are always explicit, and so are credentials
+ * unless the SDK's chain is chosen, because it reads profiles and asks the instance metadata
+ * service.
  */
 final class S3Bucket implements Bucket {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -82,7 +82,10 @@ final class S3Bucket implements Bucket {
             .httpClientBuilder(http)
             .endpointOverride(endpoint)
             .region(Region.of(config.region()))
-            .credentialsProvider(() -> credentials(config))
+            .credentialsProvider(
+                config.awsChain()
+                    ? DefaultCredentialsProvider.builder().build()
+                    : () -> credentials(config))
             .defaultsMode(DefaultsMode.STANDARD)
             .overrideConfiguration(
                 all ->
@@ -120,14 +123,8 @@ final class S3Bucket implements Bucket {
 
   private static TrustManager[] trust(Path file) throws BucketException {
     try (InputStream in = Files.newInputStream(file)) {
-      KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-      roots.load(null, null);
-      for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-        roots.setCertificateEntry("ca" + roots.size(), each);
-      }
-      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      factory.init(roots);
-      return factory.getTrustManagers();
+      return TrustedRoots.managers(
+          CertificateFactory.getInstance("X.509").generateCertificates(in));
     } catch (IOException | GeneralSecurityException e) {
       throw new BucketException("cannot read the bucket's CA file " + file + ": " + e, e);
     }

@@ -16,6 +16,7 @@ import java.util.function.Function;
  * @param sessionToken empty for permanent credentials
  * @param caFile the certificates to trust instead of the JVM's
  * @param pathStyle whether the bucket is in the path of requests instead of the host name
+ * @param awsChain whether the AWS SDK finds the credentials, in place of those named here
  */
 public record S3Config(
     Optional<URI> endpoint,
@@ -24,9 +25,11 @@ public record S3Config(
     String secretKey,
     String sessionToken,
     Optional<Path> caFile,
-    boolean pathStyle) {
+    boolean pathStyle,
+    boolean awsChain) {
   private static final String NONE = "none";
   private static final String AUTO = "auto";
+  private static final String KEYS = "keys";
   private static final String REGION = "us-east-1";
   private static final String ACCESS_KEY = "env:AWS_ACCESS_KEY_ID";
   private static final String SECRET_KEY = "env:AWS_SECRET_ACCESS_KEY";
@@ -53,7 +56,8 @@ public record S3Config(
                     ? automatic
                     : given(text).map(DataSourceConfig::passwordReference).orElse("")),
         settings.one("s3.ca-file", NONE, text -> given(text).map(ServerConfig::path)),
-        settings.one("s3.path-style", "true", ServerConfig::yesOrNo));
+        settings.one("s3.path-style", "true", ServerConfig::yesOrNo),
+        settings.one("s3.credentials", KEYS, S3Config::isChain));
   }
 
   /**
@@ -62,9 +66,15 @@ public record S3Config(
    * @throws IOException if one is missing or invalid; the message is for users
    */
   public static S3Config fromEnvironment(Map<String, String> variables) throws IOException {
+    boolean chain =
+        variable(variables, "SIGNALBOX_S3_CREDENTIALS", S3Config::isChain).orElse(false);
     for (String name : List.of("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
-      if (variables.getOrDefault(name, "").isEmpty()) {
-        throw new IOException("an s3:// URL needs the environment variable " + name);
+      boolean isKey = name.contains("KEY");
+      if (variables.getOrDefault(name, "").isEmpty() && !(isKey && chain)) {
+        throw new IOException(
+            "an s3:// URL needs the environment variable "
+                + name
+                + (isKey ? ", or SIGNALBOX_S3_CREDENTIALS=aws-chain" : ""));
       }
     }
     return new S3Config(
@@ -74,7 +84,15 @@ public record S3Config(
         SECRET_KEY,
         sessionTokenIn(variables),
         variable(variables, "AWS_CA_BUNDLE", ServerConfig::path),
-        true);
+        true,
+        chain);
+  }
+
+  private static boolean isChain(String text) {
+    if (!List.of(KEYS, "aws-chain").contains(text)) {
+      throw new IllegalArgumentException("is not keys or aws-chain");
+    }
+    return !text.equals(KEYS);
   }
 
   private static String sessionTokenIn(Map<String, String> variables) {

@@ -5,6 +5,7 @@ import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Effect;
@@ -148,15 +149,17 @@ public final class AttachedWorker {
             ? FilePlan.of(run, task, state.jobs(), listedAssets)
             : FilePlan.NONE;
     var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
+    TaskSecrets secrets = TaskSecrets.of(given, task, state.values()).at(state.level());
     return new WorkerPort.Held(
         key,
         given,
         task,
-        TaskSecrets.of(given, task, state.values()).at(state.level()),
+        secrets,
         files,
         policy,
         state.level().has(Feature.LOG_TIMES),
-        environment(run, task, state));
+        environment(run, task, state),
+        !run.taskSpec(task).get(TaskOption.IDENTITY).isNone() || !secrets.locations().isEmpty());
   }
 
   private Map<String, String> environment(Run run, int task, State state) {

@@ -42,13 +42,14 @@ final class Details {
           "reads changes auth_failures logins",
           "location cron recipients backup source_namespace",
           "engines mounts data_sources networks container_users password_secret",
+          "audiences audience address auth_mount vault_namespace region pod_templates",
           "issuer client_id scopes username_claim groups_claim public_url");
 
   /** Of every type: the other numbers of a response describe the state, and not the change. */
   private static final Set<String> RESPONSE_FIELDS =
       names(
           "action existing expire_time grants groups id info job job_id kind name paused run",
-          "generation version job_version cancelled_ids");
+          "current_key generation version job_version cancelled_ids");
 
   private final SortedMap<String, String> values = new TreeMap<>();
   private final UnaryOperator<String> withoutToken;

@@ -53,10 +53,8 @@ public record PolicyService(AuthStore store) {
             or(request.getContainerUsersList(), omitted),
             quota(request),
             request.getUmask(),
-            // An empty list allows the server's user all, and earlier levels can store it.
-            server && request.getPodTemplatesList().contains(NamespacePolicy.ANY)
-                ? List.of()
-                : request.getPodTemplatesList());
+            emptyForAny(request.getPodTemplatesList(), server),
+            emptyForAny(request.getAudiencesList(), server));
     Optional<String> problem = PolicyCheck.invalid(policy);
     if (problem.isPresent()) {
       throw new ServiceException(ErrorCode.POLICY_INVALID, problem.get());
@@ -71,6 +69,11 @@ public record PolicyService(AuthStore store) {
                         policy.with(
                             policy.quota(), umask(policy, before.orElse(NamespacePolicy.OPEN)))))
             .orElseThrow());
+  }
+
+  /** An empty list allows the server's user all, and earlier levels can store it. */
+  private static List<String> emptyForAny(List<String> given, boolean server) {
+    return server && given.contains(NamespacePolicy.ANY) ? List.of() : given;
   }
 
   private static Quota quota(Policy request) {
@@ -185,6 +188,7 @@ public record PolicyService(AuthStore store) {
         .putAllDefaultResources(ResourceMessages.texts(policy.quota().defaultResources()))
         .setStateBytesMax(policy.quota().stateBytesMax())
         .addAllPodTemplates(policy.podTemplates())
+        .addAllAudiences(policy.audiences())
         .addAllWarnings(warnings(policy))
         .build();
   }

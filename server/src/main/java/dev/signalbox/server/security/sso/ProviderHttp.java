@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.platform.tls.TrustedRoots;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Sends requests to the identity provider. Anyone can start a login, so their duration, size and
@@ -57,16 +55,7 @@ final class ProviderHttp {
 
   private static SSLContext trusting(String caCertificates) {
     try {
-      KeyStore store = KeyStore.getInstance("JKS");
-      store.load(null, null);
-      for (X509Certificate each : Pem.certificates(caCertificates)) {
-        store.setCertificateEntry("ca" + store.size(), each);
-      }
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
+      return TrustedRoots.context(Pem.certificates(caCertificates));
     } catch (GeneralSecurityException | IOException e) {
       throw SsoErrors.invalid("cannot use the provider's CA: " + e.getMessage());
     }

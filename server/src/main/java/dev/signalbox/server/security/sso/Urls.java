@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Validates the addresses that single sign-on uses. */
-final class Urls {
+public final class Urls {
   private static final int CHARS_MAX = 1_024;
   private static final int PORT_MAX = 65_535;
   private static final String DEFAULT_NEXT = "/ui/";
@@ -18,6 +18,11 @@ final class Urls {
       Pattern.compile("(?i)^[^?#]*(/|%2f|%5c)(\\.|%2e){2}([/?#;]|%2f|%5c|$)");
 
   private Urls() {}
+
+  /** Whether it is a secure URL without a query or a fragment. */
+  public static boolean isSecureBase(String text) {
+    return base(text).filter(Urls::isSecure).isPresent();
+  }
 
   /** Whether credentials may be sent there: with TLS, or within this machine. */
   static boolean isSecure(URI uri) {
@@ -33,7 +38,7 @@ final class Urls {
   }
 
   static String issuer(String text) {
-    if (base(text).filter(Urls::isSecure).isEmpty()) {
+    if (!isSecureBase(text)) {
       throw SsoErrors.invalid(
           "the issuer must be an https URL without a user or query, such as https://id.example.com/realms/main");
     }

@@ -6,10 +6,12 @@ import dev.signalbox.api.v1.ListValuesResponse;
 import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.VariableServiceGrpc;
+import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.auth.SecretStore;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -27,6 +29,7 @@ import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.secret.NamespaceSecrets;
+import dev.signalbox.server.service.secret.SecretStores;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -75,13 +78,36 @@ public final class ValueService {
     Roles.require(caller, Role.EDITOR, name);
     String value = request.getValue();
     String author = Roles.author(caller, request.getAuthor());
+    if (!request.getFrom().isEmpty()) {
+      String location = location(request).stored();
+      change(new ValueCommand.ShareValue(kind, name, location, author));
+      return message(new SharedValue(kind, name, location, author, System.currentTimeMillis()));
+    }
     problem(value)
         .ifPresent(
             why -> {
               throw refused("the value of " + Quoting.quote(name) + " " + why);
             });
-    change(new ValueCommand.ShareValue(kind, name, kept.apply(name, value), author));
-    return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
+    String stored = kept.apply(name, value);
+    change(new ValueCommand.ShareValue(kind, name, stored, author));
+    return message(new SharedValue(kind, name, stored, author, System.currentTimeMillis()));
+  }
+
+  private SecretLocation location(SetValueRequest request) {
+    if (kind != Kind.SECRET || !request.getValue().isEmpty()) {
+      throw refused("only a secret without a value can be read from a store");
+    }
+    // It is not quoted, because it may be the value itself.
+    SecretLocation location =
+        SecretLocation.parse(request.getFrom())
+            .orElseThrow(() -> refused("the location must have the form " + SecretLocation.FORM));
+    replica.barrier().await();
+    SecretStore store = SecretStores.require(replica.state().auth(), location.store());
+    if (store.product() instanceof SecretStore.Vault
+        && (location.field().isEmpty() || location.path().startsWith("/"))) {
+      throw refused("a location in Vault has the form " + SecretLocation.FORM);
+    }
+    return location;
   }
 
   private Optional<String> problem(String value) {
@@ -153,6 +179,7 @@ public final class ValueService {
     return dev.signalbox.api.v1.SharedValue.newBuilder()
         .setName(value.name())
         .setValue(kind == Kind.SECRET ? "" : value.text())
+        .setFrom(value.location().map(SecretLocation::toString).orElse(""))
         .setAuthor(value.author())
         .setTime(RunMessages.time(value.timeMs()))
         .build();

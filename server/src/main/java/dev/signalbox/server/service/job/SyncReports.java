@@ -85,6 +85,9 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
               packed.values().text(GitSync.AUTHOR).orElse(""),
               packed.values().text(GitSync.SUBJECT).orElse(""));
     }
+    if (jobs.replica().levels().latest().has(Feature.IDENTITY)) {
+      source = GitSync.of(run.spec()).map(source::fetchedBy).orElse(source);
+    }
     try {
       return apply(run, source, packed);
     } catch (IOException | RuntimeException e) {

@@ -37,7 +37,12 @@ record WebhookNotes(SubmissionRules rules, SharedValues values) {
         missing.add(FullName.in(FullName.namespace(change.job()), webhook.secret()));
       }
     }
-    missing.removeIf(name -> values.get(SharedValue.Kind.SECRET, name).isPresent());
+    missing.removeIf(
+        name ->
+            values
+                .get(SharedValue.Kind.SECRET, name)
+                .filter(secret -> secret.location().isEmpty())
+                .isPresent());
     ApplyJobsResponse.Builder answer = plan.answer().toBuilder();
     answer
         .getChangesBuilderList()
@@ -47,8 +52,12 @@ record WebhookNotes(SubmissionRules rules, SharedValues values) {
         .forEach(
             name ->
                 answer.addWarnings(
-                    "there is no secret %1$s yet, so a webhook rejects all deliveries; set it with: signalbox secret set %1$s"
-                        .formatted(name)));
+                    "%s, so a webhook rejects all deliveries; set it with: signalbox secret set %s"
+                        .formatted(
+                            values.get(SharedValue.Kind.SECRET, name).isPresent()
+                                ? "only tasks can read the secret " + name + " from its store"
+                                : "there is no secret " + name + " yet",
+                            name)));
     return answer.build();
   }
 }

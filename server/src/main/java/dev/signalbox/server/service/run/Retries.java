@@ -381,10 +381,13 @@ final class Retries {
   }
 
   private Origin origin(JobSpec job, Scope scope) {
-    int version =
+    int own =
         options.getLatest()
             ? registered.orElseThrow().latest().number()
             : before.submission().origin().version();
+    // Under another name, it must not get the identity, the state or the successes of that job.
+    String name = registered.map(RegisteredJob::name).orElse(before.spec().name());
+    int version = request.getName().isEmpty() || request.getName().equals(name) ? own : 0;
     boolean ownAssets =
         version > 0 && !Assets.areWhole(jobs.withAssets(Assets.map(job, Assets::reference)));
     if (ownAssets) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.secret;
 
+import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.token.SecretSeal;
 import java.util.Map;
@@ -36,7 +37,10 @@ public final class NamespaceSecrets {
     return seal.seal(fullName, value);
   }
 
-  /** The same with the values themselves. One that cannot be opened is left out. */
+  /**
+   * The same with the values themselves. One that cannot be opened, or that is in an external
+   * store, is left out.
+   */
   public TaskSecrets open(TaskSecrets sealed) {
     if (sealed.values().isEmpty()) {
       return sealed;
@@ -46,6 +50,9 @@ public final class NamespaceSecrets {
         .values()
         .forEach(
             (name, text) -> {
+              if (SecretLocation.ofStored(text).isPresent()) {
+                return;
+              }
               String fullName = sealed.fullName(name);
               Optional<String> value =
                   SecretSeal.label(text).equals(fullName) ? seal.open(text) : Optional.empty();

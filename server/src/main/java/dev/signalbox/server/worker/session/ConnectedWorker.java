@@ -100,7 +100,8 @@ final class ConnectedWorker implements WorkerPort {
             held.files(),
             held.policy(),
             held.logTimes(),
-            held.environment()));
+            held.environment(),
+            held.needsCredentials()));
   }
 
   @Override

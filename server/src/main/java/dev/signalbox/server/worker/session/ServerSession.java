@@ -2,6 +2,7 @@ package dev.signalbox.server.worker.session;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.Begin;
+import dev.signalbox.api.members.v1.GetCredentialsRequest;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
 import dev.signalbox.api.members.v1.Input;
@@ -32,6 +33,7 @@ import dev.signalbox.wire.ClusterTrust;
 import dev.signalbox.wire.RemoteBlobs;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
+import dev.signalbox.worker.session.Credentials;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
@@ -69,6 +71,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   private static final long CALL_MS_MAX = 2_000;
   private static final long BLOB_MS_MAX = 60_000;
+  private static final long CREDENTIALS_MS_MAX = 120_000;
   private static final long REPORT_MS_MAX = 15_000;
 
   /** The last piece of an output is answered when it has a copy on another server. */
@@ -336,6 +339,23 @@ public final class ServerSession implements Reports, AutoCloseable {
   private FileServiceGrpc.FileServiceBlockingStub files() {
     return FileServiceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(BLOB_MS_MAX, TimeUnit.MILLISECONDS);
+  }
+
+  /** As {@link Credentials#read}. */
+  public Credentials.Result credentials(AttemptKey key, boolean withSecrets) {
+    var request =
+        GetCredentialsRequest.newBuilder()
+            .setAttempt(SessionMessages.attempt(key))
+            .setWithSecrets(withSecrets);
+    try {
+      return SessionMessages.credentials(
+          WorkersGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(CREDENTIALS_MS_MAX, TimeUnit.MILLISECONDS)
+              .getCredentials(request.build()));
+    } catch (StatusRuntimeException e) {
+      return new Credentials.Unavailable(
+          "its worker cannot get its credentials from a server: " + e.getStatus().getCode());
+    }
   }
 
   /** Outputs are copied to the server. */

@@ -2,6 +2,7 @@ package dev.signalbox.server.worker.session;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.Attempt;
+import dev.signalbox.api.members.v1.GetCredentialsResponse;
 import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.api.members.v1.Input;
 import dev.signalbox.api.members.v1.Stop;
@@ -19,6 +20,7 @@ import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.worker.session.Credentials;
 import dev.signalbox.worker.session.WorkerPort;
 
 /** What a worker is told, as messages and back. */
@@ -50,6 +52,7 @@ final class SessionMessages {
         .setFiles(UnsafeByteOperations.unsafeWrap(held.files().toBytes()))
         .setLogTimes(held.logTimes())
         .putAllEnvironment(held.environment())
+        .setNeedsCredentials(held.needsCredentials())
         .putAllSecrets(held.secrets().values())
         .setSource(UnsafeByteOperations.unsafeWrap(held.secrets().source().toBytes()))
         .build();
@@ -70,7 +73,38 @@ final class SessionMessages {
             ? NamespacePolicy.OPEN
             : NamespacePolicy.read(new ByteReader(held.getPolicy().toByteArray())),
         held.getLogTimes(),
-        held.getEnvironmentMap());
+        held.getEnvironmentMap(),
+        held.getNeedsCredentials());
+  }
+
+  static GetCredentialsResponse credentials(Credentials.Result result) {
+    GetCredentialsResponse.Builder response = GetCredentialsResponse.newBuilder();
+    return switch (result) {
+      case Credentials.Unavailable(String reason) -> response.setUnavailable(reason).build();
+      case Credentials.Refused(String message) -> response.setRefusal(message).build();
+      case Credentials.Granted granted ->
+          response
+              .setNamespace(granted.secrets().namespace())
+              .putAllSecrets(granted.secrets().values())
+              .setSource(UnsafeByteOperations.unsafeWrap(granted.secrets().source().toBytes()))
+              .putAllTokens(granted.tokens())
+              .setLifetimeMs(granted.lifetimeMs())
+              .build();
+    };
+  }
+
+  static Credentials.Result credentials(GetCredentialsResponse response) {
+    if (!response.getUnavailable().isEmpty()) {
+      return new Credentials.Unavailable(response.getUnavailable());
+    }
+    if (!response.getRefusal().isEmpty()) {
+      return new Credentials.Refused(response.getRefusal());
+    }
+    SourceLogin source = SourceLogin.fromBytes(response.getSource().toByteArray());
+    return new Credentials.Granted(
+        new TaskSecrets(response.getNamespace(), response.getSecretsMap(), source),
+        response.getTokensMap(),
+        response.getLifetimeMs());
   }
 
   static Input input(AttemptKey key, InputPart part) {

@@ -2,6 +2,8 @@ package dev.signalbox.server.worker.session;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.CheckIdentityResponse;
+import dev.signalbox.api.members.v1.GetCredentialsRequest;
+import dev.signalbox.api.members.v1.GetCredentialsResponse;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
 import dev.signalbox.api.members.v1.ReportRequest;
@@ -42,6 +44,7 @@ import dev.signalbox.server.rpc.CallContext;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Handler;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.security.identity.CredentialBroker;
 import dev.signalbox.server.store.output.ClusterOutput;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
@@ -88,6 +91,7 @@ public final class WorkerCalls implements AutoCloseable {
   private final Replica replica;
   private final ClusterOutput outputs;
   private final UnaryOperator<TaskSecrets> decrypt;
+  private final CredentialBroker credentials;
   private final Executor blocking;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
@@ -95,11 +99,13 @@ public final class WorkerCalls implements AutoCloseable {
       Cluster cluster,
       ClusterOutput outputs,
       UnaryOperator<TaskSecrets> decrypt,
+      CredentialBroker credentials,
       Executor blocking) {
     this.cluster = cluster;
     this.replica = cluster.replica();
     this.outputs = outputs;
     this.decrypt = decrypt;
+    this.credentials = credentials;
     this.blocking = blocking;
   }
 
@@ -113,6 +119,7 @@ public final class WorkerCalls implements AutoCloseable {
     table.nonBlocking(WorkersGrpc.getGoOnMethod(), this::goOn);
     table.nonBlocking(WorkersGrpc.getTakeInputMethod(), this::takeInput);
     table.nonBlocking(WorkersGrpc.getReportMethod(), this::report);
+    table.blocking(WorkersGrpc.getGetCredentialsMethod(), this::credentials);
     table.blocking(WorkersGrpc.getSendOutputMethod(), this::sendOutput);
     table.blocking(
         WorkersGrpc.getCheckIdentityMethod(), (_, _) -> CheckIdentityResponse.getDefaultInstance());
@@ -120,9 +127,21 @@ public final class WorkerCalls implements AutoCloseable {
 
   /** With the shared key, a worker's word for who it is must do. */
   private static void requireSelf(Caller caller, String worker) throws StatusException {
-    if (!caller.equals(Caller.WORKER) && !caller.name().equals(worker)) {
+    if (!isSelf(caller, worker)) {
       throw denied("worker " + caller.name() + " cannot act for " + Quoting.quote(worker));
     }
+  }
+
+  private static boolean isSelf(Caller caller, String worker) {
+    return caller.equals(Caller.WORKER) || caller.name().equals(worker);
+  }
+
+  private GetCredentialsResponse credentials(Caller caller, GetCredentialsRequest request) {
+    return SessionMessages.credentials(
+        credentials.read(
+            SessionMessages.key(request.getAttempt()),
+            request.getWithSecrets(),
+            worker -> isSelf(caller, worker.value())));
   }
 
   /** An attempt that is not known passes: its fence makes a report harmless. */

@@ -122,7 +122,7 @@ class FullStateTest {
           ok(
               apply(
                   "consumer" + n,
-                  "on: {datasets: {all: [input, missing]}}\ncommand: [echo, '${window_start}']"));
+                  "on: {all: [input, missing]}\ncommand: [echo, '${window_start}']"));
         }
         yield n -> update("input", n, fields);
       }
@@ -217,7 +217,7 @@ class FullStateTest {
     assertThat(refusal)
         .containsPattern(
             reachesCountFirst
-                ? "SB-(BACKFILL|QUEUE|POOL)-429"
+                ? "SB-BACKFILL-409.*limit of 100|SB-(QUEUE|POOL)-429"
                 : "SB-QUOTA-507.*mostly by " + kind.description());
     assertBetaWorks(1);
     long bytes = bytesOfAlpha();

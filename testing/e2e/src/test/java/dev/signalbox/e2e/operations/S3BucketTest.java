@@ -124,7 +124,8 @@ class S3BucketTest {
               each.getKey(),
               "",
               Optional.empty(),
-              true);
+              true,
+              false);
       try (Bucket denied = Bucket.connect(config, BucketUrl.parse("s3://signalbox"))) {
         assertThatThrownBy(() -> denied.put("key", out -> out.write(1)))
             .isInstanceOf(BucketException.class)

@@ -281,6 +281,16 @@ class OsUserTest {
   }
 
   @Test
+  void itsTokenIsPrivateAndRenewed() throws Exception {
+    server.cli(server.admin, "identity", "set", "--issuer=https://example.com", "--lifetime=10s");
+    server.setPolicy(PolicyRuns.policy("cloud", String.valueOf(ETL)).addAudiences("vault"));
+    String script =
+        "f=$SIGNALBOX_IDENTITY_FILE; cp $f first; while cmp -s first $f; do sleep 0.1; done; stat -c %u:%a $f; cat $f";
+    Run run = runs.run("cloud", "a: {identity: vault, script: '" + script + "'}");
+    assertThat(runs.result(run, "a")).isEqualTo("SUCCEEDED \n" + ETL + ":600\n***");
+  }
+
+  @Test
   void anotherNamespaceCannotReadARunningTasksSecrets() throws Exception {
     String id =
         runs.submit(

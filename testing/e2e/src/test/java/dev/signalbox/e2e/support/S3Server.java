@@ -98,7 +98,8 @@ public final class S3Server implements AutoCloseable {
         "file:" + directory.resolve("secret-key"),
         "",
         Optional.empty(),
-        true);
+        true,
+        false);
   }
 
   /** A client for a URL such as {@code s3://signalbox/backups}. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,14 @@ public final class TestServer implements AutoCloseable {
   /** With the warm-up, however busy the machine is. The test runner turns it off. */
   public static TestServer spawnWithWarmUp(Path dataDir, String... arguments) throws Exception {
     return new TestServer(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), arguments);
+  }
+
+  /** A process with more environment variables. */
+  public static TestServer spawnWith(
+      Map<String, String> variables, Path dataDir, String... arguments) throws Exception {
+    Map<String, String> all = new TreeMap<>(variables);
+    all.put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER);
+    return new TestServer(Launcher.path(), dataDir, all, arguments);
   }
 
   public static TestServer spawnRelease(Path launcher, Path dataDir, String... arguments)

@@ -38,7 +38,8 @@ record ContainerMaker(
       unpack(Archives.packReadOnly("", Map.of(ContainerConfig.SCRIPT, text)));
     }
     if (!order.files().isEmpty()) {
-      unpack(Archives.packReadOnly(ContainerConfig.ASSETS + "/", order.files()));
+      Map<String, byte[]> files = order.withFilesIn("/" + ContainerConfig.ASSETS).files();
+      unpack(Archives.packReadOnly(ContainerConfig.ASSETS + "/", files));
     }
     return fresh;
   }

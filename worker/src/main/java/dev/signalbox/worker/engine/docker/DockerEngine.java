@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.docker;
 
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.files.Archives;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -167,6 +168,15 @@ public final class DockerEngine implements Engine {
     } else {
       attempt.stop(reason.state(), graceMs);
     }
+  }
+
+  @Override
+  public void replaceSecretFile(AttemptKey key, String variable, byte[] content)
+      throws IOException {
+    Map<String, byte[]> file = Map.of(AttemptOrder.secretPath(variable), content);
+    tools
+        .docker()
+        .unpack(owner.container(key), Archives.packReadOnly(ContainerConfig.ASSETS + "/", file));
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.InputStream;
@@ -262,6 +263,18 @@ public final class KubernetesEngine implements Engine {
       tools.listener().ended(key, reason.outcome("the attempt was not running"));
     } else {
       attempt.stop(reason.state(), graceMs);
+    }
+  }
+
+  @Override
+  public void replaceSecretFile(AttemptKey key, String variable, byte[] content)
+      throws IOException {
+    try {
+      tools.pods().updateSecret(pod(key), PodSpecs.tokenKey(variable), content);
+    } catch (KubernetesClientException e) {
+      throw new IOException("cannot patch the pod's Secret: " + Pods.words(e), e);
+    } catch (IllegalStateException e) {
+      throw new IOException("the connection to Kubernetes is closed", e);
     }
   }
 

@@ -322,11 +322,25 @@ public record PodSpecs(
     return files;
   }
 
+  /** A token has a key that any worker can find without the order. */
+  private String fileKey(String path, int index) {
+    return order.task().get(TaskOption.IDENTITY).tokens().keySet().stream()
+        .filter(variable -> path.equals(ASSETS + "/" + AttemptOrder.secretPath(variable)))
+        .findFirst()
+        .map(PodSpecs::tokenKey)
+        .orElse(FILE + index);
+  }
+
+  /** The key in the Secret of the token file that this variable names. */
+  static String tokenKey(String variable) {
+    return "token-" + variable;
+  }
+
   private void files(ContainerBuilder main, List<Volume> volumes) {
     List<KeyToPath> items = new ArrayList<>();
     files()
         .keySet()
-        .forEach(path -> items.add(new KeyToPath(FILE + items.size(), null, path, null)));
+        .forEach(path -> items.add(new KeyToPath(fileKey(path, items.size()), null, path, null)));
     if (items.isEmpty()) {
       return;
     }
@@ -411,7 +425,7 @@ public record PodSpecs(
   /** The Secret with all that must not stand in the pod's own text; empty if there is nothing. */
   public Optional<Secret> secret() throws CannotRunException {
     Map<String, byte[]> data = new TreeMap<>();
-    files().values().forEach(bytes -> data.put(FILE + data.size(), bytes));
+    files().forEach((path, bytes) -> data.put(fileKey(path, data.size()), bytes));
     variablesInSecret().forEach((key, value) -> data.put(key, value.getBytes(UTF_8)));
     SecretBuilder secret =
         new SecretBuilder().withNewMetadata().withName(name).addToLabels(labels()).endMetadata();

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.ContainerResource;
@@ -27,6 +28,8 @@ import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +226,23 @@ public final class Pods implements AutoCloseable {
         throw e;
       }
     }
+  }
+
+  /** Changes one value of a workload's Secret. */
+  void updateSecret(String name, String key, byte[] value) {
+    var data = Map.of("data", Map.of(key, Base64.getEncoder().encodeToString(value)));
+    // With only a name, the library would first read the Secret, which the account may not do.
+    Secret named = new SecretBuilder().withNewMetadata().withName(name).endMetadata().build();
+    client()
+        .secrets()
+        .inNamespace(namespace)
+        .resource(named)
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            client().getKubernetesSerialization().asJson(data));
+    // A change of the pod makes the kubelet update its files now, instead of within a minute or
+    // two.
+    annotate(name, "dev.signalbox/secret-updated", Instant.now().toString());
   }
 
   PodState state(String name) {

@@ -9,6 +9,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -71,8 +72,8 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   /** Writes several into a directory, for nobody to change: this user can read them, and run. */
-  Path write(AttemptKey key, Map<String, byte[]> files) throws IOException {
-    Path made = inMemory(makeDirectory(key)).orElse(path(key));
+  public void write(AttemptKey key, Map<String, byte[]> files) throws IOException {
+    Path made = realDirectory(key);
     for (Map.Entry<String, byte[]> each : files.entrySet()) {
       Path file = made.resolve(each.getKey());
       Files.createDirectories(Objects.requireNonNull(file.getParent()), PRIVATE);
@@ -82,11 +83,23 @@ public final class AttemptFiles implements AttemptPlace {
       }
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-x------"));
     }
-    return made;
+  }
+
+  /** The directory for several files, which is in memory after {@link #placeInMemory}. */
+  Path realDirectory(AttemptKey key) throws IOException {
+    return inMemory(makeDirectory(key)).orElse(path(key));
+  }
+
+  /** Replaces one of them atomically. Fails if its directory does not exist. */
+  void replace(AttemptKey key, String name, byte[] bytes) throws IOException {
+    Path file = path(key).resolve(name);
+    Path next =
+        Files.write(Files.createTempFile(Objects.requireNonNull(file.getParent()), ".", ""), bytes);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Makes the attempt's directory a link to one in memory, which no disk and no backup sees. */
-  void placeInMemory(AttemptKey key) throws IOException {
+  public void placeInMemory(AttemptKey key) throws IOException {
     Path link = path(key);
     if (!Files.isDirectory(link)) {
       // The link comes first, so that nothing is ever there of which nobody knows.

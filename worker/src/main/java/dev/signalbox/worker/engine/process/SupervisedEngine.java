@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -191,6 +192,18 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   @Override
+  public final void replaceSecretFile(AttemptKey key, String variable, byte[] content)
+      throws IOException {
+    String name = AttemptOrder.secretPath(variable);
+    Optional<UserDirectory> ofUser = users.find(key);
+    if (ofUser.isPresent()) {
+      ofUser.get().replace(ofUser.get().inMemory().resolve(name), content);
+    } else {
+      assets.replace(key, name, content);
+    }
+  }
+
+  @Override
   public final void forget(AttemptKey key) {
     supervisors.forget(key);
     secrets.remove(key);
@@ -223,10 +236,11 @@ public abstract class SupervisedEngine implements Engine {
     if (!asked.secretFiles().isEmpty()) {
       assets.placeInMemory(key);
     }
-    AttemptOrder order =
-        asked.files().isEmpty()
-            ? asked
-            : asked.withFilesIn(assets.write(key, asked.files()).toString());
+    AttemptOrder order = asked;
+    if (!asked.files().isEmpty()) {
+      order = asked.withFilesIn(assets.realDirectory(key).toString());
+      assets.write(key, order.files());
+    }
     String given = order.task().workdir();
     String workdir = given.isEmpty() ? workdirs.makeDirectory(key).toString() : given;
     Launch launch = launch(order, files, workdir);
@@ -246,10 +260,11 @@ public abstract class SupervisedEngine implements Engine {
     supervisors.requireSwitch(directory.user());
     Path place =
         asked.secretFiles().isEmpty() ? directory.path().resolve("files") : directory.inMemory();
-    AttemptOrder order =
-        asked.files().isEmpty()
-            ? asked
-            : asked.withFilesIn(directory.write(place, asked.files()).toString());
+    AttemptOrder order = asked;
+    if (!asked.files().isEmpty()) {
+      order = asked.withFilesIn(place.toString());
+      directory.write(place, order.files());
+    }
     String given = order.task().workdir();
     String workdir = given.isEmpty() ? directory.workdir().toString() : given;
     Launch launch = launch(order, new AttemptPlace.OfUser(directory), workdir);

@@ -177,6 +177,12 @@ public final class StagingEngine implements Engine {
   }
 
   @Override
+  public void replaceSecretFile(AttemptKey key, String variable, byte[] content)
+      throws IOException {
+    engine.replaceSecretFile(key, variable, content);
+  }
+
+  @Override
   public boolean isShared() {
     return engine.isShared();
   }

@@ -19,6 +19,7 @@ import dev.signalbox.worker.engine.tck.Recorder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The engine contract, with attempts that are workflow steps. */
@@ -118,5 +119,10 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   @Override
   public boolean hasWorkflow(RunId run) {
     return false;
+  }
+
+  @Test
+  void itsTokenIsRenewed() throws Exception {
+    assertThatItsTokenIsRenewed();
   }
 }

@@ -477,4 +477,9 @@ final class DockerEngineTest extends ProgramContract {
       daemon.restart();
     }
   }
+
+  @Test
+  void itsTokenIsRenewed() throws Exception {
+    assertThatItsTokenIsRenewed();
+  }
 }

@@ -461,4 +461,9 @@ final class KubernetesEngineTest extends ProgramContract {
     run(new Action.Script("printf 'user=bob\\r\\npw=short\\n'"));
     assertThat(stdout()).isEqualTo("***\n");
   }
+
+  @Test
+  void itsTokenIsRenewed() throws Exception {
+    assertThatItsTokenIsRenewed();
+  }
 }

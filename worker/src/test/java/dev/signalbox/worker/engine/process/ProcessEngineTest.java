@@ -204,4 +204,9 @@ final class ProcessEngineTest extends ProgramContract {
     current().start(order(key, new Action.Command(List.of(command))));
     return recorder.awaitEnd(key);
   }
+
+  @Test
+  void itsTokenIsRenewed() throws Exception {
+    assertThatItsTokenIsRenewed();
+  }
 }

@@ -3,12 +3,17 @@ package dev.signalbox.worker.engine.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Identity;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine.StopReason;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -107,5 +112,27 @@ public abstract class ProgramContract extends EngineContract {
     reopen();
     assertThat(current().recover(Set.of(KEY))).containsExactly(KEY);
     assertThat(output(KEY)).exists();
+  }
+
+  /** For the engines that have files. The worker restarts in between. */
+  protected final void assertThatItsTokenIsRenewed() throws Exception {
+    String provider = "projects/1/locations/global/workloadIdentityPools/p/providers/x";
+    String variable = Identity.GOOGLE_TOKEN_VARIABLE;
+    var script =
+        new Action.Script(
+            """
+            grep -c "$%1$s" "$GOOGLE_APPLICATION_CREDENTIALS"; cat "$%1$s"
+            until grep -q second "$%1$s"; do sleep 0.2; done; cat "$%1$s"
+            """
+                .formatted(variable));
+    AttemptOrder any = order(KEY, script);
+    TaskSpec task = any.task().with(TaskOption.IDENTITY, new Identity(Map.of(), provider, ""));
+    current().start(any.withTask(task).withSecretFiles(Map.of(variable, "first\n")));
+    recorder.awaitBytes(any.key(), 1);
+    reopen();
+    assertThat(current().recover(Set.of(any.key()))).isEmpty();
+    current().replaceSecretFile(any.key(), variable, "second\n".getBytes(StandardCharsets.UTF_8));
+    assertThat(recorder.awaitEnd(any.key())).isEqualTo(Outcome.exited(0));
+    assertThat(Recorder.text(any.output(), StreamKind.STDOUT)).isEqualTo("1\nfirst\nsecond\n");
   }
 }

@@ -1,0 +1,308 @@
+package dev.signalbox.server.security.identity;
+
+import dev.signalbox.api.v1.AuditEntry;
+import dev.signalbox.core.access.SecretLocation;
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.IdentityIssuer;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.auth.SecretStore;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.identity.TaskClaims;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Identity;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.server.platform.metrics.Scrape;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.security.identity.StoreClient.StoreException;
+import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.secret.SecretStores;
+import dev.signalbox.worker.output.Mask;
+import dev.signalbox.worker.session.Credentials;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a live attempt its tokens, and the values of its referenced secrets. Everything is derived
+ * from the state, so a worker can name only the attempt.
+ */
+public final class CredentialBroker {
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialBroker.class);
+
+  /** What the state says about a live attempt. */
+  private record Subject(
+      AttemptKey key,
+      WorkerId worker,
+      TaskSpec task,
+      TaskClaims claims,
+      TaskSecrets secrets,
+      AuthState settings) {
+    NamespacePolicy policy() {
+      return NamespacePolicy.effective(settings, secrets.namespace());
+    }
+  }
+
+  private record Client(SecretStore store, StoreClient client) {}
+
+  private final ReplicatedState replica;
+  private final SecretSeal seal;
+  private final SubmissionRules rules;
+  private final Consumer<AuditEntry.Builder> audit;
+  private final Map<String, Client> clients = new ConcurrentHashMap<>();
+  private final LongAdder tokens = new LongAdder();
+  private final LongAdder storeFailures = new LongAdder();
+
+  public CredentialBroker(
+      ReplicatedState replica,
+      SecretSeal seal,
+      SubmissionRules rules,
+      Consumer<AuditEntry.Builder> audit) {
+    this.replica = replica;
+    this.seal = seal;
+    this.rules = rules;
+    this.audit = audit;
+  }
+
+  /**
+   * Blocks.
+   *
+   * @param isCaller whether a worker is the one that asks
+   */
+  public Credentials.Result read(
+      AttemptKey key, boolean withSecrets, Predicate<WorkerId> isCaller) {
+    // A stale state could have an attempt that has ended, or a key that was revoked.
+    if (!replica.barrier().await()) {
+      return new Credentials.Unavailable(
+          "its credentials need a leader, which its server cannot reach");
+    }
+    Subject subject = replica.read(state -> find(state, key)).orElse(null);
+    if (subject == null || !isCaller.test(subject.worker())) {
+      return new Credentials.Refused(
+          ErrorCode.POLICY_DENIED.message("the attempt is not live on this worker"));
+    }
+    try {
+      TaskSecrets sealed = subject.secrets();
+      Optional<String> forbidden =
+          withSecrets
+              ? PolicyCheck.problem(
+                  subject.policy(),
+                  subject.task(),
+                  sealed.source().policyEntries(),
+                  sealed.target().policyEntries())
+              : Optional.empty();
+      if (forbidden.isPresent()) {
+        return new Credentials.Refused(forbidden.get());
+      }
+      TaskSecrets secrets = withSecrets ? open(subject) : TaskSecrets.NONE;
+      long lifetimeMs =
+          subject
+              .settings()
+              .get(IdentityIssuer.KIND, "")
+              .map(IdentityIssuer::lifetimeMs)
+              .orElse(0L);
+      return new Credentials.Granted(secrets, tokenFiles(subject), lifetimeMs);
+    } catch (ServiceException e) {
+      return e.status() == ErrorCode.Status.UNAVAILABLE
+          ? new Credentials.Unavailable(e.code().textOf(String.valueOf(e.getMessage())))
+          : new Credentials.Refused(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      // A library's message could quote a response.
+      LOG.error(
+          "event=credentials-failed attempt={} error={} at={}",
+          key,
+          e.getClass().getName(),
+          List.of(e.getStackTrace()).subList(0, Math.min(3, e.getStackTrace().length)));
+      return new Credentials.Refused(
+          ErrorCode.EXEC_INTERNAL.message(
+              "cannot get the attempt's credentials; see the server's log"));
+    }
+  }
+
+  private static Optional<Subject> find(State state, AttemptKey key) {
+    Run run = state.run(key.run()).orElse(null);
+    int task = run == null ? -1 : run.spec().indexOf(key.task());
+    if (run == null || task < 0) {
+      return Optional.empty();
+    }
+    return run.task(task)
+        .live()
+        .filter(attempt -> run.key(task, attempt).equals(key))
+        .map(
+            attempt ->
+                new Subject(
+                    key,
+                    attempt.worker(),
+                    run.taskSpec(task),
+                    TaskClaims.of(run, task, state.jobs()),
+                    TaskSecrets.of(run, task, state.values()).at(state.level()),
+                    state.auth()));
+  }
+
+  private Map<String, String> tokenFiles(Subject subject) {
+    Map<String, String> files = new TreeMap<>();
+    subject
+        .task()
+        .get(TaskOption.IDENTITY)
+        .tokens()
+        .forEach(
+            (variable, audience) -> {
+              SigningKeys.Token token = issue(subject, audience);
+              audit.accept(entry("Run/ReceiveIdentity", subject, audience, token));
+              files.put(variable, token.text());
+            });
+    return files;
+  }
+
+  private SigningKeys.Token issue(Subject subject, String audience) {
+    IdentityIssuer issuer =
+        subject.settings().get(IdentityIssuer.KIND, "").orElseThrow(IssuerService::noIssuer);
+    if (!subject.policy().allowsAudience(audience)) {
+      throw new ServiceException(
+          ErrorCode.POLICY_DENIED,
+          "the policy of namespace %s does not allow the audience %s. See: signalbox namespace policy get %1$s"
+              .formatted(subject.secrets().namespace(), audience));
+    }
+    SigningKeys.Token token =
+        new SigningKeys(seal)
+            .sign(issuer, subject.claims(), audience, Instant.now())
+            .orElseThrow(
+                () ->
+                    new ServiceException(
+                        ErrorCode.SECRET_KEY_UNAVAILABLE,
+                        "its server has not received the key that encrypts secrets"));
+    tokens.increment();
+    return token;
+  }
+
+  private TaskSecrets open(Subject subject) {
+    Map<String, Map<String, SecretLocation>> byStore = new TreeMap<>();
+    subject
+        .secrets()
+        .locations()
+        .forEach(
+            (name, at) -> byStore.computeIfAbsent(at.store(), _ -> new TreeMap<>()).put(name, at));
+    Map<String, String> values = new TreeMap<>();
+    byStore.forEach(
+        (store, secrets) ->
+            values.putAll(read(subject, SecretStores.require(subject.settings(), store), secrets)));
+    return rules.dataSources().open(rules.secrets().open(subject.secrets()).with(values));
+  }
+
+  /** Each path is read once, so that its fields, such as a user and a password, belong together. */
+  private Map<String, String> read(
+      Subject subject, SecretStore store, Map<String, SecretLocation> secrets) {
+    SigningKeys.Token token = issue(subject, store.audience());
+    AuditEntry.Builder entry =
+        entry("Run/ReadSecretStore", subject, store.audience(), token)
+            .putDetails("store", store.name())
+            .putDetails("secrets", Bounds.message(String.join(",", secrets.keySet())));
+    String role = store.roleOf(subject.secrets().namespace());
+    String step = "the login as role " + role;
+    try (StoreClient.Session session =
+        client(store)
+            .login(
+                role,
+                token.text(),
+                "signalbox-" + subject.key().run() + "-" + subject.key().task())) {
+      Map<String, String> byPath = new TreeMap<>();
+      Map<String, String> values = new TreeMap<>();
+      for (Map.Entry<String, SecretLocation> secret : secrets.entrySet()) {
+        SecretLocation at = secret.getValue();
+        step = "secret " + subject.secrets().fullName(secret.getKey()) + " (" + at + ")";
+        String whole = byPath.get(at.path());
+        whole = whole == null ? session.read(at.path()) : whole;
+        byPath.put(at.path(), whole);
+        values.put(secret.getKey(), StoreClient.select(whole, at));
+      }
+      audit.accept(entry);
+      return values;
+    } catch (StoreException e) {
+      storeFailures.increment();
+      audit.accept(entry.setOutcome(e.isTemporary() ? "failed" : "denied"));
+      throw failure(store, step, e);
+    }
+  }
+
+  private static ServiceException failure(SecretStore store, String step, StoreException cause) {
+    String reason =
+        Bounds.message(
+            Mask.hide(String.valueOf(cause.getMessage()), List.of(Identity.TOKEN_START)));
+    return cause.isTemporary()
+        ? new ServiceException(
+            ErrorCode.SECRET_STORE_UNAVAILABLE,
+            "the secret store %s is unavailable: %s".formatted(store.name(), reason))
+        : new ServiceException(
+            ErrorCode.SECRET_STORE_REFUSED,
+            "the secret store %s refused %s: %s".formatted(store.name(), step, reason));
+  }
+
+  private StoreClient client(SecretStore store) {
+    return clients
+        .compute(
+            store.name(),
+            (_, known) ->
+                known != null && known.store().equals(store)
+                    ? known
+                    : new Client(store, connect(store)))
+        .client();
+  }
+
+  private static StoreClient connect(SecretStore store) {
+    try {
+      return switch (store.product()) {
+        case SecretStore.Vault vault -> new VaultClient(store, vault);
+        case SecretStore.Aws aws -> new AwsSecretsClient(store, aws);
+      };
+    } catch (GeneralSecurityException | IOException e) {
+      throw IssuerService.invalid(
+          "cannot use the CA of the store " + store.name() + ": " + e.getMessage());
+    }
+  }
+
+  private static AuditEntry.Builder entry(
+      String operation, Subject subject, String audience, SigningKeys.Token token) {
+    return AuditEntry.newBuilder()
+        .setOperation(operation)
+        .setCaller(Caller.SYSTEM.name())
+        .setNamespace(subject.secrets().namespace())
+        .setResource("run/" + subject.key().run())
+        .putDetails("task", subject.key().task())
+        .putDetails("attempt", Integer.toString(subject.key().number()))
+        .putDetails("worker", subject.worker().value())
+        .putDetails("sub", subject.claims().subject())
+        .putDetails("aud", audience)
+        .putDetails("jti", token.id())
+        .putDetails("exp", token.expires().toString());
+  }
+
+  public void metrics(Scrape scrape) {
+    scrape.counter(
+        "signalbox_identity_tokens_total",
+        "Identity tokens that this server has signed.",
+        tokens.sum());
+    scrape.counter(
+        "signalbox_secret_store_failures_total",
+        "Reads from external secret stores that were refused, or found the store unavailable.",
+        storeFailures.sum());
+  }
+}

@@ -1,0 +1,86 @@
+package dev.signalbox.server.security.identity;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import dev.signalbox.core.access.SecretLocation;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.text.Quoting;
+import java.time.Duration;
+
+/** Reads from one external store. Thread-safe. */
+interface StoreClient {
+  Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** A value that is a number keeps its digits. */
+  ObjectMapper JSON =
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+  /** The message is for users, and has no value in it. */
+  final class StoreException extends Exception {
+    private static final long serialVersionUID = 1L;
+    private final boolean temporary;
+
+    private StoreException(String message, boolean temporary) {
+      super(message);
+      this.temporary = temporary;
+    }
+
+    static StoreException unavailable(String reason) {
+      return new StoreException(reason, true);
+    }
+
+    static StoreException refused(String reason) {
+      return new StoreException(reason, false);
+    }
+
+    boolean isTemporary() {
+      return temporary;
+    }
+  }
+
+  /** One login. */
+  interface Session extends AutoCloseable {
+    /** The whole secret, which is a JSON object if it has fields. */
+    String read(String path) throws StoreException;
+
+    @Override
+    default void close() {}
+  }
+
+  /**
+   * Logs in with an identity token.
+   *
+   * @param name describes the attempt, for the store's own audit log
+   */
+  Session login(String role, String token, String name) throws StoreException;
+
+  /** The value at a location, given the whole secret at its path. */
+  static String select(String secret, SecretLocation location) throws StoreException {
+    String value = location.field().isEmpty() ? secret : field(secret, location.field());
+    if (value.isEmpty()
+        || value.indexOf('\0') >= 0
+        || Bounds.bytes(value) > Bounds.VALUE_BYTES_MAX) {
+      throw StoreException.refused("the value is empty, has a NUL character, or exceeds 64 KiB");
+    }
+    return value;
+  }
+
+  private static String field(String secret, String name) throws StoreException {
+    JsonNode value;
+    try {
+      value = JSON.readTree(secret).path(name);
+    } catch (JsonProcessingException e) {
+      // The parser's message would quote the secret.
+      throw StoreException.refused("the secret is not JSON, so it has no fields");
+    }
+    if (value.isMissingNode() || value.isNull()) {
+      throw StoreException.refused("the secret has no field " + Quoting.quote(name));
+    }
+    return value.isTextual() ? value.textValue() : value.toString();
+  }
+}

@@ -1,0 +1,38 @@
+package dev.signalbox.worker.session;
+
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.run.AttemptKey;
+import java.util.Map;
+
+/**
+ * Gets from a server what an attempt needs beyond its order: tokens, and secrets from external
+ * stores.
+ */
+@FunctionalInterface
+public interface Credentials {
+  /** The server's answer. */
+  sealed interface Result {}
+
+  /**
+   * What the attempt may have.
+   *
+   * @param secrets all of the task's, decrypted; none if only tokens were asked for
+   * @param tokens by the variables that name their files
+   */
+  record Granted(TaskSecrets secrets, Map<String, String> tokens, long lifetimeMs)
+      implements Result {
+    @Override
+    public String toString() {
+      return secrets + ", and tokens for " + tokens.keySet();
+    }
+  }
+
+  /** A later request may succeed. */
+  record Unavailable(String reason) implements Result {}
+
+  /** The message has an error code. */
+  record Refused(String message) implements Result {}
+
+  /** Blocks. */
+  Result read(AttemptKey key, boolean withSecrets);
+}

@@ -1,0 +1,65 @@
+package dev.signalbox.worker.session;
+
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.AttemptResources;
+import dev.signalbox.worker.engine.Transfer;
+import dev.signalbox.worker.python.RunnerScript;
+import dev.signalbox.worker.session.WorkerPort.Held;
+import java.io.IOException;
+import java.util.Map;
+
+/** Derives what an engine needs from an attempt that the worker holds. */
+final class HeldOrders {
+  private HeldOrders() {}
+
+  static Transfer transfer(Held attempt) {
+    Run run = attempt.run();
+    TaskSpec task = run.taskSpec(attempt.task());
+    Transfer written =
+        new Transfer(
+            task,
+            run.assets(attempt.task()).archive(),
+            attempt.files(),
+            !attempt.policy().isUnrestricted());
+    try {
+      return written.isNone()
+          ? written
+          : new Transfer(
+              run.resolver(attempt.task()).task(task),
+              written.largeAssets(),
+              written.plan(),
+              written.restricted());
+    } catch (ExpressionException e) {
+      // Such an attempt fails before it starts.
+      return written;
+    }
+  }
+
+  static AttemptOrder resolved(
+      Held attempt, TaskSpec spec, TaskSecrets secrets, WorkerContext.OutputFiles files)
+      throws IOException, ExpressionException {
+    Run run = attempt.run();
+    Resolver resolver = run.resolver(attempt.task());
+    Map<String, String> params = resolver.values().encoded();
+    TaskSpec task =
+        RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
+            .withEnv(resolver.environment(spec, secrets.values()));
+    var output = files.file(attempt.key(), attempt.task());
+    task = AttemptResources.applyTo(task, run, attempt.task());
+    return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
+  }
+
+  /** Of the attempt, or of its whole run if that is shorter and ends the task; 0 for none. */
+  static long timeoutMs(Held attempt) {
+    TaskSpec task = attempt.run().taskSpec(attempt.task());
+    long own = task.timeoutMs();
+    long whole = task.when().rule() == TriggerRule.ALWAYS ? 0 : attempt.run().spec().timeoutMs();
+    return own == 0 || whole == 0 ? Math.max(own, whole) : Math.min(own, whole);
+  }
+}
