@@ -60,6 +60,7 @@ nav:
           - Artifacts: guides/artifacts.md
           - guides/variables.md
           - guides/secrets.md
+          - guides/identity.md
       - Start runs:
           - guides/schedules.md
           - guides/datasets.md
@@ -145,6 +146,8 @@ nav:
           - reference/dbt.md
           - reference/git.md
           - reference/files.md
+          - reference/secrets.md
+          - reference/identity.md
           - reference/resources.md
           - reference/containers.md
           - reference/python.md
