@@ -55,6 +55,7 @@ class Job(TypedDict, total=False):
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
+    identity: str | Identity
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
@@ -157,6 +158,7 @@ class Defaults(TypedDict, total=False):
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
+    identity: str | Identity
     workdir: str
     artifacts_from: object
     artifacts_always: bool
@@ -204,6 +206,7 @@ class Hook(TypedDict, total=False):
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
+    identity: str | Identity
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
@@ -237,6 +240,15 @@ class Hooks(TypedDict, total=False):
     after: Hook | object
     on_failure: Hook | object
     always: Hook | object
+
+
+class Identity(TypedDict, total=False):
+    aws_role: str
+    azure_tenant: str
+    azure_client: str
+    google_provider: str
+    google_service_account: str
+    files: Mapping[str, object]
 
 
 class Into(TypedDict, total=False):
@@ -408,6 +420,7 @@ class FunctionKeys(TypedDict, total=False):
     env: Mapping[str, object]
     secrets: Sequence[str] | Mapping[str, str]
     secret_files: Sequence[str] | Mapping[str, str]
+    identity: str | Identity
     workdir: str
     artifacts: str | Sequence[str]
     artifacts_from: object
@@ -450,14 +463,14 @@ class Options(FunctionKeys, total=False):
 
 
 NESTED: dict[str, dict[str, str]] = {
-    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "job": {"params": "*parameter", "concurrency": "concurrency", "schedule": "schedule", "window": "window", "after": "after", "on": "on", "alerts": "alerts", "retention": "retention", "assets": "projectAssets", "defaults": "defaults", "tasks": "*task", "hooks": "hooks", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "check": {"rows": "rowRange"},
-    "defaults": {"retries": "retries", "exit-codes": "exitCodes", "pool": "pool", "limits": "limits", "container": "container"},
-    "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "defaults": {"identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "pool": "pool", "limits": "limits", "container": "container"},
+    "hook": {"dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "hooks": {"before": "hook", "after": "hook", "on-failure": "hook", "always": "hook"},
     "on": {"webhook": "webhook"},
     "schedule": {"calendar": "calendar"},
-    "task": {"for-each": "range", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
+    "task": {"for-each": "range", "dbt": "dbt", "sql": "sqlFile", "load": "load", "into": "into", "wait-for": "waitFor", "identity": "identity", "retries": "retries", "exit-codes": "exitCodes", "repeat": "repeat", "checks": "*check", "pool": "pool", "limits": "limits", "container": "container"},
     "waitFor": {"inputs": "*parameter"},
 }
 """By table and key: the table of the key's maps. `*T` is a map of names to T."""

@@ -25,6 +25,7 @@ class DocumentedJobsTest {
         "docs/getting-started.md",
         "docs/reference/job-file.md",
         "docs/guides/graphs.md",
+        "docs/guides/identity.md",
         "docs/guides/sql.md",
         "docs/guides/schedules.md",
         "docs/guides/migrating.md"

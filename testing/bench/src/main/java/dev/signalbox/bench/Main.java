@@ -76,6 +76,7 @@ public final class Main {
     all.put("submit_single", Submissions::single);
     all.put("submit_batch", Submissions::batch);
     all.put("runs_true", Runs::trues);
+    all.put("resources", LimitedRuns::compare);
     all.put("submit_to_start", Runs::submitToStart);
     all.put("fresh", FreshServers::all);
     all.put("status_polls", Polls::polls);

@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunManyResponse;
+import dev.signalbox.api.v1.RunRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -56,9 +57,13 @@ final class Runs {
 
   /** Submits in batches and waits until none is live any more; runs a second. */
   static double endToEnd(BenchServer server, int count) {
+    return endToEnd(server, count, BenchServer.command("default", "true"));
+  }
+
+  static double endToEnd(BenchServer server, int count, RunRequest request) {
     long beganNs = System.nanoTime();
     Map<String, String> tokens = new HashMap<>();
-    submit(server, count).forEach(job -> tokens.put(job.getId(), job.getToken()));
+    submit(server, count, request).forEach(job -> tokens.put(job.getId(), job.getToken()));
     ListRequest live =
         ListRequest.newBuilder()
             .addStates("QUEUED")
@@ -78,19 +83,26 @@ final class Runs {
   /** As {@link #endToEnd}, with at least one fetch for each run. */
   private static double fetchedEach(BenchServer server, int count) {
     long beganNs = System.nanoTime();
-    submit(server, count).reversed().forEach(job -> server.fetchAll(job.getToken()));
+    submit(server, count, BenchServer.command("default", "true"))
+        .reversed()
+        .forEach(job -> server.fetchAll(job.getToken()));
     return count / ((System.nanoTime() - beganNs) / 1e9);
   }
 
-  private static List<Job> submit(BenchServer server, int count) {
+  private static List<Job> submit(BenchServer server, int count, RunRequest request) {
     RunManyRequest.Builder batch = RunManyRequest.newBuilder();
     for (int i = 0; i < BATCH; i++) {
-      batch.addRequests(BenchServer.command("default", "true"));
+      batch.addRequests(request);
     }
     List<Job> jobs = new ArrayList<>(count);
     for (int i = 0; i < count / BATCH; i++) {
       RunManyResponse response = server.blocking().runMany(batch.build());
-      response.getItemsList().forEach(item -> jobs.add(item.getJob()));
+      for (RunManyResponse.Item item : response.getItemsList()) {
+        if (item.hasError()) {
+          throw new IllegalStateException(item.getError().getMessage());
+        }
+        jobs.add(item.getJob());
+      }
     }
     return jobs;
   }

@@ -178,7 +178,9 @@ public record AttemptOrder(
         && !secretFiles.contains(GoogleCredentials.VARIABLE)) {
       String token = directory + "/" + secretPath(Identity.GOOGLE_TOKEN_VARIABLE);
       byte[] config = GoogleCredentials.of(task.get(TaskOption.IDENTITY), token);
-      return withSecretFile(GoogleCredentials.VARIABLE, config).withFilesIn(directory);
+      return withSecretFile(GoogleCredentials.VARIABLE, config)
+          .withSecretFile(GoogleCredentials.GCLOUD_VARIABLE, config)
+          .withFilesIn(directory);
     }
     Map<String, String> more = new TreeMap<>(params);
     if (!assets().isEmpty() || !more.containsKey(ASSETS)) {

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 /** The configuration with which Google's libraries exchange a task's token for an access token. */
 final class GoogleCredentials {
   static final String VARIABLE = "GOOGLE_APPLICATION_CREDENTIALS";
+  static final String GCLOUD_VARIABLE = "CLOUDSDK_AUTH_CREDENTIAL_FILE_OVERRIDE";
 
   private GoogleCredentials() {}
 

@@ -130,7 +130,7 @@ final class EngineChecks {
     if (!facts.denied().isEmpty()) {
       checks.add(Checks.failed("kubernetes", lacks + String.join(", ", facts.denied()), advice));
     } else if (!facts.deniedForFiles().isEmpty()) {
-      String summary = "for artifacts and large files, " + lacks;
+      String summary = "for artifacts, large files or identity tokens, " + lacks;
       checks.add(
           Checks.warning(
               "kubernetes", summary + String.join(", ", facts.deniedForFiles()), advice));

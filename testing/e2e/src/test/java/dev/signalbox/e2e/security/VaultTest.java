@@ -220,10 +220,7 @@ class VaultTest {
     Await.until(
         "three servers vote",
         () -> cli("cluster", "status", "--json").split("\"votes\": ?true", -1).length == 4);
-    cli(
-        "cluster",
-        "transfer-leader",
-        Files.readString(cluster.node.dataDir().resolve("member")).strip());
+    cli("cluster", "transfer-leader", "n1");
     cluster.node.kill();
     assertThat(login("a", "jwt")).as("a token from before").contains("client_token");
     cli("identity", "rotate");

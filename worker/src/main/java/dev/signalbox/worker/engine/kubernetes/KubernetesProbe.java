@@ -22,6 +22,7 @@ public final class KubernetesProbe {
     LOGS("", "pods", "log", "get"),
     SECRETS("", "secrets", "", "create"),
     EXEC("", "pods", "exec", "get create"),
+    TOKENS("", "secrets", "", "patch"),
     ARGO_SECRETS("", "secrets", "", "delete"),
     WORKFLOWS("argoproj.io", "workflows", "", "create get list watch update");
 
@@ -42,7 +43,8 @@ public final class KubernetesProbe {
    * What the API server has said. A permission reads like "create pods/exec".
    *
    * @param denied the missing permissions that every pod needs
-   * @param deniedForFiles those that only artifacts, large assets and large results need
+   * @param deniedForFiles those that only artifacts, large assets, large results and token files
+   *     need
    * @param deniedForArgo those that only Argo needs; empty if Argo was not asked about
    */
   public record Facts(
@@ -85,7 +87,7 @@ public final class KubernetesProbe {
     return new Facts(
         json(client.raw("/version")).path("gitVersion").asText(""),
         denied(Rule.PODS, Rule.LOGS, Rule.SECRETS),
-        denied(Rule.EXEC),
+        denied(Rule.EXEC, Rule.TOKENS),
         argo ? denied(Rule.ARGO_SECRETS, Rule.WORKFLOWS) : List.of(),
         argo
             && json(client.raw("/apis/argoproj.io/v1alpha1"))
