@@ -21,6 +21,11 @@ def one_line(text: object) -> str:
     return " ".join(str(text).split())
 
 
+def cut(text: str, chars_max: int) -> str:
+    """The ellipsis lets the worker mask a secret whose end is cut off."""
+    return text if len(text) <= chars_max else text[: chars_max - 1] + "…"
+
+
 def main(
     sdk: dict[str, str], kind: str, options: Options, params: Params, items: list[str]
 ) -> None:

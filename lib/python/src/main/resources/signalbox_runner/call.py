@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import signalbox_exchange as exchange
 
-from . import Options, Params, one_line, process
+from . import Options, Params, cut, one_line, process
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -59,7 +59,7 @@ def prepare_path(module: str) -> None:
 
 
 def _fail(message: str) -> NoReturn:
-    sys.exit("SB-EXEC-041: " + one_line(message)[:600])
+    sys.exit("SB-EXEC-041: " + cut(one_line(message), 600))
 
 
 def find(source: str, name: str) -> Any:

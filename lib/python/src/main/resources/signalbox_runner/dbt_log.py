@@ -10,7 +10,7 @@ import threading
 import time
 from typing import Any
 
-from . import one_line
+from . import cut, one_line
 from .dbt_batches import Batches
 from .dbt_nodes import WARNED, Nodes, digest, is_source
 
@@ -133,7 +133,7 @@ class Log:
         sys.stdout.write(
             f"[{names[key]}] :: {state} {key.partition('.')[0]} "
             f"{start.isoformat(timespec='milliseconds')[:-6]}Z {round(seconds * 1000)}ms "
-            f"{text[:_LINE_CHARS_MAX]}\n"
+            f"{cut(text, _LINE_CHARS_MAX)}\n"
         )
 
     @staticmethod

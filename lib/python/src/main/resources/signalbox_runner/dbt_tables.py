@@ -9,7 +9,7 @@ import textwrap
 from collections.abc import Iterable
 from typing import Any
 
-from . import one_line
+from . import cut, one_line
 from .dbt_nodes import NAME_CHARS_MAX, Nodes
 
 _TABLES_PER_LINE = 10
@@ -60,14 +60,13 @@ class Tables:
         test = self._nodes.get(key)
         if test and test.resource_type == "test" and status != "skipped":
             attached = getattr(test, "attached_node", None)
-            text = "" if status == "pass" else one_line(message or "")[:_MESSAGE_CHARS_MAX]
+            text = "" if status == "pass" else cut(one_line(message or ""), _MESSAGE_CHARS_MAX)
             for table in sorted(self._all & ({attached} if attached else {*test.depends_on_nodes})):
                 _print("test", self.name(table), test.name[:NAME_CHARS_MAX], status, text)
 
     def print_freshness(self, key: str, result: Any, message: str) -> None:
-        _print(
-            "test", self.name(key), "freshness", str(result.status), message[:_MESSAGE_CHARS_MAX]
-        )
+        text = cut(message, _MESSAGE_CHARS_MAX)
+        _print("test", self.name(key), "freshness", str(result.status), text)
         loaded = getattr(result, "max_loaded_at", None)
         if loaded and loaded.year >= 1970:
             _print("loaded", self.name(key), str(round(loaded.timestamp() * 1000)))

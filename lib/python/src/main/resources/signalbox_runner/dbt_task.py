@@ -14,7 +14,7 @@ import time
 from pathlib import Path
 from typing import Any, NoReturn
 
-from . import Options, Params, call, dbt_profile, one_line
+from . import Options, Params, call, cut, dbt_profile, one_line
 from .dbt_batches import Batches, window
 from .dbt_log import Log, message_of, ran_token, state_of
 from .dbt_nodes import Nodes, digest, is_source
@@ -42,7 +42,7 @@ _SQL_CHARS_MAX = 8 << 20
 
 
 def _fail(message: object) -> NoReturn:
-    sys.exit("SB-EXEC-042: " + one_line(message)[:600])
+    sys.exit("SB-EXEC-042: " + cut(one_line(message), 600))
 
 
 def run(options: Options, params: Params, done: set[str]) -> None:

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from . import environment, indexes, one_line, project
+from . import cut, environment, indexes, one_line, project
 
 ENVIRONMENTS_MAX = 20
 # Longer than a month, so that monthly jobs keep theirs.
@@ -127,7 +127,7 @@ class _Installer:
         if process.returncode:
             errors = [at for at, line in enumerate(lines) if line.lower().startswith("error")]
             cause = "".join(lines[errors[-1] :] if errors else lines[-12:])
-            raise ValueError(cause[:600] or f"{command[0]} ended with {process.returncode}")
+            raise ValueError(cut(cause, 600) or f"{command[0]} ended with {process.returncode}")
 
 
 def _toml(text: str) -> dict[str, Any]:

@@ -9,7 +9,7 @@ import os
 import sys
 from collections.abc import Callable
 
-from . import one_line
+from . import cut, one_line
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -205,5 +205,5 @@ def _describe(error: Exception) -> tuple[str, str]:
     text = "".join(traceback.format_exception(type(error), error, frames))
     before, _, last = text.rstrip("\n").rpartition("\n")
     if type(error).__name__ not in last or len(last) > 300:
-        return text, f"{type(error).__name__}: {one_line(error)[:300]}\n"
+        return text, f"{type(error).__name__}: {cut(one_line(error), 300)}\n"
     return before + "\n" * bool(before), last + "\n"

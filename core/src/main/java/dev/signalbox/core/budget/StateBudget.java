@@ -26,6 +26,7 @@ public final class StateBudget {
   /** At this share of its limit, a namespace gets a warning. */
   private static final int WARNING_PERCENT = 75;
 
+  private static final long PROGRESS_BYTES_MIN = 1 << 20;
   private static final int KINDS = StateKind.values().length;
 
   /** The limits that the state records. An amount of 0 is no limit. */
@@ -139,9 +140,13 @@ public final class StateBudget {
     if (clusterLimitBytes() == 0) {
       return policyBytes;
     }
-    long othersBytes = clusterBytes() - bytes(namespace);
-    long shareBytes = Math.max(1, (clusterLimitBytes() - othersBytes) / 5 * 4);
+    long shareBytes = shareBytes(namespace);
     return policyBytes == 0 ? shareBytes : Math.min(policyBytes, shareBytes);
+  }
+
+  private long shareBytes(String namespace) {
+    long othersBytes = clusterBytes() - bytes(namespace);
+    return Math.max(1, (clusterLimitBytes() - othersBytes) / 5 * 4);
   }
 
   public boolean isNearlyFull(String namespace) {
@@ -156,7 +161,14 @@ public final class StateBudget {
     }
     String namespace = FullName.namespace(fullName);
     long limitBytes = limitBytes(namespace);
-    return limitBytes == 0 || (bytes(namespace) + addedBytes) * 100 <= limitBytes * purpose.percent;
+    long afterBytes = bytes(namespace) + addedBytes;
+    if (limitBytes == 0 || afterBytes * 100 <= limitBytes * purpose.percent) {
+      return true;
+    }
+    // A few percent of a small policy's limit would not hold one task's outputs.
+    return purpose == Purpose.PROGRESS
+        && afterBytes <= limitBytes + PROGRESS_BYTES_MIN
+        && (clusterLimitBytes() == 0 || afterBytes <= shareBytes(namespace));
   }
 
   /** The error message with its code, unless the addition {@link #fits}. */

@@ -104,6 +104,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
           case "mem", "ram" -> MEMORY;
           case "gpus" -> GPU;
           case "pids" -> PROCESSES;
+          case "memory_max" -> "memory-max";
           default -> "";
         };
     if (!meant.isEmpty()) {

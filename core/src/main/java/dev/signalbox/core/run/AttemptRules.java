@@ -100,9 +100,13 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
             && hasRoom()
             && !codes.noRetry().contains(exitCode)
             && !hasFailedCheck(spec, outcome);
+    boolean foundNoRoom =
+        context.level().has(Feature.STATE_BUDGET)
+            && ErrorCode.STATE_BUDGET_FULL.isCodeOf(outcome.message());
     if (retries
-        && context.level().has(Feature.COMMITTED_SQL)
-        && CommittedSql.lostItsRows(spec, outcome)) {
+        && (foundNoRoom
+            || (context.level().has(Feature.COMMITTED_SQL)
+                && CommittedSql.lostItsRows(spec, outcome)))) {
       return new Next.End(TaskState.FAILED, describe(outcome) + CommittedSql.NOT_RETRIED);
     }
     // A task that only waits has lost nothing with its worker, and continues on another one.

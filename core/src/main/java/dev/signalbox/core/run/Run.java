@@ -225,7 +225,7 @@ public record Run(
   /** What a worker needs to know of it that has one of its tasks: as if it had no other. */
   public Run only(int task) {
     Task now = task(task);
-    TaskSpec one = taskSpec(task);
+    TaskSpec one = TaskResources.forWorker(this, task);
     boolean reads =
         !one.needs().isEmpty() || !one.parent().isEmpty() || one.get(TaskOption.EXPRESSIONS);
     JobSpec alone =

@@ -29,6 +29,14 @@ public final class TaskResources {
     return asked.with(Resources.MEMORY, bytes);
   }
 
+  /** The task with the memory of its live attempt, for a worker that lacks the earlier ones. */
+  static TaskSpec forWorker(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    return spec.get(TaskOption.MEMORY_MAX) == 0
+        ? spec
+        : spec.with(TaskOption.RESOURCES, of(run, task)).with(TaskOption.MEMORY_MAX, 0L);
+  }
+
   /**
    * The run's job with the defaults of each task's namespace, from this task on. Tasks keep them if
    * the policy changes, so that what an attempt releases is what it took.

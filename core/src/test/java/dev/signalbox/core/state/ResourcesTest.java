@@ -178,6 +178,9 @@ class ResourcesTest {
       story.pass(1);
       fill();
       reserved.add(story.state.worker(Story.WORKER).orElseThrow().used().exact(Resources.MEMORY));
+      assertThat(TaskResources.of(story.run(run).only(0), 0).exact(Resources.MEMORY))
+          .as("what a separate worker sees")
+          .isEqualTo(reserved.getLast());
     }
     assertThat(reserved).containsExactly("1GiB", "2GiB", "3GiB", "3GiB");
     assertThat(Usage.of(RunCodec.decode(RunCodec.encode(story.run(run)))))

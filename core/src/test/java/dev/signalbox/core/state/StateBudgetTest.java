@@ -222,6 +222,13 @@ class StateBudgetTest {
             List.of(), List.of(NamespacePolicy.unrestricted("alpha").with(quota, ""))));
     fill(StateKind.VALUES);
     assertThat(story.state.budget().bytes("alpha")).isBetween(27_000L, 30_000L);
+    StateBudget budget = story.state.budget();
+    assertThat(budget.fits("alpha/job", 32_000, StateBudget.Purpose.PROGRESS))
+        .as("a task's outputs")
+        .isTrue();
+    assertThat(budget.fits("alpha/job", 70_000, StateBudget.Purpose.PROGRESS))
+        .as("beyond the heap's share")
+        .isFalse();
   }
 
   @Test

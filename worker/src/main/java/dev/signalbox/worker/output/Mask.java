@@ -65,6 +65,11 @@ public final class Mask {
     Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
         .distinct()
         .forEach(each -> forms.add(new SecretEncoding.Escaped(each.getBytes(UTF_8))));
+    // A message in one line has single spaces for all white space.
+    forms.add(new SecretEncoding.Cut(value));
+    if (!whole.isBlank()) {
+      forms.add(new SecretEncoding.Cut(whole.strip().replaceAll("\\s+", " ").getBytes(UTF_8)));
+    }
     // As the log of a pod has it.
     forms.add(new SecretEncoding.Plain(whole.replace("\r\n", "\n").getBytes(UTF_8)));
     // As a shell traces it.

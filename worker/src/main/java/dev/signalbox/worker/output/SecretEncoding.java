@@ -1,5 +1,8 @@
 package dev.signalbox.worker.output;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
 /** How a secret may be written in a text. */
 sealed interface SecretEncoding {
   /** What it is made of; the text may have more between. */
@@ -42,6 +45,27 @@ sealed interface SecretEncoding {
 
   /** As it is. */
   record Plain(byte[] bytes) implements SecretEncoding {}
+
+  /** Its beginning before an ellipsis, as in a message that was shortened. */
+  record Cut(byte[] bytes) implements SecretEncoding {
+    private static final byte[] ELLIPSIS = "…".getBytes(StandardCharsets.UTF_8);
+
+    @Override
+    public int lengthAt(byte[] text, int at) {
+      int same =
+          Arrays.mismatch(
+              text, at, Math.min(text.length, at + bytes.length), bytes, 0, bytes.length);
+      if (same < 0) {
+        return bytes.length < Mask.BYTES_MIN ? 0 : bytes.length;
+      }
+      if (same < Mask.BYTES_MIN) {
+        return at + same == text.length ? -1 : 0;
+      }
+      int end = Math.min(text.length, at + same + ELLIPSIS.length);
+      int found = Arrays.mismatch(text, at + same, end, ELLIPSIS, 0, ELLIPSIS.length);
+      return found < 0 ? same : at + same + found == text.length ? -1 : 0;
+    }
+  }
 
   /** With any of its bytes as a percent sign and two digits: programs differ in which. */
   record InUrl(byte[] bytes) implements SecretEncoding {

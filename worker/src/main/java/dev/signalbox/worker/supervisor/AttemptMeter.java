@@ -115,6 +115,13 @@ final class AttemptMeter {
             + " processes and threads; start fewer, or raise resources.processes");
   }
 
+  /** DuckDB stops at its own limit, before the kernel would. */
+  private boolean hasSqlEngineRunOut(Outcome outcome) {
+    return limits.get(Resources.MEMORY) > 0
+        && ErrorCode.SQL_STATEMENT_FAILED.isCodeOf(outcome.message())
+        && outcome.message().contains("Out of Memory Error");
+  }
+
   /** Its process has answered, and lives on for another attempt. */
   void runnerAnswered() {
     sample(List.of(family.leader));
@@ -124,12 +131,17 @@ final class AttemptMeter {
   /**
    * The outcome with the usage. A violated limit fails the attempt, unless it was stopped anyway.
    *
-   * @param collectedPeakBytes the highest peak that the kernel reported for its ended processes
+   * @param inheritedBytes a spawned process starts with the supervisor's peak, so the kernel's
+   *     figure for an ended one says nothing up to this amount
    */
-  Outcome applyTo(Outcome outcome, long collectedPeakBytes) {
-    long bytes = Math.max(peakBytes, reused ? 0 : collectedPeakBytes);
-    if (bytes == 0 && cgroup != null) {
-      bytes = cgroup.peakBytes(processes.table());
+  Outcome applyTo(Outcome outcome, long inheritedBytes) {
+    long collectedBytes = reused ? 0 : family.collected.peakMemoryBytes();
+    long bytes = Math.max(peakBytes, collectedBytes > inheritedBytes ? collectedBytes : 0);
+    long chargedBytes =
+        cgroup == null || cgroupLostLimits ? 0 : cgroup.peakBytes(processes.table());
+    if (chargedBytes > 0) {
+      // The charge includes cached files, and resident memory includes libraries that others share.
+      bytes = Math.min(chargedBytes, Math.max(bytes, Math.min(inheritedBytes, collectedBytes)));
     }
     long cpuMs = Math.max(0, Math.max(runnerCpuMs, family.collected.cpuMs()) - earlierCpuMs);
     boolean fails =
@@ -137,6 +149,12 @@ final class AttemptMeter {
             && (outcome.state() == AttemptState.SUCCEEDED
                 || outcome.state() == AttemptState.FAILED);
     boolean outOfMemory = fails && ErrorCode.EXEC_OUT_OF_MEMORY.isCodeOf(violation);
+    if (!fails && hasSqlEngineRunOut(outcome)) {
+      String note =
+          "DuckDB gets a part of resources.memory, which is "
+              + ByteSizes.text(limits.get(Resources.MEMORY));
+      return outcome.withNote(note).withUsage(new Usage(bytes, cpuMs, true));
+    }
     return (fails ? Outcome.failed(violation) : outcome)
         .withUsage(new Usage(bytes, cpuMs, outOfMemory));
   }

@@ -27,6 +27,9 @@ final class ResourceWatch {
   /** A younger attempt is not worth a scan, so only its first process is sampled. */
   private static final long SCAN_AGE_MS = 100;
 
+  /** Until this age, its first process is also sampled while scans pause. */
+  private static final long SHORT_AGE_MS = 2_000;
+
   private static final long LIMITED_MS = 100;
   private static final long UNLIMITED_MS = 1_000;
 
@@ -80,21 +83,20 @@ final class ResourceWatch {
       return outcome;
     }
     meter.checkCgroup();
-    Outcome measured = meter.applyTo(outcome, collectedPeakBytes(attempt.family));
+    Outcome measured = meter.applyTo(outcome, inheritedBytes(attempt.family));
     if (meter.cgroup != null) {
       remove(meter.cgroup, REMOVALS_MAX);
     }
     return measured;
   }
 
-  /** A spawned process inherits this one's peak, so only a higher one can be its own. */
-  private long collectedPeakBytes(Family family) {
-    long bytes = family.collected.peakMemoryBytes();
-    if (bytes > ownPeakBytes) {
+  /** This process's peak, which is read again only when an attempt's is higher. */
+  private long inheritedBytes(Family family) {
+    if (family.collected.peakMemoryBytes() > ownPeakBytes) {
       int self = (int) ProcessHandle.current().pid();
       ownPeakBytes = processes.sample(self).peak() + COUNTER_ERROR_BYTES;
     }
-    return bytes > ownPeakBytes ? bytes : 0;
+    return ownPeakBytes;
   }
 
   private void remove(Cgroup cgroup, int tries) {
@@ -124,9 +126,13 @@ final class ResourceWatch {
     }
     long nextMs = UNLIMITED_MS;
     for (AttemptMeter meter : meters.values()) {
-      if (ageMs(meter, nowNs) < SCAN_AGE_MS && meter.dueNs - nowNs <= 0) {
+      if (ageMs(meter, nowNs) < SHORT_AGE_MS && meter.dueNs - nowNs <= 0) {
         meter.sample(List.of(meter.family.leader));
-        meter.dueNs = nowNs + intervalMs(meter, nowNs) * NS_PER_MS;
+        // An older one stays due for a scan.
+        meter.dueNs =
+            ageMs(meter, nowNs) < SCAN_AGE_MS
+                ? nowNs + intervalMs(meter, nowNs) * NS_PER_MS
+                : meter.dueNs;
       }
       meter.checkCgroup();
       if (meter.hasViolation()) {

@@ -130,4 +130,12 @@ final class MaskTest {
           .isEqualTo("a=\"***\"\n***\n\nnext ***");
     }
   }
+
+  @Test
+  void theBeginningOfASecretBeforeAnEllipsisIsReplaced() {
+    for (int seed = 0; seed < 50; seed++) {
+      assertThat(masked(new Random(seed), "bad pass word…, several lin…, pass…, pass word."))
+          .isEqualTo("bad ***…, ***…, pass…, pass word.");
+    }
+  }
 }

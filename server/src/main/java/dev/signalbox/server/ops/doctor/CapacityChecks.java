@@ -39,7 +39,7 @@ final class CapacityChecks {
         : Checks.warning(
             "state",
             "the state budget is nearly used by namespace " + Checks.some(full),
-            "Delete what signalbox namespace usage NAME lists, or give every server a larger heap.");
+            "Delete what signalbox namespace usage NAME lists. Or raise its policy's --state-max, or else the heap of every server.");
   }
 
   /**

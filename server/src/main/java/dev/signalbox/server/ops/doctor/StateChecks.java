@@ -95,7 +95,7 @@ final class StateChecks {
         : Checks.warning(
             "labels",
             example + (waiting == 1 ? "" : ", and " + Checks.count(waiting - 1, "more run")),
-            "Start or undrain a worker with these labels and resources (see signalbox workers), or correct the task.");
+            "Start or undrain a worker with these labels and resources (see signalbox workers), raise the quota that is named, or correct the task.");
   }
 
   /** A short-lived token warns late, and one that has a successor of the same name does not. */

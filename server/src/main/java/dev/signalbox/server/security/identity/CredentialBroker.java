@@ -54,11 +54,12 @@ public final class CredentialBroker {
       AttemptKey key,
       WorkerId worker,
       TaskSpec task,
+      String namespace,
       TaskClaims claims,
       TaskSecrets secrets,
       AuthState settings) {
     NamespacePolicy policy() {
-      return NamespacePolicy.effective(settings, secrets.namespace());
+      return NamespacePolicy.effective(settings, namespace);
     }
   }
 
@@ -153,6 +154,7 @@ public final class CredentialBroker {
                     key,
                     attempt.worker(),
                     run.taskSpec(task),
+                    TaskSecrets.namespaceOf(run, task),
                     TaskClaims.of(run, task, state.jobs()),
                     TaskSecrets.of(run, task, state.values()).at(state.level()),
                     state.auth()));
@@ -180,7 +182,7 @@ public final class CredentialBroker {
       throw new ServiceException(
           ErrorCode.POLICY_DENIED,
           "the policy of namespace %s does not allow the audience %s. See: signalbox namespace policy get %1$s"
-              .formatted(subject.secrets().namespace(), audience));
+              .formatted(subject.namespace(), audience));
     }
     SigningKeys.Token token =
         new SigningKeys(seal)
@@ -216,7 +218,7 @@ public final class CredentialBroker {
         entry("Run/ReadSecretStore", subject, store.audience(), token)
             .putDetails("store", store.name())
             .putDetails("secrets", Bounds.message(String.join(",", secrets.keySet())));
-    String role = store.roleOf(subject.secrets().namespace());
+    String role = store.roleOf(subject.namespace());
     String step = "the login as role " + role;
     try (StoreClient.Session session =
         client(store)
@@ -284,7 +286,7 @@ public final class CredentialBroker {
     return AuditEntry.newBuilder()
         .setOperation(operation)
         .setCaller(Caller.SYSTEM.name())
-        .setNamespace(subject.secrets().namespace())
+        .setNamespace(subject.namespace())
         .setResource("run/" + subject.key().run())
         .putDetails("task", subject.key().task())
         .putDetails("attempt", Integer.toString(subject.key().number()))

@@ -79,7 +79,7 @@ interface StoreClient {
       throw StoreException.refused("the secret is not JSON, so it has no fields");
     }
     if (value.isMissingNode() || value.isNull()) {
-      throw StoreException.refused("the secret has no field " + Quoting.quote(name));
+      throw StoreException.refused("the secret has no value in the field " + Quoting.quote(name));
     }
     return value.isTextual() ? value.textValue() : value.toString();
   }

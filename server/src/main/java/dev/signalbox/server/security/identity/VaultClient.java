@@ -80,6 +80,20 @@ final class VaultClient implements StoreClient {
         throw StoreException.refused("the path is not in a key/value engine");
       }
       boolean versioned = mount.path("options").path("version").asText().equals("2");
+      if (versioned && path.startsWith(root + "data/")) {
+        try {
+          return read(path, root, true);
+        } catch (StoreException e) {
+          throw e.isTemporary()
+              ? e
+              : StoreException.refused(
+                  e.getMessage() + "; write the path without \"data/\", as for \"vault kv get\"");
+        }
+      }
+      return read(path, root, versioned);
+    }
+
+    private String read(String path, String root, boolean versioned) throws StoreException {
       JsonNode data =
           send(authorized(versioned ? root + "data/" + path.substring(root.length()) : path))
               .path("data");
@@ -120,7 +134,9 @@ final class VaultClient implements StoreClient {
         body.path("errors").valueStream().map(JsonNode::asText).collect(Collectors.joining("; "));
     String reason =
         errors.isEmpty()
-            ? (status == NOT_FOUND ? "nothing exists at that path" : "it returned status " + status)
+            ? (status == NOT_FOUND
+                ? "nothing exists at that path, or its latest version is deleted"
+                : "it returned status " + status)
             : errors
                 .replaceAll("\\d+ errors? occurred:|\\t\\* ", "")
                 .strip()

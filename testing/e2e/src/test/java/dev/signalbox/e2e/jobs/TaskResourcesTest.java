@@ -63,6 +63,20 @@ class TaskResourcesTest {
   }
 
   @Test
+  void duckDbAlsoGetsMoreMemoryInARetry() throws Exception {
+    Files.writeString(
+        temp.resolve("sql.yaml"),
+        """
+        resources: {memory: 320MiB, memory-max: 640MiB}
+        retries: 1
+        datasource: 'duckdb::memory:'
+        sql: select len(list(i)) from range(5000000) r(i)
+        """);
+    assertThat(shell("signalbox run sql.yaml"))
+        .contains("resources.memory, which is 320 MiB", "5000000");
+  }
+
+  @Test
   void aRequestThatCannotBeMetSaysSoAtOnce() throws Exception {
     Files.writeString(temp.resolve("large.yaml"), "resources: {memory: 2GiB}\ncommand: ['true']\n");
     assertThat(

@@ -64,6 +64,8 @@ class TaskIdentityTest {
 
   @Test
   void aTokenIsRenewedAndMaskedAndNamesOnlyItsOwnJob() throws Exception {
+    // Only the task's own namespace decides.
+    cli("namespace", "policy", "set", "default", "--user", "server", "--audiences", "other");
     runs.apply(
         "a",
         "nightly",

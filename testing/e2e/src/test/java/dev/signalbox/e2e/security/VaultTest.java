@@ -243,7 +243,7 @@ class VaultTest {
 
   private void assertTheValuesAreNowhere() throws Exception {
     cli("secret", "list", "--json");
-    cli("backup", "backup", "--outputs");
+    cli("backup", "backup", "--outputs", "--without-database");
     Map<String, String> places = new TreeMap<>(Map.of("responses", responses.toString()));
     try (InputStream in = Files.newInputStream(temp.resolve("backup"))) {
       in.skipNBytes("signalbox-backup 1\n".length());

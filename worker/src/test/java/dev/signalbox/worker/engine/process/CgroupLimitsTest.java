@@ -3,6 +3,7 @@ package dev.signalbox.worker.engine.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.worker.posix.Cgroups;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,5 +36,13 @@ class CgroupLimitsTest extends ResourceLimitsContract {
     assertThat(lines.getFirst()).matches(".*/signalbox-[0-9]+-[0-9]+");
     assertThat(lines.getLast()).isEqualTo("50000");
     recorder.await(() -> !Files.exists(Path.of(lines.getFirst())));
+  }
+
+  @Test
+  void thePeakOfAShortAndSmallTaskIsNotMissed() {
+    AttemptKey key =
+        start("head -c 12000000 /dev/zero | tail -n 1 >/dev/null", Map.of("memory", "64MiB"));
+    recorder.awaitEnd(key);
+    assertThat(recorder.told(key).usage.peakMemoryBytes()).isBetween(12_000_000L, 24_000_000L);
   }
 }
