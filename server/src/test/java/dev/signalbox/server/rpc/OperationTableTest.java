@@ -83,7 +83,7 @@ final class OperationTableTest {
                 .filter(
                     name ->
                         !name.matches(
-                                ".*\\.(Armada|Audit|Auth|BackupService|Doctor|Policies|RateLimits|Sso)/.*")
+                                ".*\\.(Armada|Audit|Auth|BackupService|Doctor|IdentityService|Policies|RateLimits|SecretStores|Sso)/.*")
                             && !name.endsWith("/Backup"))
                 .toList());
   }

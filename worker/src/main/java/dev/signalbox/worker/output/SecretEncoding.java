@@ -56,7 +56,8 @@ sealed interface SecretEncoding {
           Arrays.mismatch(
               text, at, Math.min(text.length, at + bytes.length), bytes, 0, bytes.length);
       if (same < 0) {
-        return bytes.length < Mask.BYTES_MIN ? 0 : bytes.length;
+        // The other forms cover the whole secret.
+        return 0;
       }
       if (same < Mask.BYTES_MIN) {
         return at + same == text.length ? -1 : 0;

@@ -1,7 +1,9 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.validation.Engines;
 
 /** The names under which a worker registers its engines, and which of them runs a task. */
@@ -42,5 +44,11 @@ public final class EngineKinds {
       // The state machine runs these, so no engine has their kind.
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };
+  }
+
+  /** The end of an attempt whose engine the worker lacks. */
+  static Outcome missing(WorkerPort.Held attempt) {
+    return Outcome.failed(
+        ErrorCode.ENGINE_NOT_FOUND, "this worker cannot run tasks of kind " + of(attempt));
   }
 }

@@ -185,7 +185,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       Engine place = placeOf(attempt);
       Optional<List<String>> masked = recoverMasks(attempt);
       if (place == null) {
-        ended(attempt.key(), noPlace(attempt), 0, 0);
+        ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       } else if (masked.isEmpty()) {
         String why = "after a reboot, the secrets to mask in its output could not be read again";
         ended(attempt.key(), Outcome.lost(why), 0, 0);
@@ -213,10 +213,11 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private Optional<List<String>> recoverMasks(Held attempt) {
-    List<String> now = new TaskSource(attempt, context.opening().apply(attempt.secrets())).masked();
-    return attempt.needsCredentials()
+    List<String> now = new TaskSource(attempt, stored(attempt).secrets()).masked();
+    // Its secret may have been a reference when it started, whatever it is now.
+    return credentials.isPresent()
         ? credentials
-            .orElseThrow()
+            .get()
             .recoverMasks(attempt)
             .map(saved -> Stream.concat(now.stream(), saved.stream()).distinct().toList())
         : Optional.of(now);
@@ -270,9 +271,12 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     if (attempt.needsCredentials() && granted(attempt).isEmpty()) {
-      delayed.add(attempt.key());
-      Runnable again = () -> startDelayed(attempt, period);
-      credentials.orElseThrow().fetch(attempt, () -> context.orders().execute(again));
+      // A repeated order must not end an attempt that started before a restart.
+      if (!startedMs.containsKey(attempt.key())) {
+        delayed.add(attempt.key());
+        Runnable again = () -> startDelayed(attempt, period);
+        credentials.orElseThrow().fetch(attempt, () -> context.orders().execute(again));
+      }
       return;
     }
     if (attempt.run().assets(attempt.task()).isNone()) {
@@ -293,6 +297,10 @@ public final class Worker implements WorkerPort, AttemptListener {
     return credentials.flatMap(all -> all.of(attempt.key()));
   }
 
+  private Credentials.Granted stored(Held attempt) {
+    return new Credentials.Granted(context.opening().apply(attempt.secrets()), Map.of(), 0);
+  }
+
   private void compiled(Held attempt, LeasePeriod period, TaskFiles files) {
     if (delayed.remove(attempt.key())) {
       startNow(attempt, period, files);
@@ -306,16 +314,13 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
     Engine place = placeOf(attempt);
     if (place == null) {
-      ended(attempt.key(), noPlace(attempt), 0, 0);
+      ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       return;
     }
     AttemptKey key = attempt.key();
     TaskSpec spec = attempt.policy().applyUmask(attempt.run().taskSpec(attempt.task()));
-    Optional<Credentials.Granted> granted = granted(attempt);
-    TaskSecrets secrets =
-        granted
-            .map(Credentials.Granted::secrets)
-            .orElseGet(() -> context.opening().apply(attempt.secrets()));
+    Credentials.Granted granted = granted(attempt).orElseGet(() -> stored(attempt));
+    TaskSecrets secrets = granted.secrets();
     TaskSource source = new TaskSource(attempt, secrets);
     Optional<String> problem =
         files.problem().isEmpty()
@@ -337,7 +342,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               .withLease(period)
               .withLogTimes(attempt.logTimes())
               .withFiles(files.files(), secrets.files(spec))
-              .withSecretFiles(granted.map(Credentials.Granted::tokens).orElse(Map.of())));
+              .withSecretFiles(granted.tokens()));
       renewTokens(attempt);
     } catch (IOException e) {
       // A full disk, most likely: nothing has started, and it can when there is room again.
@@ -367,12 +372,6 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private @Nullable Engine placeOf(Held attempt) {
     return engines.get(EngineKinds.of(attempt));
-  }
-
-  private static Outcome noPlace(Held attempt) {
-    return Outcome.failed(
-        ErrorCode.ENGINE_NOT_FOUND,
-        "this worker cannot run tasks of kind " + EngineKinds.of(attempt));
   }
 
   private static Engine.StopReason reason(StopCause cause) {

@@ -96,21 +96,21 @@ public final class SecretCommand extends CommandGroup {
           @Nullable String location,
       @Mixin NamespaceOption namespace,
       @Mixin TargetOptions target) {
-    if (location != null) {
-      if (file != null || location.isEmpty()) {
-        throw CliException.usage(
-            ErrorCode.CLI_INVALID_VALUE,
-            "--from needs a location, and cannot be combined with --from-file");
-      }
-      new SharedValues(context, namespace, target)
-          .set(
-              SecretServiceGrpc.getSetMethod(),
-              name,
-              SetValueRequest.newBuilder().setFrom(location));
-      return;
+    SharedValues secrets = new SharedValues(context, namespace, target);
+    if (location == null) {
+      setValue(secrets, name, file == null ? given(name) : read(file));
+    } else if (file == null && !location.isEmpty()) {
+      secrets.set(
+          SecretServiceGrpc.getSetMethod(), name, SetValueRequest.newBuilder().setFrom(location));
+    } else {
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE,
+          "--from needs a location, and cannot be combined with --from-file");
     }
-    String value = file == null ? given(name) : read(file);
-    new SharedValues(context, namespace, target).set(SecretServiceGrpc.getSetMethod(), name, value);
+  }
+
+  private void setValue(SharedValues secrets, String name, String value) {
+    secrets.set(SecretServiceGrpc.getSetMethod(), name, value);
     if (value.indexOf('\n') < 0 && !value.equals(value.strip())) {
       warn("the value starts or ends with white space, which is stored with it");
     }

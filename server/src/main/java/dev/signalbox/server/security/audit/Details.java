@@ -49,7 +49,7 @@ final class Details {
   private static final Set<String> RESPONSE_FIELDS =
       names(
           "action existing expire_time grants groups id info job job_id kind name paused run",
-          "current_key generation version job_version cancelled_ids");
+          "generation version job_version cancelled_ids");
 
   private final SortedMap<String, String> values = new TreeMap<>();
   private final UnaryOperator<String> withoutToken;

@@ -23,7 +23,7 @@ enum PlantedBug {
       Kind.KILL,
       "server",
       "core/src/main/java/dev/signalbox/core/request/Requests.java",
-      "ring(requestId, level).add(entry);",
+      "add(ring(requestId, level), entry);",
       ""),
   /** A new leader gives followers its applied index before it has replayed its log. */
   OLD_STATE_AFTER_RESTART(

@@ -100,6 +100,21 @@ class UiJobsTest {
   }
 
   @Test
+  void aJobsPagePlotsWhatItsRunsUsed() throws Exception {
+    ui.apply(
+        "hungry",
+        "params: {mb: '1'}\nscript: head -c ${SIGNALBOX_PARAM_mb}000000 /dev/zero | tail -n 1 >/dev/null");
+    for (String megabytes : List.of("80", "160")) {
+      ui.awaitEnd(ui.startJob("hungry", "mb=" + megabytes));
+    }
+    Page page = ui.open("jobs/hungry");
+    expect(page.locator(".usage-chart").first())
+        .containsText(Pattern.compile("Peak memory highest 1[56]\\d"));
+    expect(page.locator(".usage-chart a")).hasCount(4);
+    ui.assertSound(page);
+  }
+
+  @Test
   void theListIsSearchedAndPaged() throws Exception {
     IntStream.range(10, 62).forEach(at -> ui.apply("many-" + at, "script: 'true'"));
     Page page = ui.open("jobs");
