@@ -184,6 +184,20 @@ public final class StateBudget {
                         FullName.namespace(fullName))));
   }
 
+  /**
+   * The same for a submission. If live runs are in its way, the code tells clients to try again.
+   */
+  public Optional<String> refusalOfRun(String job, long addedBytes) {
+    long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
+    boolean temporary = fits(job, addedBytes - liveBytes, Purpose.REQUEST);
+    return refusal(job, addedBytes, Purpose.REQUEST)
+        .map(
+            why ->
+                temporary
+                    ? ErrorCode.LIVE_RUN_LIMIT.message(ErrorCode.STATE_BUDGET_FULL.textOf(why))
+                    : why);
+  }
+
   /** Completes "waits for" and "there is no". */
   public String room(String namespace) {
     return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";

@@ -1,7 +1,6 @@
 package dev.signalbox.core.submission;
 
 import dev.signalbox.core.approval.Approvals;
-import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
@@ -98,7 +97,7 @@ public final class RunDecisions {
     }
     return state
         .budget()
-        .refusal(job, RunSize.of(submission), StateBudget.Purpose.REQUEST)
+        .refusalOfRun(job, RunSize.of(submission))
         .map(why -> Step.rejected(Reason.CODED, why))
         .or(
             () ->

@@ -75,7 +75,7 @@ class StateBudgetTest {
 
   private void fill(StateKind kind) {
     assertThat(new StateFiller(story, "alpha", TEXT).fill(kind).detail())
-        .startsWith("SB-QUOTA-507")
+        .startsWith(kind == StateKind.RUNS ? "SB-LIMIT-429" : "SB-QUOTA-507")
         .contains("namespace alpha", "mostly by " + kind.description());
   }
 

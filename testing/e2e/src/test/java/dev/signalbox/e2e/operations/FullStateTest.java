@@ -218,7 +218,9 @@ class FullStateTest {
         .containsPattern(
             reachesCountFirst
                 ? "SB-BACKFILL-409.*limit of 100|SB-(QUEUE|POOL)-429"
-                : "SB-QUOTA-507.*mostly by " + kind.description());
+                : (kind == StateKind.RUNS ? "SB-LIMIT-429" : "SB-QUOTA-507")
+                    + ".*mostly by "
+                    + kind.description());
     assertBetaWorks(1);
     long bytes = bytesOfAlpha();
 
