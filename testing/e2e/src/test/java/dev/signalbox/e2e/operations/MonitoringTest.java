@@ -79,6 +79,9 @@ class MonitoringTest {
     var jobs = ApplyJobsRequest.newBuilder();
     jobs.addDocumentsBuilder().setText("{name: good, schedule: '0 0 29 2 *', script: 'true'}");
     jobs.addDocumentsBuilder().setText("{name: bad, freshness: {orders: 1d}, script: 'exit 1'}");
+    jobs.addDocumentsBuilder()
+        .setText(
+            "{namespace: team, name: reader, freshness: {default/orders: 2d}, script: 'true'}");
     var _ = servers.leader().stub(JobServiceGrpc::newBlockingStub).apply(jobs.build());
     for (String job : List.of("good", "bad")) {
       String token = servers.submit(RunRequest.newBuilder().setJob(job).build(), job).getToken();
