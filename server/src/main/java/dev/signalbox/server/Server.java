@@ -235,6 +235,7 @@ public final class Server implements AutoCloseable {
     security.observe(listeners.dispatcher());
     security.observe(services);
     listeners.dispatcher().readThrough(raft.replica().barrier());
+    listeners.dispatcher().admitOptimistically(raft.replica()::settingsVersion);
     listeners.serve(
         () -> {
           OperationTable table = services.operations();

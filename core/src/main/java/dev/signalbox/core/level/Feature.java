@@ -116,7 +116,8 @@ public enum Feature {
   /** Before, most kinds of state had a fixed limit that all namespaces shared. */
   STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job"),
   IDENTITY(FeatureLevel.L5, "identity tokens for tasks"),
-  SECRET_STORES(FeatureLevel.L5, "secrets from external stores");
+  SECRET_STORES(FeatureLevel.L5, "secrets from external stores"),
+  SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings");
 
   private final FeatureLevel since;
   private final String description;

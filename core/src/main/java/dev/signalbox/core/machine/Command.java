@@ -11,7 +11,7 @@ public interface Command {
   /** Writes the tag and the fields, and declares required features with {@link ByteWriter#uses}. */
   void write(ByteWriter out);
 
-  /** The command inside a {@link Forwarded}; any other command is returned as it is. */
+  /** The command inside all wrappers; any other command is returned as it is. */
   default Command unwrapped() {
     return this;
   }
@@ -27,7 +27,7 @@ public interface Command {
       implements Command {
     public static final int TAG = 40;
 
-    /** The maximum size that the wrapper adds to the encoded command. */
+    /** The maximum size that the wrappers add to the encoded command. */
     public static final int OVERHEAD_BYTES = 32;
 
     public Forwarded {
@@ -38,7 +38,7 @@ public interface Command {
 
     @Override
     public Command unwrapped() {
-      return command;
+      return command.unwrapped();
     }
 
     @Override
@@ -49,6 +49,30 @@ public interface Command {
               .i64(sender)
               .varint(sequence)
               .varint(oldestPending));
+    }
+  }
+
+  /**
+   * A command that was authorized with settings that may have been out of date. It is rejected with
+   * {@code AUTH_CHANGED} unless they are the current ones.
+   */
+  record IfSettings(long version, Command command) implements Command {
+    public static final int TAG = 57;
+
+    public IfSettings {
+      if (command instanceof Forwarded || command instanceof IfSettings) {
+        throw new IllegalArgumentException("an invalid conditional command");
+      }
+    }
+
+    @Override
+    public Command unwrapped() {
+      return command;
+    }
+
+    @Override
+    public void write(ByteWriter out) {
+      command.write(out.uses(Feature.SETTINGS_VERSIONS).u8(TAG).varint(version));
     }
   }
 }

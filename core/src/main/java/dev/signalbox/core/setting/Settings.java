@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** The replicated settings. Immutable, so that any thread may read them. */
 public final class Settings {
-  public static final Settings NONE = new Settings(new TreeMap<>());
+  public static final Settings NONE = new Settings(new TreeMap<>(), 0);
 
   /** The limit for each kind of record. */
   public static final int RECORDS_MAX = 50_000;
@@ -22,8 +22,20 @@ public final class Settings {
   /** By tag and key. No inner map is empty. */
   private final SortedMap<Integer, SortedMap<String, Setting>> records;
 
-  private Settings(SortedMap<Integer, SortedMap<String, Setting>> records) {
+  private final long version;
+
+  private Settings(SortedMap<Integer, SortedMap<String, Setting>> records, long version) {
     this.records = records;
+    this.version = version;
+  }
+
+  /** The number of changes since feature level 5. */
+  public long version() {
+    return version;
+  }
+
+  public Settings withVersion(long other) {
+    return new Settings(records, other);
   }
 
   public <T extends Setting> Optional<T> get(Setting.Kind<T> kind, String key) {
@@ -57,6 +69,6 @@ public final class Settings {
     SortedMap<Integer, SortedMap<String, Setting>> next = new TreeMap<>(records);
     next.putAll(copied);
     next.values().removeIf(Map::isEmpty);
-    return new Settings(next);
+    return new Settings(next, version);
   }
 }

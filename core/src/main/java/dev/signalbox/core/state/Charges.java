@@ -4,6 +4,7 @@ import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.Backfills;
@@ -64,7 +65,9 @@ record Charges(State state) implements StateBudget.Limits {
               before.get(each.kind(), each.key()).ifPresent(old -> setting(old, -1));
               after.get(each.kind(), each.key()).ifPresent(next -> setting(next, 1));
             });
-    return after;
+    return state.level().has(Feature.SETTINGS_VERSIONS)
+        ? after.withVersion(before.version() + 1)
+        : after;
   }
 
   private void setting(Setting setting, int sign) {

@@ -186,7 +186,13 @@ public record Entry(long timeMs, List<Command> commands) {
   private static Command read(ByteReader in) {
     int tag = in.u8();
     return tag == Command.Forwarded.TAG
-        ? new Command.Forwarded(in.i64(), in.varint(), in.varint(), read(in.u8(), in))
+        ? new Command.Forwarded(in.i64(), in.varint(), in.varint(), readConditional(in.u8(), in))
+        : readConditional(tag, in);
+  }
+
+  private static Command readConditional(int tag, ByteReader in) {
+    return tag == Command.IfSettings.TAG
+        ? new Command.IfSettings(in.varint(), read(in.u8(), in))
         : read(tag, in);
   }
 

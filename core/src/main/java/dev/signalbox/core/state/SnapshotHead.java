@@ -49,6 +49,8 @@ final class SnapshotHead {
   private static final Extensions.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
   private static final Extensions.Field CAPACITIES = FIELDS.field(14, Feature.RESOURCES);
   private static final Extensions.Field HEAPS = FIELDS.field(15, Feature.STATE_BUDGET);
+  private static final Extensions.Field SETTINGS_VERSION =
+      FIELDS.field(16, Feature.SETTINGS_VERSIONS);
 
   private SnapshotHead() {}
 
@@ -65,6 +67,8 @@ final class SnapshotHead {
     fields
         .get(AUTH)
         .ifPresent(all -> state.evolve(new SettingsChanged(List.of(), Entry.SETTINGS.read(all))));
+    long version = fields.get(SETTINGS_VERSION).map(ByteReader::varint).orElse(0L);
+    state.setSettings(state.settings().withVersion(version));
     fields.get(RESULTS).ifPresent(state.results()::read);
     fields.get(FORWARDED).ifPresent(state.forwarded()::read);
     fields.get(POOLS).ifPresent(state.lines().pools()::read);
@@ -110,6 +114,9 @@ final class SnapshotHead {
     List<Setting> auth = state.settings().all();
     if (!auth.isEmpty()) {
       fields.put(AUTH, value -> SettingCodec.write(auth, value));
+    }
+    if (state.settings().version() > 0) {
+      fields.put(SETTINGS_VERSION, value -> value.varint(state.settings().version()));
     }
     if (!state.results().isEmpty()) {
       fields.put(RESULTS, state.results()::write);

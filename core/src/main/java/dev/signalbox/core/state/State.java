@@ -329,9 +329,9 @@ public final class State implements AttemptView, LineageView, SettingView {
     return evolveRun(event);
   }
 
-  private void setSettings(Settings other) {
-    settings = other;
+  void setSettings(Settings other) {
     auth = new AuthState(other);
+    settings = other; // Last, so that a reader of its version then sees records at least as new.
     lines.quotas().configure(auth, level());
   }
 

@@ -18,6 +18,7 @@ import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
+import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.note.ChangeNote;
 import dev.signalbox.core.openlineage.LineageCommand;
 import dev.signalbox.core.openlineage.LineageDecisions;
@@ -63,7 +64,13 @@ final class StateMachine {
           state
               .forwarded()
               .once(
-                  c, c.command() instanceof RunCommand.SubmitRun, () -> decide(state, c.command()));
+                  c,
+                  c.unwrapped() instanceof RunCommand.SubmitRun,
+                  () -> decide(state, c.command()));
+      case Command.IfSettings c ->
+          c.version() == state.settings().version()
+              ? decide(step, c.command())
+              : Step.rejected(Decision.Reason.AUTH_CHANGED, "");
       case ClusterCommand c -> decideForCluster(step, c);
       case QueueCommand c -> QueueDecisions.decide(step, c);
       case RegistryCommand c -> RegistryDecisions.decide(step, c);

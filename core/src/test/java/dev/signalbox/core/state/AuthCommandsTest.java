@@ -2,6 +2,8 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.ValueCommand;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.auth.Authority;
@@ -9,10 +11,14 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.ClusterCommand;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.setting.ChangeSettings;
 import dev.signalbox.core.setting.Settings;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +48,34 @@ class AuthCommandsTest {
         .isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.refuse(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.state.settings().all()).containsExactly(SERVER.revoke());
+  }
+
+  @Test
+  void conditionalCommandNeedsTheCurrentSettingsAlsoAfterAnUpgradeAndASnapshot()
+      throws IOException {
+    Story upgraded = new Story(FeatureLevel.L4);
+    Command set = new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", "1", "");
+    upgraded.accept(add(SERVER));
+    assertThat(Entry.rejectionAt(FeatureLevel.L4, new Command.IfSettings(0, set))).isPresent();
+    upgraded.accept(new ClusterCommand.RaiseLevel(FeatureLevel.L5));
+    assertThat(restored(upgraded.state).settings().version()).isZero();
+    upgraded.accept(add(token("a", 0)));
+    upgraded.accept(add(token("b", 0)));
+    State state = restored(upgraded.state);
+
+    Command stale = new Command.Forwarded(1, 0, 0, new Command.IfSettings(1, set));
+    assertThat(state.apply(10, upgraded.nowMs, Entry.decodeCommand(Entry.encode(stale))))
+        .isEqualTo(new Decision.Rejected(Decision.Reason.AUTH_CHANGED, ""));
+    assertThat(state.values().all()).isEmpty();
+    assertThat(state.apply(11, upgraded.nowMs, new Command.IfSettings(2, set)))
+        .isInstanceOf(Decision.Accepted.class);
+    assertThat(state.values().all()).hasSize(1);
+  }
+
+  private static State restored(State state) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StateCodec.copy(state).write(out);
+    return StateCodec.read(new ByteArrayInputStream(out.toByteArray()));
   }
 
   @Test

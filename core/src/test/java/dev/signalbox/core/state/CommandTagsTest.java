@@ -17,7 +17,8 @@ final class CommandTagsTest {
   }
 
   @Test
-  void noFeatureReadsTheTagOfForwardedCommands() {
+  void noFeatureReadsTheTagOfAWrapper() {
+    assertThat(readersOf(Command.IfSettings.TAG)).isZero();
     assertThat(readersOf(Command.Forwarded.TAG)).isZero();
   }
 

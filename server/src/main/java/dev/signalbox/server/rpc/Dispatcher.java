@@ -14,6 +14,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +39,7 @@ public final class Dispatcher {
   private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
   private volatile Throttle throttle = Throttle.NONE;
   private volatile ReadBarrier barrier = _ -> PASSED;
+  private volatile Supplier<OptionalLong> settingsVersion = OptionalLong::empty;
 
   /**
    * @param authenticator may wait until the server is wired
@@ -64,6 +66,11 @@ public final class Dispatcher {
   /** Must be called before the authenticator is available. */
   public void readThrough(ReadBarrier reads) {
     barrier = reads;
+  }
+
+  /** Enables {@link OptimisticWrite}s for as long as the supplier has a version. */
+  public void admitOptimistically(Supplier<OptionalLong> version) {
+    settingsVersion = version;
   }
 
   /** Starts a call. The transport then admits it, and ends it in any case. */
@@ -94,6 +101,7 @@ public final class Dispatcher {
     private volatile @Nullable Object response;
     private volatile @Nullable ServiceException denial;
     private volatile @Nullable CompletableFuture<Boolean> passed;
+    private volatile OptimisticWrite.@Nullable Admission provisional;
     private volatile boolean awaitsBarrier;
     private volatile boolean awaitsHandler;
     private Status outcome = Status.UNKNOWN;
@@ -124,6 +132,10 @@ public final class Dispatcher {
       if (operation.isForUsers()) {
         gate.enter();
       }
+      if (operation.optimistic() && passed == null && admitProvisionally()) {
+        throttle.admit(this);
+        return true;
+      }
       CompletableFuture<Boolean> fresh = passBarrier();
       if (!mayBlock && !fresh.isDone()) {
         awaitsBarrier = true;
@@ -140,6 +152,44 @@ public final class Dispatcher {
         }
       }
       return identified.isPresent();
+    }
+
+    /** Returns false in any doubt. The usual checks then decide, after the barrier. */
+    private boolean admitProvisionally() {
+      Authenticator wired = authenticator.get();
+      OptionalLong version = settingsVersion.get();
+      if (version.isEmpty() || !wired.checksCredentials()) {
+        return false;
+      }
+      try {
+        Caller known = wired.identify(operation, arrival, false).orElse(null);
+        if (known == null) {
+          return false;
+        }
+        Authorizer.check(operation, known);
+        caller = known;
+      } catch (ServiceException e) {
+        return false;
+      }
+      provisional = new OptimisticWrite.Admission(version.getAsLong(), this::confirm);
+      return true;
+    }
+
+    private Caller confirm() {
+      boolean fresh = passBarrier().join();
+      // The audit log must not name the holder of a token that is now rejected.
+      caller = Caller.NOBODY;
+      caller = identify(true).orElseThrow();
+      Authorizer.check(operation, caller);
+      if (!fresh) {
+        throw ApiErrors.noLeader();
+      }
+      return caller;
+    }
+
+    /** What the handler of this admitted call gets. */
+    public CallContext context(Presence client, Sizing sizing, Executor blocking) {
+      return new CallContext(caller, client, sizing, blocking, provisional);
     }
 
     /**

@@ -15,11 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the full gRPC method name, or the method and path of a route that has no RPC
  * @param rpc null if none of our .proto files has it
+ * @param optimistic whether its handler is an {@link OptimisticWrite}
  */
 public record Operation(
-    String name, OperationRule rule, Descriptors.@Nullable MethodDescriptor rpc) {
+    String name,
+    OperationRule rule,
+    Descriptors.@Nullable MethodDescriptor rpc,
+    boolean optimistic) {
   /** The name of the operation that serves the pages and files of the web UI. */
   public static final String WEB_UI = "/ui";
+
+  public Operation(String name, OperationRule rule, Descriptors.@Nullable MethodDescriptor rpc) {
+    this(name, rule, rpc, false);
+  }
+
+  Operation asOptimistic() {
+    return new Operation(name, rule, rpc, true);
+  }
 
   /** An RPC of our .proto files. */
   public static Operation of(Descriptors.MethodDescriptor rpc) {

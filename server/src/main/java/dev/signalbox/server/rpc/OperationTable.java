@@ -51,6 +51,13 @@ public final class OperationTable {
     add(method, handler);
   }
 
+  /** Adds a handler for a frequent write, which then usually needs no read barrier. */
+  public <A, B> void optimistic(MethodDescriptor<A, B> method, OptimisticWrite.Work<A, B> work) {
+    Handler.Unary<A, B> handler = (call, request) -> OptimisticWrite.handle(work, call, request);
+    entries.add(
+        new Entry<>(method, Suppliers.memoize(() -> declared(method).asOptimistic()), handler));
+  }
+
   /** Adds a handler with many responses. A REST route of it needs its own encoding. */
   public <A, B> void streaming(MethodDescriptor<A, B> method, Handler.Streaming<A, B> handler) {
     add(method, handler);

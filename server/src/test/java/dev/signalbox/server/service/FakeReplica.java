@@ -20,6 +20,7 @@ import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.core.validation.DefaultEngines;
@@ -253,6 +254,14 @@ public final class FakeReplica
 
   @Override
   public synchronized CompletionStage<Decision> propose(Command command) {
+    if (command instanceof RunCommand.SubmitRun(Submission submission)) {
+      return submit(submission);
+    }
+    return apply(command);
+  }
+
+  /** Applies any command to the real state, which the fake runs are not part of. */
+  public synchronized CompletionStage<Decision> apply(Command command) {
     return CompletableFuture.completedStage(jobs.apply(++clockMs, clockMs, command));
   }
 

@@ -130,6 +130,12 @@ public final class CommandRouter implements Proposals {
 
   @Override
   public CompletionStage<Decision> propose(Command command) {
+    if (command.unwrapped() instanceof RunCommand.SubmitRun(Submission submission)) {
+      Optional<LogException> refused = exceededLimit(List.of(submission));
+      if (refused.isPresent()) {
+        return CompletableFuture.failedFuture(refused.get());
+      }
+    }
     if (command instanceof RegistryCommand.ChangeJobs change && change.keeps()) {
       if (addsTooMany(change) || exceedsHeap(StateKind.JOBS)) {
         String message =

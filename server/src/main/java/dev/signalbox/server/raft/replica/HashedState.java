@@ -58,13 +58,14 @@ public final class HashedState implements Applier, AutoCloseable {
   }
 
   @Override
-  public void apply(long index, byte[] entry, @Nullable Object local) {
-    loop.apply(index, entry, local);
+  public boolean apply(long index, byte[] entry, @Nullable Object local) {
+    boolean urgent = loop.apply(index, entry, local);
     if (last / every != index / every) {
       StateCodec.Copy copy = loop.copy();
       hashing.execute(() -> hashed(index, copy));
     }
     last = index;
+    return urgent;
   }
 
   private void hashed(long index, StateCodec.Copy copy) {

@@ -29,7 +29,7 @@ public interface Proposals {
   /** Asks a live run to stop. */
   CompletionStage<Decision> cancel(RunId run, StopCause cause, String message);
 
-  /** Proposes a command other than a submission or a cancellation. */
+  /** Proposes a command other than a cancellation. */
   CompletionStage<Decision> propose(Command command);
 
   /** The error that a submission would get because the disk is full; empty if there is none. */

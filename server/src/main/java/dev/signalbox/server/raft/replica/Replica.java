@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.Run;
@@ -11,6 +12,7 @@ import dev.signalbox.server.raft.log.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,6 +112,16 @@ public final class Replica implements ReplicatedState {
    */
   public CompletionStage<Long> readIndex() {
     return log.group().confirmLeadership().thenApply(_ -> index());
+  }
+
+  /**
+   * For {@code Command.IfSettings}. Empty if the level lacks that, or the barrier costs nothing.
+   */
+  public OptionalLong settingsVersion() {
+    State now = state();
+    return isOnlyServer() || !now.level().has(Feature.SETTINGS_VERSIONS)
+        ? OptionalLong.empty()
+        : OptionalLong.of(now.settings().version());
   }
 
   /** Completes with true once the log entry is applied here, or with false after the timeout. */

@@ -105,14 +105,14 @@ public final class StateApplier implements Applier {
   }
 
   @Override
-  public void apply(long index, byte[] entry, @Nullable Object local) {
+  public boolean apply(long index, byte[] entry, @Nullable Object local) {
     Proposer.Batch batch = local instanceof Proposer.Batch b ? b : null;
     Entry read =
         batch == null ? Entry.decode(entry) : new Entry(Entry.timeMs(entry), batch.commands());
     List<Decision> decisions = new ArrayList<>(read.commands().size());
     List<Effect> effects = new ArrayList<>();
+    List<Run> ended = new ArrayList<>();
     synchronized (this) {
-      List<Run> ended = new ArrayList<>();
       for (Command command : read.commands()) {
         Decision decision = state.apply(index, read.timeMs(), command);
         decisions.add(decision);
@@ -146,6 +146,8 @@ public final class StateApplier implements Applier {
         batch.outcomes().get(i).complete(decisions.get(i));
       }
     }
+    // Workers and clients of other servers wait for these.
+    return !effects.isEmpty() || !ended.isEmpty();
   }
 
   private void wake(Decision decision) {

@@ -24,6 +24,7 @@ import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.OptimisticWrite.Guard;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
@@ -68,19 +69,26 @@ public final class ValueService {
     table.blocking(SecretServiceGrpc.getSetMethod(), secrets::set);
     table.blocking(SecretServiceGrpc.getListMethod(), secrets::list);
     table.blocking(SecretServiceGrpc.getDeleteMethod(), secrets::delete);
-    table.blocking(VariableServiceGrpc.getSetMethod(), variables::set);
+    table.optimistic(
+        VariableServiceGrpc.getSetMethod(),
+        (call, request, guard) -> call.offload(() -> variables.set(call.caller(), request, guard)));
     table.blocking(VariableServiceGrpc.getListMethod(), variables::list);
     table.blocking(VariableServiceGrpc.getDeleteMethod(), variables::delete);
   }
 
   public dev.signalbox.api.v1.SharedValue set(Caller caller, SetValueRequest request) {
+    return set(caller, request, Guard.NONE);
+  }
+
+  private dev.signalbox.api.v1.SharedValue set(
+      Caller caller, SetValueRequest request, Guard guard) {
     String name = name(request.getName());
     Roles.require(caller, Role.EDITOR, name);
     String value = request.getValue();
     String author = Roles.author(caller, request.getAuthor());
     if (!request.getFrom().isEmpty()) {
       String location = location(request).stored();
-      change(new ValueCommand.ShareValue(kind, name, location, author));
+      change(new ValueCommand.ShareValue(kind, name, location, author), guard);
       return message(new SharedValue(kind, name, location, author, System.currentTimeMillis()));
     }
     problem(value)
@@ -89,7 +97,7 @@ public final class ValueService {
               throw refused("the value of " + Quoting.quote(name) + " " + why);
             });
     String stored = kept.apply(name, value);
-    change(new ValueCommand.ShareValue(kind, name, stored, author));
+    change(new ValueCommand.ShareValue(kind, name, stored, author), guard);
     return message(new SharedValue(kind, name, stored, author, System.currentTimeMillis()));
   }
 
@@ -128,7 +136,7 @@ public final class ValueService {
   public dev.signalbox.api.v1.SharedValue delete(Caller caller, DeleteValueRequest request) {
     String name = name(request.getName());
     Roles.require(caller, Role.EDITOR, name);
-    change(new ValueCommand.ShareValue(kind, name, null, ""));
+    change(new ValueCommand.ShareValue(kind, name, null, ""), Guard.NONE);
     return dev.signalbox.api.v1.SharedValue.newBuilder().setName(name).build();
   }
 
@@ -148,10 +156,13 @@ public final class ValueService {
     return answer.build();
   }
 
-  private void change(Command command) {
-    Decision decision = proposals.propose(command).toCompletableFuture().join();
+  private void change(Command command, Guard guard) {
+    Decision decision = guard.propose(proposals, command).toCompletableFuture().join();
     if (decision instanceof Decision.Rejected rejected) {
-      throw ApiErrors.ofValue(kind, rejected);
+      throw switch (rejected.reason()) {
+        case UNKNOWN_VALUE, TOO_MANY_VALUES -> ApiErrors.ofValue(kind, rejected);
+        default -> ApiErrors.rejected(rejected);
+      };
     }
   }
 

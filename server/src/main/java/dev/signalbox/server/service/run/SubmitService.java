@@ -19,6 +19,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.submission.RunCommand;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.raft.replica.ReadBarrier;
@@ -26,6 +27,7 @@ import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.OptimisticWrite.Guard;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.service.common.ExecutionObserver;
@@ -90,21 +92,26 @@ public final class SubmitService {
   }
 
   public void register(OperationTable table) {
-    table.nonBlocking(
+    table.optimistic(
         SignalboxGrpc.getRunMethod(),
-        (call, request) ->
+        (call, request, guard) ->
             request.hasSpec() && !readsState(request)
-                ? run(call.caller(), request)
-                : call.offload(() -> run(call.caller(), request)).thenCompose(job -> job));
+                ? run(call.caller(), request, guard)
+                : call.offload(() -> run(call.caller(), request, guard)).thenCompose(job -> job));
     table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
   }
 
   /** May block unless the request has only a spec. */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
+    return run(caller, request, Guard.NONE);
+  }
+
+  private CompletionStage<Job> run(Caller caller, RunRequest request, Guard guard) {
     awaitState(List.of(request));
     Submission submission = submission(caller, request);
     refuseIfRefusing();
-    CompletionStage<Decision> decided = jobs.proposals().submit(submission);
+    CompletionStage<Decision> decided =
+        guard.propose(jobs.proposals(), new RunCommand.SubmitRun(submission));
     return observer
         .submitted(caller, submission, decided)
         .thenCompose(decision -> job(submission, decision));

@@ -164,7 +164,7 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
         };
     try {
       handler
-          .handle(new CallContext(dispatched.caller(), client, Sizing.PROTOBUF, blocking), request)
+          .handle(dispatched.context(client, Sizing.PROTOBUF, blocking), request)
           .whenComplete(done);
     } catch (Exception | Error e) {
       done.accept(null, e);

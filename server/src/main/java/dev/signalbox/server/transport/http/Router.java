@@ -5,7 +5,6 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Arrival;
-import dev.signalbox.server.rpc.CallContext;
 import dev.signalbox.server.rpc.Dispatcher;
 import dev.signalbox.server.rpc.Gate;
 import dev.signalbox.server.rpc.Operation;
@@ -107,7 +106,7 @@ final class Router {
       call.received(request);
       exchange.onResult(result -> call.handled(result, Status.OK));
       // The request has its own thread, so blocking work stays on it.
-      var context = new CallContext(call.caller(), client, new PrintedPage(answers), Runnable::run);
+      var context = call.context(client, new PrintedPage(answers), Runnable::run);
       route.work().handle(exchange, context, request);
       if (!exchange.complete()) {
         exchange.checkInterrupted();

@@ -51,7 +51,7 @@ final class WebhookServiceTest {
   private record ToState(FakeReplica replica) implements Proposals {
     @Override
     public CompletionStage<Decision> propose(Command command) {
-      return replica.propose(command);
+      return replica.apply(command);
     }
 
     @Override

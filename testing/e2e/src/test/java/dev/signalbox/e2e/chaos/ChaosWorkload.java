@@ -178,15 +178,21 @@ enum ChaosWorkload {
   }
 
   private static void createToken(Key key, Channel to) {
-    var request = SecuredServer.request(key.name, "viewer:default").build();
+    var request = SecuredServer.request(key.name, "editor:token-use").build();
     NewToken created = AuthGrpc.newBlockingStub(to).createToken(request);
     key.id = created.getInfo().getId();
     key.token = created.getToken();
   }
 
+  /** A read checks the token after the barrier, and this write checks it in the log. */
   private static String useToken(Channel to) {
     try {
-      var _ = AuthGrpc.newBlockingStub(to).whoAmI(WhoAmIRequest.getDefaultInstance());
+      if (ThreadLocalRandom.current().nextBoolean()) {
+        var _ = AuthGrpc.newBlockingStub(to).whoAmI(WhoAmIRequest.getDefaultInstance());
+      } else {
+        var request = SetValueRequest.newBuilder().setName("token-use/x").build();
+        var _ = VariableServiceGrpc.newBlockingStub(to).set(request);
+      }
       return "valid";
     } catch (StatusRuntimeException e) {
       String text = String.valueOf(e.getStatus().getDescription());

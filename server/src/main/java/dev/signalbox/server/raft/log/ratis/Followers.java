@@ -4,9 +4,13 @@ import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.LeadershipChecks;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -16,10 +20,14 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * The other members while this one leads. They learn that an entry is committed with the next one,
- * or else with the next heartbeat, up to 200 ms later: until then none of them starts the tasks
- * that it gives them. So they are told at once when no other entry is on its way.
+ * or else with the next heartbeat, up to 200 ms later. So the leader sends an extra heartbeat as a
+ * commit notice: at once if a task or a read waits for it, and otherwise after a short delay, in
+ * which the next entry can make it unnecessary.
  */
 final class Followers {
+  static final Executor AFTER_NOTICE_DELAY =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
   /** How long after its last snapshot chunk a follower has to fetch the entries that follow. */
   private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -39,7 +47,14 @@ final class Followers {
   private final LeadershipChecks checks;
   private volatile long applied = -1;
 
-  Followers(LeadershipChecks checks) {
+  /** The last entry whose commit notice must not wait any longer. */
+  private final AtomicLong due = new AtomicLong(-1);
+
+  private final Executor delayed;
+  private final AtomicBoolean timerSet = new AtomicBoolean();
+
+  Followers(LeadershipChecks checks, Executor delayed) {
+    this.delayed = delayed;
     this.checks = checks;
   }
 
@@ -93,8 +108,24 @@ final class Followers {
   /** See {@link Group#confirmLeadership}. */
   CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
     CompletionStage<Void> confirmed = checks.start(term, commitIndex);
+    announce(commitIndex);
+    // The reader gets the index that is applied by then, and waits for its own server to reach it.
+    return confirmed.thenRun(() -> appenders.values().forEach(this::announceCommitted));
+  }
+
+  private void announceCommitted(LogAppender appender) {
+    urgent(appender.getRaftLog().getLastCommittedIndex());
+    heartbeatIfDue(appender);
+  }
+
+  private void announce(long index) {
+    urgent(index);
     appenders.values().forEach(this::heartbeatIfDue);
-    return confirmed;
+  }
+
+  /** The notice for this entry is sent as soon as it has been {@link #applied}. */
+  void urgent(long index) {
+    due.accumulateAndGet(index, Math::max);
   }
 
   /** Called before each request is sent. Returns its number for {@link #accepted}. */
@@ -114,6 +145,19 @@ final class Followers {
       if (index == appender.getRaftLog().getLastCommittedIndex()) {
         heartbeatIfDue(appender);
       }
+    }
+    setTimer();
+  }
+
+  private void setTimer() {
+    long index = applied;
+    if (due.get() < index && !appenders.isEmpty() && timerSet.compareAndSet(false, true)) {
+      delayed.execute(
+          () -> {
+            timerSet.set(false);
+            announce(index);
+            setTimer();
+          });
     }
   }
 
@@ -139,7 +183,7 @@ final class Followers {
         checks.startedAfter(asked.getOrDefault(follower, 0L))
             && checks.isInQuorum(follower.toString());
     if (known != null
-        && (known.commit < applied || checkDue)
+        && (known.commit < Math.min(applied, due.get()) || checkDue)
         && known.last + 1 >= appender.getRaftLog().getNextIndex()) {
       appender.triggerHeartbeat();
     }
