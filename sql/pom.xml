@@ -158,7 +158,7 @@
     <profile>
       <id>macos</id>
       <activation><os><family>mac</family></os></activation>
-      <properties><duckdb.native>libduckdb_java.so_osx_universal</duckdb.native></properties>
+      <properties><duckdb.native>libduckdb_java.so_macos_arm64</duckdb.native></properties>
     </profile>
   </profiles>
 </project>

@@ -36,8 +36,11 @@ final class Libc {
   public static final int O_CREAT = 0x40;
   public static final int O_TRUNC = 0x200;
   static final int O_NONBLOCK = 0x800;
-  public static final int O_DIRECTORY = 0x10000;
   public static final int O_CLOEXEC = 0x80000;
+
+  /** On arm64, 0x10000 is O_DIRECT. */
+  public static final int O_DIRECTORY =
+      "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
 
   public static final int SIGHUP = 1;
   public static final int SIGKILL = 9;
