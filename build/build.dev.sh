@@ -169,7 +169,17 @@ dist_assemble() {
   dist_upgrade_classes picocli || return 1
   # The class paths have the order of the jars and the versions of the libraries. launch.sh has the JVM flags.
   cat "$dist"/cp/* build/{launch.sh,UpgradeClassVersion.java} "$dist"/lib/signalbox-*.jar | dist_hash >"$dist/stamp.new" || return 1
-  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register
+  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register && dist_prepare_texts
+}
+
+# The help and the other texts that the launcher prints without a JVM; see print_prepared.
+dist_prepare_texts() {
+  local stamp texts=$dist/prepared
+  read -r stamp <"$dist/stamp"
+  [[ ! -d $texts/$stamp ]] || return 0
+  rm -rf "$texts" && mkdir -p "$texts/part" &&
+    SIGNALBOX_REBUILD=off SIGNALBOX_JAVA_HOME=$JDK SIGNALBOX_CLI_OPTS='' bin/signalbox manual --prepared "$texts/part" >/dev/null &&
+    mv "$texts/part" "$texts/$stamp"
 }
 
 # Replaces older files by renaming, because running JVMs have them open.

@@ -63,8 +63,10 @@ install_jdk() { # NAME MB FORMAT SHA-256 URL
 is_installed() { [[ -x $1/bin/java && -x $1/bin/javac && -r $1/release ]]; }
 
 machine=$(uname -m)
-mapfile -t sources < <(grep "^$machine " "$build/jdk-downloads.txt")
-[[ $(uname -s) == Linux && ${#sources[@]} -gt 0 ]] || fail "there is no pinned JDK for $(uname -sm)"
+sources=()
+# The bash of macOS has no mapfile.
+[[ $(uname -s) != Linux ]] || mapfile -t sources < <(grep "^$machine " "$build/jdk-downloads.txt")
+[[ ${#sources[@]} -gt 0 ]] || fail "there is no pinned JDK for $(uname -sm)"
 [[ ! -f /etc/alpine-release ]] || fail "the pinned JDKs need glibc, which Alpine Linux lacks"
 has curl || has wget || has "$apt_helper" || fail "neither curl nor wget is installed"
 for program in tar gzip sha256sum; do

@@ -59,7 +59,7 @@ jdk_search() {
   jdk_of_path && jdk_accept "$jdk_home" && return 0
   for jdk_home in /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*jdk* /opt/*java* /opt/java/* "${HOME:-/}"/.sdkman/candidates/java/* \
     "${HOME:-/}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
-    "$jdk_cache"/jdk*; do
+    /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home "$jdk_cache"/jdk*; do
     jdk_accept "$jdk_home" && return 0
   done
   return 1

@@ -3,6 +3,8 @@
 
 # The launcher of the packages sets this, and defines add_package_flags.
 packaged=''
+# The directory of the start-up caches. The launcher of a wheel changes it.
+caches=$dist/aot
 
 current_directory_is_gone() { # DIR
   echo "SB-CLI-407: the current directory $1 no longer exists; change to an existing directory, and run the same command again" >&2
@@ -27,6 +29,28 @@ launch_command() { # ARGS...
   esac
 }
 
+# Prints help, the version or a completion script as the build has recorded it (PreparedTexts.java), and exits.
+# It returns for any other command line, and if the text cannot be written, so that the CLI reports why.
+print_prepared() { # ARGS...
+  local word name=signalbox style=plain stamp text
+  # JVM options can change the output.
+  [[ $# -gt 0 && -z ${SIGNALBOX_CLI_OPTS-}${JAVA_TOOL_OPTIONS-}${JDK_JAVA_OPTIONS-}${_JAVA_OPTIONS-} ]] || return 0
+  if [[ $1 == help && ($# -eq 1 || ($# -eq 2 && $2 != -*)) ]]; then shift && set -- ${1+"$1"} --help; fi
+  for word; do
+    # A file system may ignore case.
+    [[ $word != *[![:lower:][:digit:]-]* ]] || return 0
+    name+=.$word
+  done
+  [[ $name != *.-h ]] || name=${name%-h}--help
+  [[ ! -t 1 || ${TERM-dumb} == dumb || -n ${NO_COLOR-} ]] || style=colour
+  read -r stamp <"$dist/stamp"
+  [[ -f $dist/prepared/$stamp/$style/$name ]] || return 0
+  IFS= read -rd '' text <"$dist/prepared/$stamp/$style/$name" || true
+  trap '' PIPE
+  ! printf %s "$text" 2>/dev/null || exit 0
+  trap - PIPE
+}
+
 # Methods are compiled after 64 calls instead of 256, so that a short warm-up suffices.
 compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5)
 # By default, a compiler with a backlog raises its thresholds, and drops the methods that it has not reached within 50 ms.
@@ -46,6 +70,12 @@ has_few_cores() {
 launch() { # PROGRAM ARGS...
   local program=$1 class flags more stamp names jar location
   shift
+  if [[ $program == cli ]]; then
+    print_prepared "$@"
+  elif [[ $OSTYPE != linux* ]]; then
+    echo "SB-NODE-506: this command needs the server's program, which runs only on Linux; run it on a Linux machine or in a container" >&2
+    exit 2
+  fi
   flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -XX:+UseCompactObjectHeaders -XX:+UseSerialGC -XX:-UsePerfData
     # A cache also remembers what was hot when it was made, and the JVM would compile all that at once: a quarter of a start's work.
@@ -103,27 +133,27 @@ launch() { # PROGRAM ARGS...
 
   [[ -z ${packaged-} ]] || add_package_flags "$more"
 
-  # With another locale a JVM reads arguments and the names of files as ASCII.
+  # With another locale a JVM on Linux reads arguments and the names of files as ASCII. macOS may lack this one.
   case ${LC_ALL:-${LC_CTYPE:-${LANG-}}} in
     *.[Uu][Tt][Ff]8 | *.[Uu][Tt][Ff]-8) ;;
-    *) export LC_ALL=C.UTF-8 ;;
+    *) [[ $OSTYPE != linux* ]] || export LC_ALL=C.UTF-8 ;;
   esac
   # The next file that is opened would get the number of a closed stream, and what is said would be written to it.
-  [[ -e /dev/fd/0 ]] || exec </dev/null
-  [[ -e /dev/fd/1 ]] || exec >/dev/null
-  [[ -e /dev/fd/2 ]] || exec 2>/dev/null
+  true 9>&2 || exec 2>/dev/null
+  true 2>/dev/null 9<&0 || exec </dev/null
+  true 2>/dev/null 9>&1 || exec >/dev/null
 
   read -r names <"$dist/cp/$program"
   read -r stamp <"$dist/stamp"
   # Unpacked once for all nodes; without it each new data directory gets a copy of its own.
-  [[ $program != server || ! -d $dist/aot/sqlite-$stamp ]] || flags+=("-Dorg.sqlite.lib.path=$dist/aot/sqlite-$stamp")
-  local cache=$dist/aot/$program-$stamp-$JDK_VERSION.aot
+  [[ $program != server || ! -d $caches/sqlite-$stamp ]] || flags+=("-Dorg.sqlite.lib.path=$caches/sqlite-$stamp")
+  local cache=$caches/$program-$stamp-$JDK_VERSION.aot
   if [[ -n ${SIGNALBOX_AOT_TRAIN-} ]]; then
     # `dev aot` records this process, and ends it by the pid, which stays the same over exec. Whatever the JVM says of it
     # must not get between the program's own output.
     echo >"$SIGNALBOX_AOT_TRAIN/$program-$$.pid"
     flags+=("-XX:AOTCacheOutput=$SIGNALBOX_AOT_TRAIN/$program-$$.aot" -Xlog:disable -XX:+DisplayVMOutputToStderr)
-  elif [[ -f $cache && -f $dist/aot/location ]] && IFS= read -r location <"$dist/aot/location" && [[ $location -ef $dist ]]; then
+  elif [[ -f $cache && -f $caches/location ]] && IFS= read -r location <"$caches/location" && [[ $location -ef $dist ]]; then
     for jar in "$dist"/lib/signalbox-*.jar; do
       # Jars rebuilt by Maven alone: the cache would be stale.
       [[ -z ${packaged-} && $jar -nt $dist/stamp ]] && cache='' && break

@@ -15,9 +15,10 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the generated files of a package's share directory, for {@code ./dev dist}. */
+/** Writes generated files for the build: a package's share directory, or the prepared texts. */
 @Command(name = "manual", hidden = true, description = "Write the man pages and completions.")
 final class ManualCommand implements Callable<Integer> {
   private final ProcessContext context;
@@ -25,12 +26,19 @@ final class ManualCommand implements Callable<Integer> {
   @Parameters(paramLabel = "DIR")
   private String directory = "";
 
+  @Option(names = "--prepared")
+  private boolean prepared;
+
   ManualCommand(ProcessContext context) {
     this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
+    if (prepared) {
+      PreparedTexts.write(context, context.directory().resolve(directory));
+      return ExitCode.SUCCEEDED;
+    }
     CommandLine tree = CommandTree.all(context);
     CommandSpec root = tree.getCommandSpec();
     for (var page :

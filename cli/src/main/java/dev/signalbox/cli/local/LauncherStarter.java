@@ -43,8 +43,20 @@ public final class LauncherStarter implements NodeStarter {
     return dataDir.resolve("log").resolve("server.log");
   }
 
+  /** Call this before creating anything for a server. The launcher has the same check. */
+  public static void requireLinux() {
+    if (!"Linux".equals(System.getProperty("os.name"))) {
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          ErrorCode.SERVER_NEEDS_LINUX,
+          "cannot start a local server, because servers run only on Linux; use a server on another"
+              + " machine or in a container, with signalbox login or --server");
+    }
+  }
+
   @Override
   public StartedNode start(Path dataDir) {
+    requireLinux();
     if (launcher.isEmpty()) {
       throw new CliException(
           ExitCode.UNREACHABLE,

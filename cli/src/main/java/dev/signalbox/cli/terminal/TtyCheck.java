@@ -1,10 +1,12 @@
 package dev.signalbox.cli.terminal;
 
-import java.io.Console;
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** Whether a descriptor of this process is a terminal. */
 public final class TtyCheck {
@@ -20,8 +22,22 @@ public final class TtyCheck {
           || target.startsWith("/dev/tty")
           || target.equals("/dev/console");
     } catch (IOException | UnsupportedOperationException e) {
-      // No /proc, as on macOS: the console is there only when stdin and stdout both are terminals.
-      return Optional.ofNullable(System.console()).map(Console::isTerminal).orElse(false);
+      return isatty(descriptor);
+    }
+  }
+
+  /** For systems without /proc. {@code System.console} cannot tell the descriptors apart. */
+  @SuppressWarnings("restricted") // The launcher enables native access.
+  private static boolean isatty(int descriptor) {
+    Linker linker = Linker.nativeLinker();
+    MethodHandle isatty =
+        linker.downcallHandle(
+            linker.defaultLookup().findOrThrow("isatty"),
+            FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    try {
+      return (int) isatty.invokeExact(descriptor) == 1;
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
     }
   }
 }

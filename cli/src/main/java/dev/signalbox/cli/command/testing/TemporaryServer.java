@@ -45,6 +45,7 @@ final class TemporaryServer implements NodeStarter, AutoCloseable {
   private List<ProcessHandle> processes = List.of();
 
   TemporaryServer(ProcessContext context, ServerPlan plan) {
+    LauncherStarter.requireLinux();
     this.context = context;
     directory =
         Path.of(

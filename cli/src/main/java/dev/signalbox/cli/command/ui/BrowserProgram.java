@@ -16,6 +16,9 @@ record BrowserProgram(ProcessContext context) {
   /** Does nothing on a machine without a display, unless BROWSER is set. */
   void open(String url) {
     String chosen = context.variable("BROWSER", "");
+    if (chosen.isEmpty() && System.getProperty("os.name", "").startsWith("Mac")) {
+      chosen = "open";
+    }
     if (chosen.isEmpty()
         && context.variable("DISPLAY", context.variable("WAYLAND_DISPLAY", "")).isEmpty()) {
       return;
