@@ -1,14 +1,16 @@
 # aot: sourced by dev. Records a short working day of all four programs and makes an AOT cache of each, which halves their start.
 # Nothing depends on the caches, so nothing here fails a build: what went wrong is said in one line.
 
+caches=$dist/aot
+
 do_aot() { # [--background]
   find_jdk || return 0
   [[ -f $dist/stamp ]] || { say "aot: nothing is built yet; run ./dev build" && return 0; }
   if [[ ${1-} == --background ]]; then aot_yield; else aot_cancel; fi
   local stamp work training
   read -r stamp <"$dist/stamp"
-  mkdir -p "$dist/aot"
-  work=$(mktemp -d "$dist/aot/train.XXXXXX")
+  mkdir -p "$caches"
+  work=$(mktemp -d "$caches/train.XXXXXX")
   : >"$work/log"
   # A subshell: it may fail at any line, and ends what it started however it ends.
   if [[ ${1-} == --background ]]; then
@@ -22,18 +24,20 @@ do_aot() { # [--background]
   rm -rf "$work"
 }
 
-# In its own session and with none of the caller's files, so that no terminal or pipe waits for it.
 # The caller holds the build lock, so the next build finds the pid.
 aot_start_in_background() {
   command -v setsid >/dev/null || return 0
-  (
-    local fd
-    for fd in /proc/self/fd/*; do
-      [[ ${fd##*/} -le 2 ]] || eval "exec ${fd##*/}>&-"
-    done
-    SIGNALBOX_JAVA_HOME=$JDK exec setsid nice -n 19 "$root/dev" aot --background
-  ) </dev/null >>"$root/target/aot.log" 2>&1 &
+  (aot_detach env "SIGNALBOX_JAVA_HOME=$JDK" "$root/dev" aot --background) </dev/null >>"$root/target/aot.log" 2>&1 &
   echo $! >"$root/target/aot.pid"
+}
+
+# Replaces this subshell by a command in its own session and with none of the caller's files, so that no terminal or pipe waits for it.
+aot_detach() { # COMMAND...
+  local fd
+  for fd in /proc/self/fd/*; do
+    [[ ${fd##*/} -le 2 ]] || eval "exec ${fd##*/}>&-"
+  done
+  exec setsid nice -n 19 "$@"
 }
 
 # Lets the command that caused the build go first.
@@ -70,7 +74,7 @@ aot_cancel() {
     if [[ /proc/$pid/cwd -ef $root ]] && grep -qszxF -e --background "/proc/$pid/cmdline"; then
       kill -KILL -- "-$pid" "$pid" 2>/dev/null || true
     fi
-    for work in "$dist"/aot/train.*; do
+    for work in "$caches"/train.*; do
       [[ ! -d $work ]] || { aot_kill_recorded "$work" && rm -rf "$work"; } || true
     done
     rm -f "$root/target/aot.pid"
@@ -91,12 +95,12 @@ aot_kill_recorded() { # WORK
   done
 }
 
-aot_is_from_here() { [[ -f $dist/aot/location && $(<"$dist/aot/location") -ef $dist ]]; }
+aot_is_from_here() { [[ -f $caches/location && $(<"$caches/location") -ef $dist ]]; }
 
 # Call this before new caches are stored. It deletes those from before the directory was moved.
 aot_record_location() {
-  aot_is_from_here || rm -f "$dist"/aot/*.aot
-  printf '%s\n' "$dist" >"$dist/aot/location"
+  aot_is_from_here || rm -f "$caches"/*.aot
+  printf '%s\n' "$dist" >"$caches/location"
 }
 
 aot_is_made() {
@@ -104,7 +108,7 @@ aot_is_made() {
   aot_is_from_here || return 1
   read -r stamp <"$dist/stamp"
   for program in cli server keeper sql-program; do
-    [[ -f $dist/aot/$program-$stamp-$JDK_VERSION.aot ]] || return 1
+    [[ -f $caches/$program-$stamp-$JDK_VERSION.aot ]] || return 1
   done
 }
 
@@ -181,7 +185,7 @@ aot_keep() { # WORK STAMP
   for program in cli server keeper sql-program; do
     # The largest has seen most.
     file=$(ls -S "$1/out/$program"-*.aot 2>/dev/null | head -n 1 || true)
-    cache=$dist/aot/$program-$2-$JDK_VERSION.aot
+    cache=$caches/$program-$2-$JDK_VERSION.aot
     if [[ -n $file && -s $file ]]; then
       mv "$file" "$cache"
     elif [[ ! -f $cache ]]; then
@@ -190,10 +194,10 @@ aot_keep() { # WORK STAMP
   done
   # What the recorded node has unpacked of SQLite need not be unpacked again.
   for file in "$1"/data/lib/sqlite-*; do
-    [[ ! -d $file || -d $dist/aot/sqlite-$2 ]] || mv "$file" "$dist/aot/sqlite-$2"
+    [[ ! -d $file || -d $caches/sqlite-$2 ]] || mv "$file" "$caches/sqlite-$2"
   done
   # Of earlier builds. A JVM that still has one mapped keeps it.
-  for file in "$dist"/aot/*.aot "$dist"/aot/sqlite-*; do
+  for file in "$caches"/*.aot "$caches"/sqlite-*; do
     [[ $file == *"-$2-"* || $file == *"-$2" ]] || rm -rf "$file"
   done
   if [[ -n $missing ]]; then

@@ -53,12 +53,11 @@ deb_files() { # ROOT
 
 deb_control() { # ROOT VERSION
   local name glibc size
-  # The task supervisor calls functions of 2.34. The runtime and the native libraries may need a later version.
-  glibc=$({ echo GLIBC_2.34 && LC_ALL=C grep -raohE 'GLIBC_2\.[0-9]+' --include='*.so*' "$1/usr/lib/signalbox"; } | sort -V | tail -n 1)
+  glibc=$(dist_glibc)
   size=$(du -sk --apparent-size "$1" | cut -f 1)
   mkdir "$1/DEBIAN"
   for name in control postinst prerm postrm; do
-    sed "s/@VERSION@/$2/; s/@ARCHITECTURE@/$(deb_architecture)/; s/@SIZE@/$size/; s/@GLIBC@/${glibc#GLIBC_}/" \
+    sed "s/@VERSION@/$2/; s/@ARCHITECTURE@/$(deb_architecture)/; s/@SIZE@/$size/; s/@GLIBC@/$glibc/" \
       "$root/deploy/deb/$name" >"$1/DEBIAN/$name"
   done
   chmod 755 "$1"/DEBIAN/{postinst,prerm,postrm}

@@ -9,30 +9,30 @@ tree=$packages/tree
 dist_modules=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.localedata,jdk.management
 dist_modules+=,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
 
-do_dist() { # [tree] [tar] [deb] [image] [wheels]
+do_dist() { # [tree] [tar] [deb] [image] [wheels] [python]
   local what from_tree=() wheels='' python="Python 3.10 or later with venv (Debian: apt-get install python3-venv)"
   if [[ $# -eq 0 ]]; then
     set -- tar deb image
-    if wheels_have_python; then wheels=yes; else say "dist: skipping the wheels, which need $python"; fi
+    if wheels_have_python; then set -- "$@" wheels; else say "dist: skipping the wheels, which need $python"; fi
   fi
   for what; do
     case $what in
       tree | tar | deb | image) from_tree+=("$what") ;;
-      wheels)
+      wheels | python)
         wheels_have_python || { say "dist: the wheels need $python" && return 2; }
-        wheels=yes
+        [[ $wheels == wheels ]] || wheels=$what
         ;;
-      *) say "dist: unknown package \"$what\"; expected tree, tar, deb, image or wheels" && return 2 ;;
+      *) say "dist: unknown package \"$what\"; expected tree, tar, deb, image, wheels or python" && return 2 ;;
     esac
   done
+  [[ ${#from_tree[@]} -eq 0 && $wheels != wheels ]] || dist_prepare
   if [[ ${#from_tree[@]} -gt 0 ]]; then
-    dist_prepare
     for what in "${from_tree[@]}"; do
       if [[ $what == tree ]]; then say "${tree#"$root"/}"; else "dist_$what"; fi
     done
     (cd "$packages" && dist_checksums)
   fi
-  [[ -z $wheels ]] || dist_wheels
+  [[ -z $wheels ]] || dist_wheels "$wheels"
 }
 
 do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
@@ -75,11 +75,20 @@ dist_prepare() {
 
 dist_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
+# Prints the oldest glibc that the tree runs on. The task supervisor calls functions of 2.34, and native libraries may need more.
+dist_glibc() {
+  { echo GLIBC_2.34 && LC_ALL=C grep -raohE 'GLIBC_2\.[0-9]+' --include='*.so*' "$tree/lib/signalbox"; } | sort -V | tail -n 1 | cut -d _ -f 2
+}
+
+dist_keep_native_code() { # DIR PLATFORM
+  "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/package/NativeCode.java "$@"
+}
+
 # A hash of everything that the tree is made of.
 dist_key() {
   {
     echo "$JDK_VERSION"
-    cat "$dist/stamp" LICENSE build/{launch,aot.dev,dist.dev,image.dev}.sh build/package/*.* build/package/licenses/*
+    cat "$dist/stamp" LICENSE build/{launch,jdk,aot.dev,dist.dev,image.dev}.sh build/package/*.* build/package/licenses/*
     dist_documents | xargs -0 sha256sum
   } | dist_hash
 }
@@ -102,7 +111,7 @@ dist_runtime() {
   rm -rf "$runtime"
   mkdir "$runtime"
   if ! "$JDK/bin/jlink" --output "$runtime/java" --add-modules "$dist_modules" --no-header-files --no-man-pages \
-    --generate-cds-archive >"$runtime/log" 2>&1; then
+    --compress zip-6 --generate-cds-archive >"$runtime/log" 2>&1; then
     say "SB-BUILD-010: warning: jlink of $JDK failed (see $runtime/log), so the package gets all of that JDK's modules."
     dist_copy_jdk "$runtime/java"
   fi
@@ -125,7 +134,7 @@ dist_copy_jdk() { # DIR
 
 dist_program() { # DIR STAMP
   local name
-  mkdir -p "$1"/{bin,cp,lib}
+  mkdir -p "$1"/{bin,cp,lib,prepared}
   cp -al "$packages/runtime/java" "$1/runtime"
   for name in cli server keeper sql-program; do
     echo "$(<"$dist/cp/$name"):@LIB@/signalbox-pem.jar" >"$1/cp/$name"
@@ -135,6 +144,10 @@ dist_program() { # DIR STAMP
     cp "$dist/lib/${name#@LIB@/}" "$1/lib"
   done
   cp "$dist"/lib/lib*.so* "$packages/runtime/signalbox-pem.jar" "$1/lib"
+  dist_keep_native_code "$1/lib" "$(uname -m)"
+  # A fifth of DuckDB's library is a symbol table that only a debugger reads.
+  ! command -v strip >/dev/null || strip "$1"/lib/libduckdb_java.so*
+  cp -R "$dist/prepared/$(<"$dist/stamp")" "$1/prepared/$2"
   cp build/launch.sh "$1"
   cp build/aot.dev.sh "$1/aot.sh"
   for name in signalbox create-caches install setup; do

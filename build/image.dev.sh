@@ -34,6 +34,7 @@ image_files() { # ROOT
   rm -f "$home"/jdk/lib/server/classes_*.jsa
   read -r names <"$dist/cp/sql-program"
   for name in ${names//:/ }; do cp "$dist/lib/${name#@LIB@/}" "$home/lib"; done
+  dist_keep_native_code "$home/lib" "$(uname -m)"
   cp "$dist"/lib/libduckdb_java.* "$home/lib"
   image_busybox "$1"
   libraries=$(image_libraries "$1" "$1/bin/busybox" "$home"/lib/libduckdb_java.* "$home"/jdk/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so})

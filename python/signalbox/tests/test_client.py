@@ -398,8 +398,10 @@ def test_local_server_is_found_or_started(server, monkeypatch, tmp_path):
     monkeypatch.setenv("SIGNALBOX_DATA_DIR", str(local.data_dir))
     path = os.environ["PATH"]
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(errors.Unavailable, match="not on the PATH"):
-        signalbox.Client().server_info()
+    with monkeypatch.context() as without_tools:
+        without_tools.setenv("HOME", str(tmp_path))
+        with pytest.raises(errors.Unavailable, match="not on the PATH"):
+            signalbox.Client().server_info()
 
     monkeypatch.setenv("PATH", f"{Path(LAUNCHER).parent}:{path}")
     try:

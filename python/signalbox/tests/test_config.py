@@ -141,3 +141,16 @@ def test_descriptors_match_the_proto_files():
     committed = type(current).FromString(generator["TARGET"].read_bytes())
 
     assert committed == current, f"run: {sys.executable} python/signalbox/generate_api.py"
+
+
+def test_the_program_is_found_on_the_path_in_the_environment_or_among_the_tools(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setenv("PATH", str(tmp_path / "path"))
+    monkeypatch.setattr("sysconfig.get_path", lambda name: str(tmp_path / name))
+    assert _config.find_program() is None
+    for preferred in (".local/bin", "scripts", "path"):
+        program = tmp_path / preferred / "signalbox"
+        program.parent.mkdir(parents=True)
+        program.touch(0o755)
+        assert _config.find_program() == str(program)

@@ -62,10 +62,10 @@ def oldest_python():
 
 @pytest.fixture(scope="module")
 def wheels():
-    run(ROOT / "dev", "dist", "wheels")
+    run(ROOT / "dev", "dist", "python")
     directory = ROOT / "target/package/wheels"
     run("sha256sum", "--check", "SHA256SUMS", cwd=directory)
-    [client] = directory.glob("signalbox-*-py3-none-any.whl")
+    [client] = directory.glob("signalbox_sdk-*-py3-none-any.whl")
     [provider] = directory.glob("signalbox_airflow-*-py3-none-any.whl")
     return client, provider
 
@@ -87,7 +87,7 @@ def git_urls(tmp_path_factory):
 
 
 def assert_not_from_an_index(environment):
-    [origin] = environment.glob("lib/*/site-packages/signalbox-*.dist-info/direct_url.json")
+    [origin] = environment.glob("lib/*/site-packages/signalbox_sdk-*.dist-info/direct_url.json")
     assert json.loads(origin.read_text())["url"].startswith("file://")
 
 

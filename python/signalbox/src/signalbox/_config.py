@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import subprocess
+import sysconfig
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -188,14 +189,20 @@ def local_server(data_dir: Path) -> tuple[Address, Credentials]:
     return address, Credentials(token, of_data_dir=True)
 
 
+def find_program() -> str | None:
+    """A notebook's or a service's PATH often lacks its own environment, and the tools of uv."""
+    others = [sysconfig.get_path("scripts"), os.path.expanduser("~/.local/bin")]
+    return shutil.which("signalbox") or shutil.which("signalbox", path=os.pathsep.join(others))
+
+
 def start_local_server(data_dir: Path) -> None:
     """Runs a command of the command-line client, which starts the server on demand."""
-    program = shutil.which("signalbox")
+    program = find_program()
     if program is None:
         raise Unavailable(
             "SB-CLI-503",
             f"no server is running in {data_dir}, and the program signalbox is not on the PATH to"
-            " start one; pass servers, set SIGNALBOX_SERVER, or run: signalbox login",
+            " start one; install the wheel signalbox-cli, pass servers, or set SIGNALBOX_SERVER",
         )
     try:
         ended = subprocess.run(

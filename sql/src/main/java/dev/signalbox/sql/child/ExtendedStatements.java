@@ -107,7 +107,8 @@ final class ExtendedStatements {
       throw new RefusedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
           "this installation cannot run extended statements such as TO TRAIN, because"
-              + " it lacks the ml module. Install a complete package or image. "
+              + " it lacks the model libraries. Install the wheels with the extra"
+              + " signalbox-cli[models], or use a complete package or image. "
               + NOTHING_RAN);
     }
   }

@@ -56,6 +56,26 @@ class PackageContentsTest {
   }
 
   @Test
+  void theJarsHaveNativeCodeOnlyForThisPlatform() throws Exception {
+    List<String> entries = new ArrayList<>();
+    for (String name : libraries()) {
+      if (name.endsWith(".jar")) {
+        try (ZipFile jar = new ZipFile(home().resolve("lib").resolve(name).toFile())) {
+          jar.stream().map(ZipEntry::getName).forEach(entries::add);
+        }
+      }
+    }
+    String machine = System.getProperty("os.arch").equals("amd64") ? "x86.64" : "(aarch_?|arm)64";
+    assertThat(entries)
+        .filteredOn(name -> name.matches(".*\\.(so[.\\d]*|dll|dylib|jnilib)"))
+        .anyMatch(name -> name.contains("tcnative"))
+        .containsOnlyOnce(
+            "lib/linux/%s/libxgboost4j.so".formatted(Shell.run("uname -m").orThrow().strip()))
+        .allMatch(name -> name.matches(".*" + machine + ".*\\.so[.\\d]*"))
+        .noneMatch(name -> name.matches("(?i).*(musl|bsd).*"));
+  }
+
+  @Test
   void everyThirdPartyLibraryHasALicenceInTheNotices() throws Exception {
     Path notices = Packages.tree().resolve("share/doc/signalbox/THIRD-PARTY-NOTICES");
     String table = Files.readString(notices).split("\n=====", 2)[0];

@@ -33,6 +33,11 @@ final class Packages {
     return build("deb", "signalbox*.deb");
   }
 
+  /** The directory of the wheels. */
+  static Path wheels() throws Exception {
+    return build("wheels", "wheels");
+  }
+
   /** The archive for {@code docker load}, which has the tag {@link #imageName}. */
   static Path image() throws Exception {
     return build("image", "signalbox-image.tar");
