@@ -78,3 +78,8 @@ jobs:
           path: target/test-reports
           if-no-files-found: ignore
           retention-days: 14
+
+  # Linux on arm64, and the client on macOS.
+  packages:
+    if: github.event_name != 'pull_request'
+    uses: ./.github/workflows/packages.yml
