@@ -24,9 +24,9 @@ do_aot() { # [--background]
   rm -rf "$work"
 }
 
-# The caller holds the build lock, so the next build finds the pid.
+# The caller holds the build lock, so the next build finds the pid. It fails where no server can be recorded.
 aot_start_in_background() {
-  command -v setsid >/dev/null || return 0
+  [[ $OSTYPE == linux* ]] && command -v setsid >/dev/null || return 1
   (aot_detach env "SIGNALBOX_JAVA_HOME=$JDK" "$root/dev" aot --background) </dev/null >>"$root/target/aot.log" 2>&1 &
   echo $! >"$root/target/aot.pid"
 }

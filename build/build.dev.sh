@@ -54,10 +54,9 @@ build_on_demand() {
     say "SB-BUILD-003: the build failed; the full output is in $log. If a network error caused it, run the same command again.$previous"
     return 1
   fi
-  if aot_is_made; then
+  if aot_is_made || ! aot_start_in_background; then
     say "built in $SECONDS s"
   else
-    aot_start_in_background
     say "built in $SECONDS s; start-up caches are being created in the background, and later commands will start faster"
   fi
 }

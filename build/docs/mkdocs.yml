@@ -160,6 +160,7 @@ nav:
           - reference/alerts.md
           - reference/errors.md
           - reference/checkout.md
+          - reference/packages.md
       - API:
           - reference/api.md
           - reference/logs.md

@@ -6,6 +6,7 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,11 +35,19 @@ final class PreparedTexts {
         var err = new ByteArrayOutputStream();
         var terminal = new Terminal(out, err, colours, colours, WindowSize.fixed(80, 24), colours);
         // The launcher can reproduce only standard output.
-        if (Cli.run(on(terminal, context), line) == ExitCode.SUCCEEDED && err.size() == 0) {
-          Files.write(style.resolve("signalbox." + String.join(".", line)), out.toByteArray());
+        if (Cli.run(on(terminal, context), asLaunched(line)) != ExitCode.SUCCEEDED
+            || err.size() > 0) {
+          throw new IllegalStateException(
+              line + " failed: " + err.toString(StandardCharsets.UTF_8));
         }
+        Files.write(style.resolve("signalbox." + String.join(".", line)), out.toByteArray());
       }
     }
+  }
+
+  /** These two are other programs, so the launcher turns their --help into a help command. */
+  private static List<String> asLaunched(List<String> line) {
+    return line.getFirst().matches("server|worker") ? List.of("help", line.getFirst()) : line;
   }
 
   private static Stream<List<String>> paths(CommandLine command, List<String> path) {

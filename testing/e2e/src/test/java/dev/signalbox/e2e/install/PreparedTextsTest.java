@@ -111,6 +111,7 @@ class PreparedTextsTest {
   }
 
   /** With a JVM option, the launcher leaves the text to the JVM. */
+  @Tag("packages")
   @ParameterizedTest
   @CsvSource({">&-, 0", ">/dev/full, 2", ">&3, 141"})
   void anOutputThatCannotBeWrittenEndsAsInTheCli(String redirection, int exitCode)
@@ -162,7 +163,9 @@ class PreparedTextsTest {
             Clock.system(ZoneOffset.UTC),
             List.of(),
             new LauncherStarter("", System.getenv()));
-    assertThat(Cli.run(context, List.of(line.split(" ", -1)))).as(line).isZero();
+    // The CLI has the help of the other programs, and the launcher asks for it in this way.
+    String asked = line.replaceFirst("^(server|worker) .*", "help $1");
+    assertThat(Cli.run(context, List.of(asked.split(" ", -1)))).as(line).isZero();
     return out.toString(StandardCharsets.UTF_8);
   }
 }
