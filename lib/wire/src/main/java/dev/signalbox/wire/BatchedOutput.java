@@ -1,19 +1,27 @@
 package dev.signalbox.wire;
 
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.rows.output.Digits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Gathers what is written into large pieces. A long value goes through in slices. */
 public final class BatchedOutput {
   private static final int HELD_BYTES_MAX = 1024 * 1024;
   private static final int SLICE_BYTES = 3 * 64 * 1024;
 
+  /** Small enough to stay in the CPU's cache until it is written. */
+  private static final int PIECE_BYTES = 64 * 1024;
+
+  private static final int NUMBER_BYTES_MAX = 12;
+
   private final OutputStream out;
-  private final ByteWriter bytes = new ByteWriter(64 * 1024);
-  private final byte[] digits = new byte[16];
+  private final ByteWriter sliced = new ByteWriter(0);
+  private byte[] bytes = new byte[2 * PIECE_BYTES];
+  private int size;
 
   public BatchedOutput(OutputStream out) {
     this.out = out;
@@ -27,25 +35,31 @@ public final class BatchedOutput {
   /** Writes a value slice by slice; a slice has a number of bytes that can be divided by three. */
   public void slices(int offset, int count, Slice slice) {
     for (int from = 0; from < count; from += SLICE_BYTES) {
-      slice.write(offset + from, Math.min(SLICE_BYTES, count - from), bytes);
-      if (bytes.size() > HELD_BYTES_MAX) {
-        flush();
-      }
+      sliced.clear();
+      slice.write(offset + from, Math.min(SLICE_BYTES, count - from), sliced);
+      append(sliced.array(), 0, sliced.size());
     }
   }
 
   public void raw(byte[] from, int offset, int count) {
-    if (count < HELD_BYTES_MAX - bytes.size()) {
-      bytes.raw(from, offset, count);
-    } else {
-      slices(offset, count, (at, length, into) -> into.raw(from, at, length));
+    for (int done = 0; done < count; done += SLICE_BYTES) {
+      append(from, offset + done, Math.min(SLICE_BYTES, count - done));
+    }
+  }
+
+  private void append(byte[] from, int offset, int count) {
+    reserve(count);
+    System.arraycopy(from, offset, bytes, size, count);
+    size += count;
+    if (size > HELD_BYTES_MAX) {
+      flush();
     }
   }
 
   /** Writes what {@link Long#toString} returns. */
   public void number(long value) {
     if (value == (int) value && value != Integer.MIN_VALUE) {
-      signed(value < 0, Math.abs((int) value), digits.length, digits.length);
+      signed(value < 0, Math.abs((int) value));
     } else {
       text(Long.toString(value));
     }
@@ -53,45 +67,44 @@ public final class BatchedOutput {
 
   /** Writes what {@link Double#toString} returns, and faster if that has at most three decimals. */
   public void real(double value) {
-    double size = Math.abs(value);
-    long thousandths = (long) (size * 1000 + 0.5);
-    if (thousandths == 0 || size >= 1e7 || thousandths / 1000.0 != size) {
+    double magnitude = Math.abs(value);
+    long thousandths = (long) (magnitude * 1000 + 0.5);
+    if (thousandths == 0 || magnitude >= 1e7 || thousandths / 1000.0 != magnitude) {
       text(Double.toString(value));
       return;
     }
-    int whole = (int) size;
-    int point = prepend(1000 + (int) (thousandths - 1000L * whole), digits.length);
-    digits[point] = '.';
-    int end = digits.length;
-    while (end > point + 2 && digits[end - 1] == '0') {
+    int whole = (int) magnitude;
+    signed(value < 0, whole);
+    bytes[size++] = '.';
+    int end = Digits.write((int) (thousandths - 1000L * whole), 3, bytes, size);
+    while (end > size + 1 && bytes[end - 1] == '0') {
       end--;
     }
-    signed(value < 0, whole, point, end);
+    size = end;
   }
 
-  private void signed(boolean negative, int whole, int before, int end) {
-    int at = prepend(whole, before);
+  /** Also reserves room for the decimals of {@link #real}. */
+  private void signed(boolean negative, int whole) {
+    reserve(NUMBER_BYTES_MAX);
     if (negative) {
-      digits[--at] = '-';
+      bytes[size++] = '-';
     }
-    raw(digits, at, end - at);
-  }
-
-  /** Writes digits that end before an index, and returns where they start. */
-  private int prepend(int number, int before) {
-    int at = before;
-    int rest = number;
-    do {
-      // Divides by 10. The quick compiler, which the CLI uses, would not avoid the division.
-      int higher = (int) ((rest * 0xCCCCCCCDL) >>> 35);
-      digits[--at] = (byte) ('0' + rest - 10 * higher);
-      rest = higher;
-    } while (rest > 0);
-    return at;
+    size = Digits.write(whole, Digits.count(whole), bytes, size);
   }
 
   public void put(char c) {
-    bytes.u8(c);
+    reserve(1);
+    bytes[size++] = (byte) c;
+  }
+
+  private void reserve(int count) {
+    if (count > bytes.length - size) {
+      grow(count);
+    }
+  }
+
+  private void grow(int count) {
+    bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + count));
   }
 
   public void text(String text) {
@@ -99,12 +112,19 @@ public final class BatchedOutput {
     raw(utf8, 0, utf8.length);
   }
 
+  /** Flushes if a piece is full. Call it between rows, so that a piece has whole rows. */
+  public void flushIfFull() {
+    if (size >= PIECE_BYTES) {
+      flush();
+    }
+  }
+
   public void flush() {
     try {
-      out.write(bytes.array(), 0, bytes.size());
+      out.write(bytes, 0, size);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    bytes.clear();
+    size = 0;
   }
 }

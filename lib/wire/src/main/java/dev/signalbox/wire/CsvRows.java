@@ -73,6 +73,7 @@ public final class CsvRows implements RowVisitor {
       out.put('\r');
     }
     out.put('\n');
+    out.flushIfFull();
   }
 
   @Override
@@ -129,6 +130,16 @@ public final class CsvRows implements RowVisitor {
     byte[] safe = (number ? text : Formulas.disarm(text)).getBytes(StandardCharsets.UTF_8);
     // Text is always quoted, so that an import that splits at blanks too leaves it whole.
     field(safe, 0, safe.length, number);
+  }
+
+  @Override
+  public void temporal(Kind kind, byte[] ascii, int count) {
+    if (forSpreadsheets) {
+      text(kind, ascii, 0, count);
+    } else {
+      separate();
+      out.raw(ascii, 0, count);
+    }
   }
 
   private void field(byte[] utf8, int offset, int count, boolean plain) {

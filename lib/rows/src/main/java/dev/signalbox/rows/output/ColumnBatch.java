@@ -112,15 +112,22 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
 
   /** The total size of the batch's buffers. */
   public long bytes() {
-    return flattened().stream()
-        .flatMap(column -> column.buffers().stream())
-        .mapToLong(ByteBuffer::limit)
-        .sum();
+    long bytes = 0;
+    for (ColumnView column : flattened()) {
+      for (ByteBuffer buffer : column.buffers()) {
+        bytes += buffer.limit();
+      }
+    }
+    return bytes;
   }
 
   /** A lower bound on the size of the batch in the row layout. */
   public long rowLayoutBytesMin() {
-    return rows + flattened().stream().mapToLong(ColumnView::rowLayoutBytesMin).sum();
+    long bytes = rows;
+    for (ColumnView column : flattened()) {
+      bytes += column.rowLayoutBytesMin();
+    }
+    return bytes;
   }
 
   /** False if an Arrow reader would misread a value. List columns are not checked. */
@@ -146,10 +153,14 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
   }
 
   int visit(long rowsMax, RowVisitor visitor) {
-    ColumnView[] all = columns.toArray(ColumnView[]::new);
-    for (int row = 0; row < Math.min(rows, rowsMax); row++) {
+    ColumnReader[] readers = new ColumnReader[columns.size()];
+    for (int i = 0; i < readers.length; i++) {
+      readers[i] = new ColumnReader(columns.get(i));
+    }
+    int count = Math.clamp(rowsMax, 0, rows);
+    for (int row = 0; row < count; row++) {
       visitor.row();
-      for (ColumnView column : all) {
+      for (ColumnReader column : readers) {
         column.visit(row, visitor);
       }
       visitor.rowEnd();

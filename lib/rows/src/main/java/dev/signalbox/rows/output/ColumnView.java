@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -121,26 +120,30 @@ public final class ColumnView {
     };
   }
 
-  /**
-   * Passes a row's {@link #value} to the visitor, without creating a {@link Value} for the common
-   * types. The buffers must be backed by arrays.
-   */
-  void visit(int row, RowVisitor visitor) {
-    if (isNull(row)) {
-      visitor.nothing();
-    } else if (layout == Layout.INTEGER && type.id() != TypeId.UBIGINT) {
-      visitor.number(number(row));
-    } else if (layout == Layout.FLOATING) {
-      visitor.real(real(row));
-    } else if (layout == Layout.TEXT) {
-      int from = offset(row);
-      visitor.text(kind, data.array(), data.arrayOffset() + from, offset(row + 1) - from);
-    } else if (layout == Layout.TEMPORAL) {
-      int length = temporal.format(type.id(), number(row));
-      visitor.text(kind, Arrays.copyOf(temporal.bytes, length), 0, length);
+  /** All values of a column of at most 64 bits, in one copy. A double is returned as its bits. */
+  long[] numbers() {
+    long[] numbers = new long[length];
+    if (width == Long.BYTES) {
+      data.asLongBuffer().get(numbers);
+    } else if (width == Integer.BYTES && !unsigned) {
+      int[] narrow = new int[length];
+      data.asIntBuffer().get(narrow);
+      for (int row = 0; row < narrow.length; row++) {
+        numbers[row] = narrow[row];
+      }
     } else {
-      visitor.value(value(row));
+      for (int row = 0; row < length; row++) {
+        numbers[row] = number(row);
+      }
     }
+    return numbers;
+  }
+
+  /** All offsets, in one copy. */
+  int[] offsets() {
+    int[] all = new int[length + 1];
+    offsets.asIntBuffer().get(all);
+    return all;
   }
 
   /**
@@ -149,8 +152,10 @@ public final class ColumnView {
   boolean fitsArrow() {
     boolean fits = true;
     if (layout == Layout.TEMPORAL) {
+      long special = TemporalText.special(type.id());
+      long[] numbers = numbers();
       for (int row = 0; fits && row < length; row++) {
-        fits = !TemporalText.isSpecial(type.id(), number(row)) || isNull(row);
+        fits = Math.abs(numbers[row]) != special || isNull(row);
       }
     } else if (layout == Layout.DECIMAL) {
       for (int row = 0; fits && row < length; row++) {
@@ -203,8 +208,7 @@ public final class ColumnView {
     boolean valid = validity.limit() == 0 || validity.limit() == bitmapBytes;
     if (layout.hasOffsets()) {
       valid &= offsets.limit() == Integer.BYTES * (length + 1L);
-      int[] ends = new int[valid ? length + 1 : 0];
-      offsets.asIntBuffer().get(ends);
+      int[] ends = valid ? offsets() : new int[0];
       int previous = 0;
       for (int end : ends) {
         valid &= previous <= end;

@@ -2,10 +2,11 @@ package dev.signalbox.rows.output;
 
 import dev.signalbox.rows.output.Value.Kind;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Receives encoded rows value by value, without an object for each value. A visitor may retain the
- * arrays that it receives, so callers must not reuse them.
+ * arrays that it receives, so callers must not reuse them, except with {@link #temporal}.
  */
 public interface RowVisitor {
   /** A row begins. */
@@ -27,6 +28,14 @@ public interface RowVisitor {
 
   /** Receives UTF-8 text. The visitor must not modify the array. */
   void text(Kind kind, byte[] utf8, int offset, int count);
+
+  /**
+   * Receives a date or time that was formatted from a number, in ISO 8601 or as an infinity. The
+   * caller reuses the array.
+   */
+  default void temporal(Kind kind, byte[] ascii, int count) {
+    text(kind, Arrays.copyOf(ascii, count), 0, count);
+  }
 
   void array(Value.Array value);
 

@@ -7,22 +7,23 @@ final class TemporalText {
   private static final int SECONDS_PER_DAY = 86_400;
   private static final int MICROS = 1_000_000;
   private static final int NANOS = 1_000_000_000;
+  private static final long NO_DAY = Long.MIN_VALUE;
 
   final byte[] bytes = new byte[48];
   private int size;
 
   /** The day whose text is at the start of the buffer. Adjacent rows often share it. */
-  private long day = Long.MIN_VALUE;
+  private long day = NO_DAY;
 
   private int daySize;
 
-  /** Whether the value is an infinity or 24:00:00, which databases support and Arrow does not. */
-  static boolean isSpecial(TypeId type, long value) {
+  /** The magnitude of an infinity or of 24:00:00, which databases support and Arrow does not. */
+  static long special(TypeId type) {
     return switch (type) {
-      case DATE -> Math.abs(value) == Integer.MAX_VALUE;
-      case TIME -> value == (long) SECONDS_PER_DAY * MICROS;
-      case TIME_NS -> value == (long) SECONDS_PER_DAY * NANOS;
-      default -> Math.abs(value) == Long.MAX_VALUE;
+      case DATE -> Integer.MAX_VALUE;
+      case TIME -> (long) SECONDS_PER_DAY * MICROS;
+      case TIME_NS -> (long) SECONDS_PER_DAY * NANOS;
+      default -> Long.MAX_VALUE;
     };
   }
 
@@ -30,17 +31,20 @@ final class TemporalText {
   int format(TypeId type, long value) {
     size = 0;
     boolean timeOfDay = type == TypeId.TIME || type == TypeId.TIME_NS;
-    if (!timeOfDay && isSpecial(type, value)) {
-      day = Long.MIN_VALUE;
+    if (!timeOfDay
+        && Math.abs(value) == (type == TypeId.DATE ? Integer.MAX_VALUE : Long.MAX_VALUE)) {
+      day = NO_DAY;
       text(value < 0 ? "-infinity" : "infinity");
     } else if (type == TypeId.DATE) {
       date(value);
     } else {
       int unit = (type == TypeId.TIME_NS || type == TypeId.TIMESTAMP_NS) ? NANOS : MICROS;
       long seconds = Math.floorDiv(value, unit);
-      int nanos = (int) (value - seconds * unit) * (NANOS / unit);
+      int nanos = (int) (value - seconds * unit) * (unit == NANOS ? 1 : NANOS / MICROS);
       if (!timeOfDay) {
-        date(Math.floorDiv(seconds, SECONDS_PER_DAY));
+        long sinceMidnight = seconds - day * SECONDS_PER_DAY;
+        boolean sameDay = day != NO_DAY && sinceMidnight >= 0 && sinceMidnight < SECONDS_PER_DAY;
+        date(sameDay ? day : Math.floorDiv(seconds, SECONDS_PER_DAY));
         bytes[size++] = 'T';
         seconds -= day * SECONDS_PER_DAY;
       }
@@ -62,26 +66,19 @@ final class TemporalText {
   }
 
   private void time(int seconds, int nanos) {
-    digits(seconds / 3600, 2);
-    bytes[size++] = ':';
-    digits(seconds / 60 % 60, 2);
-    bytes[size++] = ':';
-    digits(seconds % 60, 2);
+    int minutes = Digits.div60(seconds);
+    int hours = Digits.div60(minutes);
+    Digits.pair(hours, bytes, size);
+    bytes[size + 2] = ':';
+    Digits.pair(minutes - 60 * hours, bytes, size + 3);
+    bytes[size + 5] = ':';
+    Digits.pair(seconds - 60 * minutes, bytes, size + 6);
+    size += 8;
     if (nanos != 0) {
       bytes[size++] = '.';
-      digits(nanos, 9);
+      size = Digits.write(nanos, 9, bytes, size);
       size -= nanos % MICROS == 0 ? 6 : nanos % 1000 == 0 ? 3 : 0;
     }
-  }
-
-  private void digits(int number, int count) {
-    int rest = number;
-    for (int at = size + count - 1; at >= size; at--) {
-      int higher = rest / 10;
-      bytes[at] = (byte) ('0' + rest - 10 * higher);
-      rest = higher;
-    }
-    size += count;
   }
 
   private void text(String ascii) {

@@ -1,6 +1,7 @@
 package dev.signalbox.server.service.output;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.v1.ArrowRows;
 import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.PackedRows;
@@ -10,18 +11,25 @@ import dev.signalbox.arrow.UnfitValueException;
 import dev.signalbox.rows.output.ColumnBatch;
 import dev.signalbox.rows.output.FrameCodec;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Replaces the rows of one page with Arrow streams, one for each sequence of adjacent rows. */
 final class ArrowResponses {
   /** Only a long row makes more. It is not copied, because its memory is budgeted once. */
   private static final int BYTES_MAX = 2 * 1024 * 1024;
+
+  /** A smaller buffer is cheaper to copy than to refer to. */
+  private static final int SHARED_BYTES_MIN = 1024;
 
   private final Function<String, String> databaseOfTask;
   private final Function<Response, Optional<Head>> headOnEarlierPage;
@@ -87,8 +95,7 @@ final class ArrowResponses {
       return Optional.empty();
     }
     String task = first.getTask();
-    // A buffer that is filled exactly is not copied again.
-    ByteString.Output out = ByteString.newOutput((int) bytes);
+    SharingOutput out = new SharingOutput(rows);
     try {
       new RowPage.Result(task, first.getAttempt(), databaseOfTask.apply(task), head.get(), rows)
           .writeArrow(out, true);
@@ -99,6 +106,48 @@ final class ArrowResponses {
     }
     return Optional.of(
         first.toBuilder().setArrowRows(ArrowRows.newBuilder().setData(out.toByteString())).build());
+  }
+
+  /** Collects a stream that refers to the buffers of column batches, instead of copying them. */
+  private static final class SharingOutput extends OutputStream {
+    /** The arrays of the page's rows, which never change. Any other array may be reused. */
+    private final Set<byte[]> shared = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private final List<ByteString> parts = new ArrayList<>();
+    private final ByteString.Output copied = ByteString.newOutput();
+
+    SharingOutput(List<Response> rows) {
+      for (Response each : rows) {
+        shared.add(PackedBytes.of(each.getPackedRows()));
+      }
+    }
+
+    @Override
+    public void write(int value) {
+      copied.write(value);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int count) {
+      if (count >= SHARED_BYTES_MIN && shared.contains(bytes)) {
+        endCopy();
+        parts.add(UnsafeByteOperations.unsafeWrap(bytes, offset, count));
+      } else {
+        copied.write(bytes, offset, count);
+      }
+    }
+
+    ByteString toByteString() {
+      endCopy();
+      return ByteString.copyFrom(parts);
+    }
+
+    private void endCopy() {
+      if (copied.size() > 0) {
+        parts.add(copied.toByteString());
+        copied.reset();
+      }
+    }
   }
 
   private static Responses.Source source(Response response) {

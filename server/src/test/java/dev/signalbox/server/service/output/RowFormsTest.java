@@ -10,7 +10,10 @@ import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.Frame;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.Value;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,8 +25,12 @@ final class RowFormsTest {
       List.of(List.of(Value.Text.of("a")), List.of(Value.Null.NULL), List.of(Value.Text.of("")));
 
   private static Frame.Rows batch() {
+    return batch(ROWS);
+  }
+
+  private static Frame.Rows batch(List<List<Value>> rows) {
     BatchBuilder builder = new BatchBuilder(List.of(ColumnType.parse("ANY")));
-    for (List<Value> row : ROWS) {
+    for (List<Value> row : rows) {
       builder.vector(0).append(row.getFirst());
       builder.endRow();
     }
@@ -49,6 +56,26 @@ final class RowFormsTest {
       }
     }
     assertThat(stored(batch()).getPackedRows().getData().toByteArray()).isEqualTo(batch().packed());
+  }
+
+  @Test
+  void anArrowPageThatSharesBuffersEqualsACopiedOne() throws Exception {
+    Head head = stored(new Frame.Head(1, List.of(new Frame.Column("c", "", "ANY")))).getHead();
+    List<Response> page = new ArrayList<>();
+    // The frames in the row layout pass through one builder, which reuses its arrays.
+    for (String letter : List.of("a", "b", "c")) {
+      List<List<Value>> rows = Collections.nCopies(500, List.of(Value.Text.of(letter.repeat(5))));
+      page.add(stored(new Frame.Rows(rows)));
+      page.add(stored(batch(rows)));
+    }
+    ByteArrayOutputStream copied = new ByteArrayOutputStream();
+    new RowPage.Result("t", 1, "sqlite", head, page).writeArrow(copied);
+
+    List<Response> encoded = new ArrowResponses(_ -> "sqlite", _ -> Optional.of(head)).encode(page);
+
+    assertThat(encoded).hasSize(1);
+    assertThat(encoded.getFirst().getArrowRows().getData().toByteArray())
+        .isEqualTo(copied.toByteArray());
   }
 
   @Test
