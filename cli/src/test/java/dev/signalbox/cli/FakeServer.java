@@ -66,6 +66,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   private volatile ClusterInfo cluster = ClusterInfo.getDefaultInstance();
   private volatile Status runRefusal = Status.OK;
   private volatile boolean firstRelease;
+  private volatile int pagesPerStream = Integer.MAX_VALUE;
   private volatile ServerInfo info = ServerInfo.getDefaultInstance();
   private final AtomicInteger infoCalls = new AtomicInteger();
   private Server server;
@@ -123,6 +124,11 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   public FakeServer refuse(Status status) {
     refusal = status;
     return this;
+  }
+
+  /** Each Watch call fails after this many pages. */
+  public void breakStreamsAfter(int pageCount) {
+    pagesPerStream = pageCount;
   }
 
   /** So many submissions are taken, and their answers do not arrive. */
@@ -251,11 +257,28 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
               .asRuntimeException());
       return;
     }
-    int index = Integer.parseInt(request.getToken().substring(1));
+    answer(answer, pageAt(request.getToken()));
+  }
+
+  private FetchResponse pageAt(String token) {
+    int index = Integer.parseInt(token.substring(1));
     FetchResponse page = pages.get(Math.min(index, pages.size() - 1));
-    answer(
-        answer,
-        page.toBuilder().setToken("t" + (index + 1)).setEnd(index >= pages.size() - 1).build());
+    return page.toBuilder().setToken("t" + (index + 1)).setEnd(index >= pages.size() - 1).build();
+  }
+
+  @Override
+  public void watch(FetchRequest request, StreamObserver<FetchResponse> answer) {
+    String token = request.getToken();
+    for (int sent = 0; sent < pagesPerStream; sent++) {
+      FetchResponse page = pageAt(token);
+      answer.onNext(page);
+      if (page.getEnd()) {
+        answer.onCompleted();
+        return;
+      }
+      token = page.getToken();
+    }
+    answer.onError(Status.UNAVAILABLE.asRuntimeException());
   }
 
   @Override

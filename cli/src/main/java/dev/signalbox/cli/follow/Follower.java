@@ -3,13 +3,14 @@ package dev.signalbox.cli.follow;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.SignalboxGrpc.SignalboxBlockingStub;
 import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.text.Times;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches page after page until the run's end. Each page's token is kept only after the page was
@@ -22,6 +23,10 @@ public final class Follower {
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  /** A page of this size suggests that much more output follows. */
+  private static final int LARGE_PAGE_BYTES = 256 * 1024;
+
   private final Link link;
   private final FollowView view;
   private volatile String token;
@@ -29,6 +34,9 @@ public final class Follower {
 
   /** Whether nothing was fetched yet: the token may stand within a result. */
   private boolean first = true;
+
+  /** Set when the last page has been shown. */
+  private @Nullable JobStatus last;
 
   private final LostOutput lost = new LostOutput();
 
@@ -45,19 +53,17 @@ public final class Follower {
 
   /** Follows to the end; gives the run's last status. */
   public JobStatus follow() {
-    FetchResponse page = fetch(token);
-    while (!page.getEnd()) {
-      // The next page comes while this one is shown.
-      String after = page.getToken();
-      CompletableFuture<FetchResponse> next =
-          CompletableFuture.supplyAsync(() -> fetch(after), Thread::startVirtualThread);
+    while (true) {
+      FetchResponse page = fetch();
       show(page);
-      token = after;
-      page = await(next);
+      if (!page.getEnd() && page.getSerializedSize() >= LARGE_PAGE_BYTES) {
+        link.call(RetryPeriod.FOLLOW, DEADLINE, this::stream);
+      }
+      JobStatus status = last;
+      if (status != null) {
+        return status;
+      }
     }
-    show(page);
-    token = page.getToken();
-    return page.getJobStatus();
   }
 
   /** Whether some of the output of a task's last attempt is lost or damaged. */
@@ -68,15 +74,38 @@ public final class Follower {
   private void show(FetchResponse page) {
     page.getResponsesList().forEach(lost::observe);
     view.page(page);
+    token = page.getToken();
+    if (page.getEnd()) {
+      last = page.getJobStatus();
+    }
   }
 
-  private FetchResponse fetch(String from) {
-    FetchRequest.Builder request =
-        FetchRequest.newBuilder()
-            .setToken(from)
-            .setPackedRows(view.takesPackedRows())
-            .setColumnBatches(true)
-            .setRepeatHeads(first && view.takesPackedRows());
+  /**
+   * Shows pages from a stream, which costs less than a call for each, and delivers the next page
+   * while one is shown. If the stream fails or reaches its deadline, the next fetch continues from
+   * the token, and retries or reports the failure.
+   *
+   * @return whether the stream has ended normally
+   */
+  private boolean stream(SignalboxBlockingStub stub) {
+    // Closing the context cancels the call, also when the view has thrown.
+    try (Context.CancellableContext call = Context.current().withCancellation()) {
+      call.run(() -> stub.watch(request().build()).forEachRemaining(this::show));
+      return true;
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
+  }
+
+  private FetchRequest.Builder request() {
+    return FetchRequest.newBuilder()
+        .setToken(token)
+        .setPackedRows(view.takesPackedRows())
+        .setColumnBatches(true);
+  }
+
+  private FetchResponse fetch() {
+    FetchRequest.Builder request = request().setRepeatHeads(first && view.takesPackedRows());
     first = false;
     return link.call(
         RetryPeriod.FOLLOW,
@@ -89,16 +118,5 @@ public final class Follower {
             throw e;
           }
         });
-  }
-
-  private static FetchResponse await(CompletableFuture<FetchResponse> next) {
-    try {
-      return next.join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException told) {
-        throw told;
-      }
-      throw e;
-    }
   }
 }
