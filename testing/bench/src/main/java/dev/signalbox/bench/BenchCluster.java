@@ -22,13 +22,11 @@ final class BenchCluster implements AutoCloseable {
   private final List<Path> dataDirs = new ArrayList<>();
   private final List<String> ports = new ArrayList<>();
   private final List<BenchServer> servers = new ArrayList<>();
-  private final Path checkout;
-  private final String options;
+  private final Build build;
   private final List<String> more;
 
-  private BenchCluster(Path checkout, String options, List<String> more) {
-    this.checkout = checkout;
-    this.options = options;
+  private BenchCluster(Build build, List<String> more) {
+    this.build = build;
     this.more = more;
   }
 
@@ -38,17 +36,17 @@ final class BenchCluster implements AutoCloseable {
    * @param more arguments of each
    */
   static BenchCluster start(String... more) throws IOException {
-    return startWith("", more);
+    return startFrom(Build.current(), more);
   }
 
   /** The same with more options for their JVMs. */
   static BenchCluster startWith(String options, String... more) throws IOException {
-    return startFrom(BenchServer.root(), options, more);
+    return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), more);
   }
 
-  /** The same for the build of another checkout. */
-  static BenchCluster startFrom(Path checkout, String options, String... more) throws IOException {
-    BenchCluster cluster = new BenchCluster(checkout, options, List.of(more));
+  /** The same for any build. */
+  static BenchCluster startFrom(Build build, String... more) throws IOException {
+    BenchCluster cluster = new BenchCluster(build, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
       cluster.ports.add("127.0.0.1:" + freePorts(1).getFirst());
       cluster.dataDirs.add(BenchServer.newDataDir());
@@ -75,8 +73,7 @@ final class BenchCluster implements AutoCloseable {
       arguments.addAll(List.of("--join", ports.getFirst()));
     }
     arguments.addAll(more);
-    return BenchServer.startFrom(
-        checkout, options, dataDirs.get(index), arguments.toArray(String[]::new));
+    return BenchServer.startFrom(build, dataDirs.get(index), arguments.toArray(String[]::new));
   }
 
   /** Kills all, as a power cut does, and starts them at once; until each has said it is ready. */

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 
 /** A real server in a process of its own, as users start it. */
 final class BenchServer implements AutoCloseable {
+  private static final long WARM_UP_SECONDS_MAX = Long.getLong("signalbox.warmUpSeconds", 300);
+
   private final Path dataDir;
   private final Process process;
   private final ManagedChannel channel;
@@ -54,36 +56,53 @@ final class BenchServer implements AutoCloseable {
 
   /** Starts one and waits for its ready line. */
   static BenchServer start(Path dataDir, String... more) throws IOException {
-    return startWith("", dataDir, more);
+    return startFrom(Build.current(), dataDir, more);
   }
 
   /** The warm-up would compete with a load that submits no runs. */
-  BenchServer afterWarmUp() throws InterruptedException {
-    do {
-      Thread.sleep(2_000);
-    } while (Files.exists(dataDir().resolve("warm-up.tmp")));
+  BenchServer afterWarmUp() throws IOException, InterruptedException {
+    long beganNs = System.nanoTime();
+    Thread.sleep(2_000);
+    while (Files.exists(dataDir.resolve("warm-up.tmp"))) {
+      if (System.nanoTime() - beganNs > TimeUnit.SECONDS.toNanos(WARM_UP_SECONDS_MAX)) {
+        throw new IllegalStateException(
+            "the warm-up has not ended after %d s; the server's threads:\n%s"
+                .formatted(WARM_UP_SECONDS_MAX, threadDump()));
+      }
+      Thread.sleep(500);
+    }
     return this;
+  }
+
+  /** Unlike {@code Thread.print}, this dump includes virtual threads. */
+  private String threadDump() throws IOException, InterruptedException {
+    Path dump = dataDir.resolve("threads.txt");
+    jcmd(pid(), "Thread.dump_to_file", dump.toString());
+    return Files.readString(dump);
+  }
+
+  /** Runs a diagnostic command in a JVM, and returns its output. */
+  static String jcmd(long pid, String... command) throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString());
+    line.add(Long.toString(pid));
+    line.addAll(List.of(command));
+    return Build.output(new ProcessBuilder(line));
   }
 
   /** The same with more options for its JVM. */
   static BenchServer startWith(String options, Path dataDir, String... more) throws IOException {
-    return startFrom(root(), options, dataDir, more);
+    return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), dataDir, more);
   }
 
-  /** The same for the build of another checkout. */
-  static BenchServer startFrom(Path checkout, String options, Path dataDir, String... more)
-      throws IOException {
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(checkout.resolve("bin/signalbox").toString(), "server"));
+  /** The same for any build. */
+  static BenchServer startFrom(Build build, Path dataDir, String... more) throws IOException {
+    List<String> command = new ArrayList<>(List.of("server"));
     command.addAll(List.of("--data-dir", dataDir.toString(), "--listen", "127.0.0.1:0"));
     command.addAll(List.of("--http", "127.0.0.1:0"));
     command.addAll(List.of(more));
     long beganNs = System.nanoTime();
-    ProcessBuilder builder = new ProcessBuilder(command).redirectError(log());
-    builder
-        .environment()
-        .merge("SIGNALBOX_SERVER_OPTS", options, (own, added) -> own + " " + added);
-    Process process = builder.start();
+    Process process = build.command(command).start();
     readyLine(process);
     double readyMs = (System.nanoTime() - beganNs) / 1e6;
     String address = Files.readAllLines(dataDir.resolve("server.address")).getFirst();

@@ -36,12 +36,13 @@ final class FreshServers {
 
   static List<Figure> all() throws Exception {
     List<Figure> figures = new ArrayList<>();
+    Scheduler.Launcher signalbox =
+        (servers, command) -> SignalboxScheduler.start(Build.current(), servers, command);
     Optional<Scheduler.Launcher> nomad = NomadScheduler.find();
-    String baselineIs =
-        nomad.isPresent() ? "Nomad" : "no baseline: SIGNALBOX_BENCH_NOMAD is not set";
+    String baselineIs = nomad.isPresent() ? "Nomad" : NomadScheduler.MISSING;
     try (StartSignals signals = new StartSignals()) {
       for (boolean warm : List.of(false, true)) {
-        Map<Metric, Double> own = measure(SignalboxScheduler::start, warm, signals);
+        Map<Metric, Double> own = measure(signalbox, warm, signals);
         Map<Metric, Double> baseline =
             nomad.isPresent() ? measure(nomad.get(), warm, signals) : Map.of();
         for (var each : own.entrySet()) {

@@ -4,7 +4,6 @@ import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.api.v1.RunRequest;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleSupplier;
@@ -21,11 +20,10 @@ final class LimitedRuns {
   private LimitedRuns() {}
 
   static List<Figure> compare() throws Exception {
-    String other = System.getenv("SIGNALBOX_BENCH_RELEASE");
-    Path checkout = other == null ? BenchServer.root() : Path.of(other);
+    Build other =
+        System.getenv("SIGNALBOX_BENCH_RELEASE") == null ? Build.current() : Build.release();
     try (BenchServer current = BenchServer.start(BenchServer.newDataDir()).afterWarmUp();
-        BenchServer before =
-            BenchServer.startFrom(checkout, "", BenchServer.newDataDir()).afterWarmUp()) {
+        BenchServer before = BenchServer.startFrom(other, BenchServer.newDataDir()).afterWarmUp()) {
       List<DoubleSupplier> cases =
           List.of(
               rate(before, "plain", ""),

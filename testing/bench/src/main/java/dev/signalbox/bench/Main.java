@@ -14,6 +14,9 @@ import java.util.Set;
  * {@code ./dev bench [--only NAME,…] [--json FILE]}. Exit code 0 when it could measure, met or not.
  */
 public final class Main {
+  /** A smoke test of {@code release} and {@code cli}, whose figures mean nothing. */
+  static final boolean SHORT = Boolean.getBoolean("signalbox.short");
+
   /** Something that measures one or more figures. */
   @FunctionalInterface
   interface Measurement {
@@ -82,6 +85,7 @@ public final class Main {
     all.put("status_polls", Polls::polls);
     all.put("status_polls_tls", SecuredPolls::ratio);
     all.put("ready", Starts::ready);
+    all.put("cli", CommandLines::all);
     all.put("memory_idle", Memory::idle);
     all.put("memory_queued", Memory::queued);
     all.put("restart_history", Starts::restartWithHistory);

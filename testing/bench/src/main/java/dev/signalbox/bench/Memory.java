@@ -2,7 +2,6 @@ package dev.signalbox.bench;
 
 import dev.signalbox.api.v1.RunManyRequest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,16 +18,24 @@ final class Memory {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       server.blocking().run(BenchServer.command("default", "true"));
       Thread.sleep(2_000);
-      double all = residentBytes(server.pid()) + keeperBytes();
+      double residentMb = 0;
+      double anonymousMb = 0;
+      for (ProcessHandle process : BenchServer.processesOf(server.dataDir()).toList()) {
+        residentMb += residentBytes(process.pid()) / 1e6;
+        anonymousMb += statusBytes(process.pid(), "RssAnon:") / 1e6;
+      }
+      String of = "server and task supervisor, ";
       return List.of(
           new Figure(
-              "memory_idle",
-              all / 1e6,
+              "memory_idle", residentMb, "MB", 0, of + "resident", "<= 200 MB", residentMb <= 200),
+          new Figure(
+              "memory_idle_anonymous",
+              anonymousMb,
               "MB",
               0,
-              "server and keeper, resident",
-              "<= 200 MB",
-              all <= 200e6));
+              of + "RssAnon",
+              "<= 140 MB",
+              anonymousMb <= 140));
     }
   }
 
@@ -61,36 +68,21 @@ final class Memory {
   }
 
   static double residentBytes(long pid) throws IOException {
+    return statusBytes(pid, "VmRSS:");
+  }
+
+  private static double statusBytes(long pid, String field) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-      if (line.startsWith("VmRSS:")) {
+      if (line.startsWith(field)) {
         return Double.parseDouble(line.replaceAll("[^0-9]", "")) * 1024;
       }
     }
     return 0;
   }
 
-  private static double keeperBytes() throws IOException {
-    double bytes = 0;
-    for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
-      String line = process.info().commandLine().orElse("");
-      if (line.contains("keeper.Keeper") && line.contains("signalbox-bench")) {
-        bytes += residentBytes(process.pid());
-      }
-    }
-    return bytes;
-  }
-
   /** Bytes of live objects; the histogram collects garbage first. */
   static double heapBytes(long pid) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                Long.toString(pid),
-                "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor();
+    String text = BenchServer.jcmd(pid, "GC.class_histogram");
     String total = text.lines().filter(l -> l.startsWith("Total")).findFirst().orElseThrow();
     // "Total", the number of objects, their bytes.
     Scanner words = new Scanner(total);

@@ -14,6 +14,8 @@ import javax.net.SocketFactory;
  * a parameterized batch job through all agents in turn.
  */
 final class NomadScheduler implements Scheduler {
+  static final String MISSING = "no baseline: SIGNALBOX_BENCH_NOMAD is not set";
+
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
 
   private final Path directory = BenchServer.newDataDir();
@@ -23,9 +25,12 @@ final class NomadScheduler implements Scheduler {
   private NomadScheduler() throws IOException {}
 
   /** Empty unless {@code SIGNALBOX_BENCH_NOMAD} has the path of the program. */
+  static Optional<String> program() {
+    return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"));
+  }
+
   static Optional<Launcher> find() {
-    return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"))
-        .map(program -> (servers, command) -> start(program, servers, command));
+    return program().map(program -> (servers, command) -> start(program, servers, command));
   }
 
   private static Scheduler start(String program, int servers, List<String> command)

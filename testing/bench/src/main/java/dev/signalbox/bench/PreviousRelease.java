@@ -3,103 +3,119 @@ package dev.signalbox.bench;
 import com.google.common.util.concurrent.Futures;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.RunRequest;
-import java.nio.file.Path;
+import dev.signalbox.bench.Comparison.Better;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three servers of this build beside three of the release in {@code SIGNALBOX_BENCH_RELEASE}. The
- * two clusters take turns, so that a noisy machine slows both.
+ * Three servers of this build beside three of {@link Build#release a release}: first unsecured
+ * through gRPC, then secured through REST. Each list of two has this build first.
  */
 final class PreviousRelease {
   private static final int CALLERS = 64;
-  private static final int WARM_UP_ROUNDS = 2;
-  private static final int ROUNDS = 5;
-  private static final int KILLS = Integer.getInteger("signalbox.kills", 21);
-  private static final double SECONDS = 2;
-  private static final int RUNS = 1_000;
+  private static final Rounds ROUNDS = Main.SHORT ? new Rounds(0, 1) : new Rounds(2, 5);
+  private static final int KILLS = Integer.getInteger("signalbox.kills", Main.SHORT ? 1 : 21);
+  private static final double SECONDS = Main.SHORT ? 0.2 : 2;
+  private static final int RUNS = Main.SHORT ? 500 : 1_000;
+  private static final int SECURED_RUNS = Main.SHORT ? 20 : 500;
+  private static final int CALLS_PER_SERVER = Main.SHORT ? 5 : 300;
   private static final RunRequest PARKED = BenchServer.command("parked", "true");
 
-  private interface Measure {
-    double on(BenchCluster cluster) throws Exception;
-  }
+  private final List<Comparison> comparisons = new ArrayList<>();
 
-  private final BenchCluster current;
-  private final BenchCluster release;
-
-  private PreviousRelease(BenchCluster current, BenchCluster release) {
-    this.current = current;
-    this.release = release;
-  }
+  private PreviousRelease() {}
 
   static List<Figure> compare() throws Exception {
-    String checkout = System.getenv("SIGNALBOX_BENCH_RELEASE");
-    if (checkout == null) {
-      System.err.println(
-          "release: skipped; set SIGNALBOX_BENCH_RELEASE=$(./dev release-build VERSION)");
-      return List.of();
+    Build current = Build.current().withoutCaches();
+    Build release = Build.release().withoutCaches();
+    PreviousRelease bench = new PreviousRelease();
+    try (BenchCluster ours = start(current);
+        BenchCluster theirs = start(release)) {
+      bench.unsecured(List.of(ours, theirs));
     }
-    try (BenchCluster current = start(BenchServer.root());
-        BenchCluster release = start(Path.of(checkout))) {
-      return new PreviousRelease(current, release).figures();
+    try (StartSignals signals = new StartSignals();
+        SignalboxScheduler ours = SignalboxScheduler.start(current, 3, signals.command());
+        SignalboxScheduler theirs = SignalboxScheduler.start(release, 3, signals.command())) {
+      bench.secured(List.of(ours, theirs), signals);
     }
+    return Comparison.figures(bench.comparisons);
   }
 
-  private static BenchCluster start(Path checkout) throws Exception {
-    var cluster = BenchCluster.startFrom(checkout, "", "--queues.parked.concurrency", "1");
+  private static BenchCluster start(Build build) throws Exception {
+    var cluster = BenchCluster.startFrom(build, "--queues.parked.concurrency", "1");
     cluster.leader().park("parked");
     return cluster;
   }
 
-  private static void awaitWarmUp(BenchCluster cluster) throws InterruptedException {
-    for (BenchServer server : cluster.servers()) {
+  private static void awaitWarmUp(List<BenchServer> servers)
+      throws IOException, InterruptedException {
+    for (BenchServer server : servers) {
       server.afterWarmUp();
     }
   }
 
-  private List<Figure> figures() throws Exception {
-    List<Figure> figures = new ArrayList<>();
+  private void unsecured(List<BenchCluster> both) throws Exception {
     // First, because each killed server replays its whole log.
-    double[] ms = medians(0, KILLS, cluster -> cluster.failoverMs(PARKED));
-    awaitWarmUp(current);
-    awaitWarmUp(release);
-    figures.add(
-        new Figure(
-            "release_failover", ms[0], "ms", ms[1], "the release", "no slower", ms[0] <= ms[1]));
-    figures.add(rate("release_polls", "calls/s", cluster -> polls(cluster.servers(), CALLERS)));
-    figures.add(
-        rate(
-            "release_polls_leader",
-            "calls/s",
-            cluster -> polls(List.of(cluster.leader()), CALLERS)));
-    figures.add(
-        rate("release_polls_serial", "calls/s", cluster -> polls(List.of(cluster.leader()), 1))
-            .withAim("none", true));
-    figures.add(rate("release_runs", "runs/s", cluster -> Runs.endToEnd(cluster.leader(), RUNS)));
-    figures.add(rate("release_runs_single", "runs/s", PreviousRelease::singleRuns));
-    return figures;
-  }
-
-  private Figure rate(String name, String unit, Measure measure) throws Exception {
-    double[] rates = medians(WARM_UP_ROUNDS, ROUNDS, measure);
-    return new Figure(
-        name, rates[0], unit, rates[1], "the release", ">= 80 %", rates[0] >= 0.8 * rates[1]);
-  }
-
-  /** The median of this build, and that of the release. The order within a round alternates. */
-  private double[] medians(int warmUpRounds, int rounds, Measure measure) throws Exception {
-    double[][] values = new double[2][rounds];
-    for (int round = -warmUpRounds; round < rounds; round++) {
-      for (int turn = 0; turn < 2; turn++) {
-        int which = Math.floorMod(round + turn, 2);
-        values[which][Math.max(0, round)] = measure.on(which == 0 ? current : release);
-      }
+    time("release_failover", new Rounds(0, KILLS).medians(both, each -> each.failoverMs(PARKED)));
+    for (BenchCluster cluster : both) {
+      awaitWarmUp(cluster.servers());
     }
-    return Arrays.stream(values)
-        .mapToDouble(each -> Arrays.stream(each).sorted().toArray()[rounds / 2])
-        .toArray();
+    rate("release_polls", "calls/s", both, each -> polls(each.servers(), CALLERS));
+    rate("release_polls_leader", "calls/s", both, each -> polls(List.of(each.leader()), CALLERS));
+    rate("release_polls_serial", "calls/s", both, each -> polls(List.of(each.leader()), 1));
+    rate("release_runs", "runs/s", both, each -> Runs.endToEnd(each.leader(), RUNS));
+    rate("release_runs_single", "runs/s", both, PreviousRelease::singleRuns);
+  }
+
+  private void secured(List<SignalboxScheduler> both, StartSignals signals) throws Exception {
+    List<List<HttpConnection.Endpoint>> admins = new ArrayList<>();
+    for (SignalboxScheduler cluster : both) {
+      awaitWarmUp(cluster.servers());
+      admins.add(cluster.adminEndpoints());
+    }
+    rate(
+        "release_secured_runs",
+        "runs/s",
+        both,
+        each -> new RestLoad(each, signals).runsPerSecond(SECURED_RUNS));
+    Call write = connection -> connection.post("/v1/variables", "{\"name\":\"k\",\"value\":\"v\"}");
+    Call read = connection -> connection.get("/v1/variables");
+    time("release_secured_write", ROUNDS.medians(admins, each -> callMs(each, write)));
+    time("release_secured_read", ROUNDS.medians(admins, each -> callMs(each, read)));
+  }
+
+  private <T> void rate(String name, String unit, List<T> both, Rounds.Measure<T> measure)
+      throws Exception {
+    double[] rates = ROUNDS.medians(both, measure);
+    comparisons.add(new Comparison(name, unit, Better.HIGHER, rates[0], rates[1]));
+  }
+
+  private void time(String name, double[] ms) {
+    comparisons.add(new Comparison(name, "ms", Better.LOWER, ms[0], ms[1]));
+  }
+
+  private interface Call {
+    void on(HttpConnection connection) throws IOException;
+  }
+
+  /** The mean of the servers' median times, so that it does not matter which one is the leader. */
+  private static double callMs(List<HttpConnection.Endpoint> servers, Call call)
+      throws IOException {
+    double sum = 0;
+    for (HttpConnection.Endpoint server : servers) {
+      double[] ms = new double[CALLS_PER_SERVER];
+      try (HttpConnection connection = new HttpConnection(server)) {
+        for (int i = 0; i < ms.length; i++) {
+          long beganNs = System.nanoTime();
+          call.on(connection);
+          ms[i] = (System.nanoTime() - beganNs) / 1e6;
+        }
+      }
+      sum += LogTails.median(ms);
+    }
+    return sum / servers.size();
   }
 
   /** Each caller's polls go to the servers in turn, as behind a load balancer. */

@@ -24,13 +24,16 @@ final class SignalboxScheduler implements Scheduler {
   private final Path bootstrap = BenchServer.newDataDir();
   private final List<BenchServer> servers = new ArrayList<>();
   private final List<HttpConnection.Post> submissions = new ArrayList<>();
+  private final Build build;
 
-  private SignalboxScheduler() throws IOException {}
+  private SignalboxScheduler(Build build) throws IOException {
+    this.build = build;
+  }
 
-  static Scheduler start(int count, List<String> command) throws Exception {
-    SignalboxScheduler cluster = new SignalboxScheduler();
+  static SignalboxScheduler start(Build build, int count, List<String> command) throws Exception {
+    SignalboxScheduler cluster = new SignalboxScheduler(build);
     Path credentials = cluster.bootstrap.resolve("servers");
-    signalbox("auth bootstrap " + credentials);
+    build.run("auth bootstrap " + credentials);
     // The client's TLS code loads while the servers start.
     SocketFactory tls = trusting(credentials.resolve("ca.crt"));
     List<String> addresses =
@@ -40,17 +43,15 @@ final class SignalboxScheduler implements Scheduler {
       String options =
           "--bootstrap %s --listen %s --join %s"
               .formatted(credentials, address, String.join(",", addresses));
-      starts.add(() -> BenchServer.start(BenchServer.newDataDir(), options.split(" ", -1)));
+      starts.add(
+          () -> BenchServer.startFrom(build, BenchServer.newDataDir(), options.split(" ", -1)));
     }
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       threads.invokeAll(starts).forEach(server -> cluster.servers.add(server.resultNow()));
     }
     Path dataDir = cluster.servers.getFirst().dataDir();
-    signalbox("namespace policy set default --user server --data-dir " + dataDir);
-    String token =
-        signalbox(
-            "auth token create --name bench --role runner --namespace default --data-dir "
-                + dataDir);
+    build.run("namespace policy set default --user server --data-dir " + dataDir);
+    String token = cluster.token("runner", "default");
     String body =
         """
         {"spec":{"name":"start","tasks":[{"name":"t","command":{"argv":["%s"]}}]}}"""
@@ -62,16 +63,23 @@ final class SignalboxScheduler implements Scheduler {
     return cluster;
   }
 
-  /** Runs a command, and returns its output. */
-  private static String signalbox(String arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
-    command.addFirst(BenchServer.root().resolve("bin/signalbox").toString());
-    Process process = new ProcessBuilder(command).redirectError(BenchServer.log()).start();
-    String output = process.inputReader().readAllAsString().strip();
-    if (process.waitFor() != 0) {
-      throw new IOException("signalbox " + arguments + " failed; see " + BenchServer.log().file());
-    }
-    return output;
+  private String token(String role, String namespace) throws IOException, InterruptedException {
+    return build.run(
+        "auth token create --name bench-%s --role %s --namespace %s --data-dir %s"
+            .formatted(role, role, namespace, servers.getFirst().dataDir()));
+  }
+
+  /** The endpoints of all servers, with a new token that has the role admin. */
+  List<HttpConnection.Endpoint> adminEndpoints() throws IOException, InterruptedException {
+    String token = token("admin", "*");
+    return submissions.stream()
+        .map(HttpConnection.Post::endpoint)
+        .map(runner -> new HttpConnection.Endpoint(runner.address(), runner.sockets(), token))
+        .toList();
+  }
+
+  List<BenchServer> servers() {
+    return List.copyOf(servers);
   }
 
   private static SocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
