@@ -31,9 +31,11 @@ final class PreviousRelease {
     Build current = Build.current().withoutCaches();
     Build release = Build.release().withoutCaches();
     PreviousRelease bench = new PreviousRelease();
-    try (BenchCluster ours = start(current);
-        BenchCluster theirs = start(release)) {
-      bench.unsecured(List.of(ours, theirs));
+    if (!Boolean.getBoolean("signalbox.securedOnly")) {
+      try (BenchCluster ours = start(current);
+          BenchCluster theirs = start(release)) {
+        bench.unsecured(List.of(ours, theirs));
+      }
     }
     try (StartSignals signals = new StartSignals();
         SignalboxScheduler ours = SignalboxScheduler.start(current, 3, signals.command());
