@@ -55,7 +55,10 @@ print_prepared() { # ARGS...
 compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5)
 # By default, a compiler with a backlog raises its thresholds, and drops the methods that it has not reached within 50 ms.
 # Only for the quick compiler alone: a backlog of the optimizing one would delay the hottest methods.
-compile_all=(-XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=10000)
+# The backlog still needs a bound: the JVM scans it for each method, and under load a queue of thousands halves the run rate.
+compile_all=(-XX:Tier3LoadFeedback=100 -XX:TieredCompileTaskTimeout=10000)
+# The cache stays at its own address, so most of it is shared file pages. The JVM would never return its compiler's scratch memory.
+small_when_idle=(-XX:ArchiveRelocationMode=0 -XX:TrimNativeHeapInterval=10000)
 
 # With at most two cores, the optimizing compiler takes more CPU from the first ten thousand runs than it saves.
 has_few_cores() {
@@ -98,7 +101,7 @@ launch() { # PROGRAM ARGS...
     server)
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}
       # After an OutOfMemoryError any invariant may be broken: a dead node recovers from its log, a confused one spreads.
-      flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
+      flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError "${small_when_idle[@]}")
       # Without this, Jetty starts JMX only to choose the padding of a queue.
       flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
       # Exported for the task supervisor.
@@ -115,7 +118,7 @@ launch() { # PROGRAM ARGS...
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
-      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
+      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError "${small_when_idle[@]}")
       [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}" "${compile_all[@]}")
       ;;
     sql-program)

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class WarmUp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final String DIRECTORY = "warm-up.tmp";
+  private static final String COMPLETE = "complete";
 
   /** The other servers of a cluster, or the first client, may be starting too. */
   private static final long DELAY_MS = 500;
@@ -46,6 +47,9 @@ final class WarmUp implements AutoCloseable {
 
   /** Its few megabytes must not be the ones that make the real server reject submissions. */
   private static final long FREE_BYTES_MIN = 128L << 20;
+
+  /** Collecting a larger heap could pause a leader for long enough to replace it. */
+  private static final long COLLECTED_BYTES_MAX = 96L << 20;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
@@ -87,6 +91,10 @@ final class WarmUp implements AutoCloseable {
     long startNs = System.nanoTime();
     Logging.mute(WarmUpThreads::includeCurrent);
     WarmUpThreads.during(this::warmUp);
+    if (outcome.equals(COMPLETE) && Runtime.getRuntime().totalMemory() <= COLLECTED_BYTES_MAX) {
+      // An idle JVM would never free the throwaway servers' buffers.
+      System.gc();
+    }
     LOG.info(
         "event=warm-up-ended outcome=\"{}\" duration_ms={}",
         outcome,
@@ -153,7 +161,7 @@ final class WarmUp implements AutoCloseable {
         toFollower.submitOverRest();
         (round % 2 == 0 ? toLeader : toFollower).runOverGrpc();
       }
-      outcome = "complete";
+      outcome = COMPLETE;
     }
   }
 

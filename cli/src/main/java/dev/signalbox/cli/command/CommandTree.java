@@ -62,6 +62,7 @@ import dev.signalbox.cli.command.sql.SqlCommand;
 import dev.signalbox.cli.command.testing.TestCommand;
 import dev.signalbox.cli.command.ui.UiCommand;
 import dev.signalbox.cli.session.ProcessContext;
+import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,9 @@ final class CommandTree {
       return all(context);
     }
     CommandLine root = new CommandLine(new RootCommand());
-    root.addSubcommand(first, one.apply(context));
+    root.addSubcommand(
+        first,
+        first.equals("job") && args.size() > 1 ? job(context, args.get(1)) : one.apply(context));
     return root;
   }
 
@@ -122,7 +125,7 @@ final class CommandTree {
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
     commands.put("ui", UiCommand::new);
-    commands.put("job", CommandTree::job);
+    commands.put("job", context -> job(context, ""));
     commands.put("sdk", SdkCommand::new);
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);
@@ -146,8 +149,17 @@ final class CommandTree {
     return commands;
   }
 
-  private static CommandLine job(ProcessContext context) {
-    return new CommandLine(new JobCommand(context)).addSubcommand(new ReleaseCommand(context));
+  /** With the named action alone, or with all if there is no such action. */
+  private static CommandLine job(ProcessContext context, String action) {
+    CommandLine job = new CommandLine(new JobCommand(context));
+    List<Method> actions = CommandLine.getCommandMethods(JobCommand.class, null);
+    for (Method method : actions) {
+      if (method.getAnnotation(CommandLine.Command.class).name().equals(action)) {
+        return job.addSubcommand(method);
+      }
+    }
+    actions.forEach(job::addSubcommand);
+    return job.addSubcommand(new ReleaseCommand(context));
   }
 
   private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {

@@ -18,6 +18,9 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "rehearse", hidden = true, description = "Record the AOT cache of this program.")
 final class RehearseCommand implements Callable<Integer> {
+  private static final String LARGE_RESULT =
+      "select i, i * 1.5::float8, 'r' || i, now() from range(50000) t(i)";
+
   private final ProcessContext context;
   @Mixin private TargetOptions target = new TargetOptions();
 
@@ -43,7 +46,9 @@ final class RehearseCommand implements Callable<Integer> {
             List.of("submit", "--server", server, file),
             List.of("logs", "--server", server, "r1"),
             List.of("list", "--server", server),
+            List.of("job", "list", "--server", server),
             List.of("run", "--server", server, "--", "true"),
+            List.of("sql", "--server", server, "--output", "csv", "-e", LARGE_RESULT),
             List.of("validate", file),
             // From here on the commands use TLS and a saved login.
             List.of("auth", "init", "--no-enforce", "--server", server),

@@ -29,6 +29,8 @@ public final class OptimisticWrite {
   }
 
   /**
+   * How a call was admitted without the barrier.
+   *
    * @param settingsVersion read before the caller was identified
    * @param confirm waits for the barrier, and identifies and authorizes the caller again
    */

@@ -45,6 +45,8 @@ import picocli.CommandLine.Parameters;
 /** {@code signalbox job}: the jobs that the cluster keeps. */
 @Command(
     name = "job",
+    // CommandTree adds only the actions that a command line needs.
+    addMethodSubcommands = false,
     customSynopsis = {"Usage: signalbox job ACTION [OPTIONS] [ARGS]", ""},
     description = {
       "Manage registered jobs.",
