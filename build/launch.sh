@@ -55,10 +55,10 @@ print_prepared() { # ARGS...
 compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5)
 # By default, a compiler with a backlog raises its thresholds, and drops the methods that it has not reached within 50 ms.
 # Only for the quick compiler alone: a backlog of the optimizing one would delay the hottest methods.
-# The backlog still needs a bound: the JVM scans it for each method, and under load a queue of thousands halves the run rate.
+# The backlog still needs a bound: the JVM scans it for each method, and under load a queue of thousands costs a third of the run rate.
 compile_all=(-XX:Tier3LoadFeedback=100 -XX:TieredCompileTaskTimeout=10000)
 # The cache stays at its own address, so most of it is shared file pages. The JVM would never return its compiler's scratch memory.
-small_when_idle=(-XX:ArchiveRelocationMode=0 -XX:TrimNativeHeapInterval=10000)
+small_when_idle=(-XX:ArchiveRelocationMode=0 -XX:TrimNativeHeapInterval=5000)
 
 # With at most two cores, the optimizing compiler takes more CPU from the first ten thousand runs than it saves.
 has_few_cores() {

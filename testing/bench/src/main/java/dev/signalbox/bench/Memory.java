@@ -17,7 +17,8 @@ final class Memory {
   static List<Figure> idle() throws Exception {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       server.blocking().run(BenchServer.command("default", "true"));
-      Thread.sleep(2_000);
+      // The JVMs return free native memory every five seconds.
+      Thread.sleep(6_000);
       double residentMb = 0;
       double anonymousMb = 0;
       for (ProcessHandle process : BenchServer.processesOf(server.dataDir()).toList()) {
