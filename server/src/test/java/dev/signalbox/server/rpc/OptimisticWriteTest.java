@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** A follower admits writes, and learns of changed settings only at the barrier. */
 final class OptimisticWriteTest {
   private static final Command SET =
-      new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "default/x", "1", "");
+      new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", "1", "");
 
   private final FakeCalls calls = new FakeCalls();
   private final FakeReplica leader = new FakeReplica();

@@ -403,7 +403,10 @@ class ConfigLoaderTest {
 
   @Test
   void theReferenceHasTheVariablesOfTheLauncher() throws Exception {
-    String launcher = Files.readString(Path.of("../bin/signalbox"));
+    // The launcher of the packages lists its variables in its first comment.
+    String launcher =
+        Files.readString(Path.of("../bin/signalbox"))
+            + Files.readString(Path.of("../build/package/signalbox.sh")).split("\n[^#]", 2)[0];
     List<String> variables =
         Pattern.compile("SIGNALBOX_[A-Z_]+")
             .matcher(launcher)

@@ -96,7 +96,7 @@ final class LineageSenderTest implements AlertSender.Port {
   }
 
   private void apply(Command command) {
-    assertThat(replica.propose(command).toCompletableFuture().join())
+    assertThat(replica.apply(command).toCompletableFuture().join())
         .isInstanceOf(Decision.Accepted.class);
   }
 
@@ -235,6 +235,6 @@ final class LineageSenderTest implements AlertSender.Port {
   public CompletionStage<Decision> report(Command command) {
     return logFails
         ? CompletableFuture.failedStage(new IOException("no quorum"))
-        : replica.propose(command);
+        : replica.apply(command);
   }
 }
