@@ -58,7 +58,9 @@ final class ExactQuery {
     this.mysql = source.product() == Product.MYSQL;
     if (mysql) {
       // The server waits for its reader while the target is busy.
-      source.control("set net_write_timeout = greatest(@@net_write_timeout, 86400)");
+      // In MySQL 8, greatest() of an unsigned and a signed number is a DECIMAL, which SET rejects.
+      source.control(
+          "set net_write_timeout = cast(greatest(@@net_write_timeout, 86400) as unsigned)");
     } else if (source.product() == Product.POSTGRES && PostgresPipe.supports(source)) {
       moneyScale = source.moneyScale();
     }
