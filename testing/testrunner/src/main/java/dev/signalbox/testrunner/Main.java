@@ -44,12 +44,10 @@ public final class Main {
       reports = reports.resolve(options.reportName());
       delete(reports);
       Files.createDirectories(reports);
-      if (options.selectsWholeSuites()) {
-        new Result(
-                Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, ReferenceWorkload.measureMs(), "")
-            .appendTo(reports.resolve("reference" + Result.EXTENSION));
-      }
+      // Measured twice, because a build keeps creating start-up caches in the background.
+      measureReference(options, reports);
       new Scheduler(reports, options, strict, out).run(selected);
+      measureReference(options, reports);
     }
     Summary summary = new Summary(Result.readAll(reports), leftToAll);
     Files.write(
@@ -57,6 +55,14 @@ public final class Main {
         new Times(summary.results()).classes().toList());
     summary.print(out);
     return summary.succeeded();
+  }
+
+  private static void measureReference(Options options, Path reports) {
+    if (options.selectsWholeSuites()) {
+      new Result(
+              Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, ReferenceWorkload.measureMs(), "")
+          .appendTo(reports.resolve("reference" + Result.EXTENSION));
+    }
   }
 
   private static void delete(Path directory) throws IOException {

@@ -3,8 +3,6 @@ package dev.signalbox.testrunner;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -12,18 +10,14 @@ import org.junit.platform.launcher.TestIdentifier;
 
 /** Writes each result as soon as it is known, so that a crash of the JVM loses none. */
 final class ResultWriter implements TestExecutionListener {
-  private record Start(long ns, long cpuMs) {}
-
-  private final Map<String, Start> starts = new ConcurrentHashMap<>();
+  private final ClassTimer timer;
   private final String module;
   private final Path file;
   private final boolean strict;
   private volatile boolean complete = true;
 
-  /** Of the latest test, whose method may have a tag that its class lacks. */
-  private volatile Suite suite = Suite.DEFAULT;
-
   ResultWriter(String module, Path file, boolean strict) {
+    this.timer = new ClassTimer(module);
     this.module = module;
     this.file = file;
     this.strict = strict;
@@ -37,13 +31,7 @@ final class ResultWriter implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier test) {
     System.out.println("== " + test.getUniqueId());
-    // A dynamic test has no tags, so it stays in the suite of its factory.
-    if (!test.getUniqueIdObject().getLastSegment().getType().startsWith("dynamic-")) {
-      suite = TestCase.of(module, test).suite();
-    }
-    if (test.getUniqueIdObject().getSegments().size() == 2) {
-      starts.put(test.getUniqueId(), new Start(System.nanoTime(), ProcessTree.cpuMs()));
-    }
+    timer.started(test);
   }
 
   @Override
@@ -67,10 +55,7 @@ final class ResultWriter implements TestExecutionListener {
         write(Result.Kind.FAILED, test, trace.toString());
       }
     }
-    Start start = starts.remove(test.getUniqueId());
-    if (start != null) {
-      append(() -> classTime(test, start));
-    }
+    timer.finished(test).ifPresent(time -> append(() -> time));
   }
 
   private void aborted(TestIdentifier test, String reason) {
@@ -91,16 +76,6 @@ final class ResultWriter implements TestExecutionListener {
           String name = test.classLabel() + (test.method().isEmpty() ? "" : "#" + test.method());
           return new Result(kind, test.suite(), name, 0, 0, detail);
         });
-  }
-
-  private Result classTime(TestIdentifier testClass, Start start) {
-    return new Result(
-        Result.Kind.CLASS_TIME,
-        suite,
-        TestCase.of(module, testClass).classLabel(),
-        (System.nanoTime() - start.ns()) / 1_000_000,
-        ProcessTree.cpuMs() - start.cpuMs(),
-        "");
   }
 
   private synchronized void append(Supplier<Result> result) {

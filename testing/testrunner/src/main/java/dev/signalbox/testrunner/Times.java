@@ -2,7 +2,7 @@ package dev.signalbox.testrunner;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** The time of each class, and of each suite beside its budget. */
@@ -23,23 +23,24 @@ record Times(List<Result> results) {
 
   /** Empty unless whole suites ran, because only then is the reference workload measured. */
   Stream<String> suites() {
-    OptionalDouble unitMs = of(Result.Kind.REFERENCE_TIME).mapToLong(Result::cpuMs).average();
+    // Load on the machine slows the workload, which would hide an overrun.
+    OptionalLong unitMs = of(Result.Kind.REFERENCE_TIME).mapToLong(Result::cpuMs).min();
     return unitMs.isEmpty()
         ? Stream.empty()
         : of(Result.Kind.CLASS_TIME)
             .map(Result::suite)
             .distinct()
             .sorted()
-            .map(suite -> describe(suite, unitMs.getAsDouble()));
+            .map(suite -> describe(suite, unitMs.getAsLong()));
   }
 
-  private String describe(Suite suite, double unitMs) {
+  private String describe(Suite suite, long unitMs) {
     long cpuMs =
         of(Result.Kind.CLASS_TIME)
             .filter(time -> time.suite() == suite)
             .mapToLong(Result::cpuMs)
             .sum();
-    long units = Math.round(cpuMs / unitMs);
+    long units = Math.round((double) cpuMs / unitMs);
     return "%-10s %5d s CPU = %5d of %5d units%s"
         .formatted(
             suite.tag(),

@@ -30,9 +30,10 @@ final class MainTest {
         classes.resolveSibling("test-class-path"), System.getProperty("java.class.path"));
     Files.writeString(
         source, "import org.junit.jupiter.api.*; class %s { %s }".formatted(name, body));
+    String classPath = classes + ":" + System.getProperty("java.class.path");
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-d", classes.toString(), source.toString()))
+                .run(null, null, null, "-cp", classPath, "-d", classes.toString(), "" + source))
         .isZero();
   }
 
@@ -123,6 +124,42 @@ final class MainTest {
   }
 
   @Test
+  void concurrentClassesShareTheirTimeAndKeepTheirSuites() throws Exception {
+    String overlapping =
+        """
+        static final java.util.concurrent.CyclicBarrier BOTH = new java.util.concurrent.CyclicBarrier(2);
+        @Test @Tag("%s") void a() throws Exception {
+          ATest.BOTH.await();
+          var jvm = ProcessHandle.current();
+          while (jvm.info().totalCpuDuration().get().toSeconds() < 4) {}
+          ATest.BOTH.await();
+          long cpuMs = jvm.info().totalCpuDuration().get().toMillis();
+          java.nio.file.Files.writeString(java.nio.file.Path.of(getClass().getName()), "" + cpuMs);
+        }""";
+    sample("ATest", overlapping.formatted("docker"));
+    sample("BTest", overlapping.formatted("kubernetes"));
+    String parallel = "-Djunit.jupiter.execution.parallel.";
+    assertThat(
+            run(
+                false,
+                "--all",
+                "e2e",
+                parallel + "enabled=true",
+                parallel + "mode.classes.default=concurrent",
+                parallel + "config.strategy=fixed",
+                parallel + "config.fixed.parallelism=2"))
+        .isTrue();
+    assertThat(printed()).contains("e2e ATest (docker)", "e2e BTest (kubernetes)");
+    long jvmCpuMs = Long.parseLong(Files.readString(root.resolve("e2e/ATest")));
+    assertThat(
+            Result.readAll(root.resolve("target/test-reports")).stream()
+                .filter(result -> result.kind() == Result.Kind.CLASS_TIME)
+                .mapToLong(Result::cpuMs)
+                .sum())
+        .isLessThan(jvmCpuMs);
+  }
+
+  @Test
   void theTimeOfDynamicTestsCountsForTheSuiteOfTheirFactory() throws Exception {
     sample(
         "ATest",
@@ -135,6 +172,7 @@ final class MainTest {
   void aSuiteOverItsBudgetIsReportedAndStillPasses() throws Exception {
     Path file = Files.createDirectories(root.resolve("target/test-reports")).resolve("0.results");
     new Result(Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, 100, "").appendTo(file);
+    new Result(Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, 160, "").appendTo(file);
     for (Suite suite : List.of(Suite.ROOT, Suite.LONG)) {
       long cpuMs = (suite.budget() + (suite == Suite.LONG ? 1 : 0)) * 100L;
       new Result(Result.Kind.CLASS_TIME, suite, "e2e ATest", 0, cpuMs, "").appendTo(file);
