@@ -3,6 +3,7 @@ package dev.signalbox.e2e.ui;
 import static dev.signalbox.e2e.ui.Ui.MARKUP;
 import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
+import static dev.signalbox.e2e.ui.Ui.exact;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
 import static dev.signalbox.e2e.ui.Ui.menuLink;
@@ -231,7 +232,7 @@ class UiDailyJobsTest {
     ui.assertSound(page);
     replaceText(page, "name: created\nscript: x\n");
     page.keyboard().type("descr");
-    expect(role(page, AriaRole.OPTION, "description")).isVisible();
+    expect(exact(page, AriaRole.OPTION, "description")).isVisible();
     page.keyboard().press("Tab");
     page.keyboard().insertText(MARKUP);
     task.click(button(page, "Apply"));
