@@ -247,9 +247,12 @@ public final class RetryPlanner {
   private void onEnded(int task, TaskState state) {
     TaskSpec spec = trial.taskSpec(task);
     boolean uncertain = anyNeed(task, stale) || anyNeed(task, running);
+    boolean readsRun = RunMetadata.isReadBy(spec) && spec.when().condition().contains("run.");
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
       stale.set(task, stale.get(task) || earlier.hasLostItems(trial, task, groups));
+      // A part that is left out skips the group, even if that part has no work to do.
+      blocked.set(task, needs(task).anyMatch(part -> Reuse.isLeftOut(trial, part)));
     } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
       // Its condition or its expansion failed. New outputs may change that.
       stale.set(task);
@@ -262,8 +265,7 @@ public final class RetryPlanner {
           problems.add("task " + spec.name() + ": " + trial.task(task).message());
         }
       }
-    } else if (!decided.get(task)
-        && (anyNeed(task, stale) || (RunMetadata.isReadBy(spec) && !chosen.isEmpty()))) {
+    } else if (!decided.get(task) && (anyNeed(task, stale) || (readsRun && !chosen.isEmpty()))) {
       // The task was skipped with the assumed results, but may run with the real ones.
       decide(task);
     } else if (!decided.get(task) && earlier.hasSucceeded(trial, task)) {
@@ -458,7 +460,6 @@ public final class RetryPlanner {
   }
 
   private Plan result(JobSpec job) {
-
     BitSet afterWork = new BitSet();
     IntStream.range(0, trial.tasks().size())
         .filter(task -> anyNeed(task, working))

@@ -340,6 +340,31 @@ class RetryRulesTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"params.p == 'on', true", "run.id == 'none', false"})
+  void aSkippedTaskOfANestedJobHidesNoWorkFromARetryOfOtherTasks(
+      String condition, boolean isKnownToSkip) {
+    jobs.register(
+        "name: inner\nparams: {p: 'off'}\ntasks: {part: {if: \"%s\", command: [x, '${run.id}']}}"
+            .formatted(condition));
+    jobs.submit(
+        "tasks: {nested: {job: inner}, load: {needs: nested, script: x}, other: {script: x}, last: {needs: [nested, other], script: x}}");
+    jobs.exit("load", 1);
+    jobs.exit("other", 1);
+    Run failed = jobs.run();
+
+    var plan = retry(failed, new Selection(List.of("other"), true, List.of())).plan();
+    assertThat(plan.leftOut()).contains("load");
+    jobs.succeed("other");
+    if (isKnownToSkip) {
+      jobs.succeed("last");
+    } else {
+      assertThat(plan.leftOut()).contains("last");
+    }
+    assertThat(jobs.run().state().terminal()).isTrue();
+    assertThat(jobs.repair(failed).unresolved()).isTrue();
+  }
+
+  @ParameterizedTest
   @CsvSource({"wait-for: {file: /f}", "script: x"})
   void theTimeoutOfAJobWithOneTaskAppliesWhenItIsNested(String action) {
     jobs.register("name: sensor\ntimeout: 2s\n" + action);
