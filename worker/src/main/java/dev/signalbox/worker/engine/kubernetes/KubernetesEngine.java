@@ -270,7 +270,7 @@ public final class KubernetesEngine implements Engine {
   public void replaceSecretFile(AttemptKey key, String variable, byte[] content)
       throws IOException {
     try {
-      tools.pods().updateSecret(pod(key), PodSpecs.tokenKey(variable), content);
+      tools.pods().updateSecret(key, pod(key), PodSpecs.tokenKey(variable), content);
     } catch (KubernetesClientException e) {
       throw new IOException("cannot patch the pod's Secret: " + Pods.words(e), e);
     } catch (IllegalStateException e) {

@@ -229,7 +229,7 @@ public final class Pods implements AutoCloseable {
   }
 
   /** Changes one value of a workload's Secret. */
-  void updateSecret(String name, String key, byte[] value) {
+  void updateSecret(AttemptKey attempt, String name, String key, byte[] value) {
     var data = Map.of("data", Map.of(key, Base64.getEncoder().encodeToString(value)));
     // With only a name, the library would first read the Secret, which the account may not do.
     Secret named = new SecretBuilder().withNewMetadata().withName(name).endMetadata().build();
@@ -241,8 +241,13 @@ public final class Pods implements AutoCloseable {
             PatchContext.of(PatchType.JSON_MERGE),
             client().getKubernetesSerialization().asJson(data));
     // A change of the pod makes the kubelet update its files now, instead of within a minute or
-    // two.
-    annotate(name, "dev.signalbox/secret-updated", Instant.now().toString());
+    // two. Argo names the pods of a workflow itself.
+    for (Pod pod : ofTask(attempt)) {
+      if (PodSpecs.workload(pod).equals(name)) {
+        annotate(
+            pod.getMetadata().getName(), "dev.signalbox/secret-updated", Instant.now().toString());
+      }
+    }
   }
 
   PodState state(String name) {

@@ -1,5 +1,7 @@
 package dev.signalbox.worker.engine.argo;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
@@ -124,5 +126,12 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   @Test
   void itsTokenIsRenewed() throws Exception {
     assertThatItsTokenIsRenewed();
+    // Without the annotation, the token arrives in time only if the kubelet happens to sync.
+    assertThat(argo.pods().list().getItems())
+        .singleElement()
+        .satisfies(
+            pod ->
+                assertThat(pod.getMetadata().getAnnotations())
+                    .containsKey("dev.signalbox/secret-updated"));
   }
 }
