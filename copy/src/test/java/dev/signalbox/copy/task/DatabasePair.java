@@ -185,6 +185,12 @@ final class DatabasePair {
             && source.database == TestDatabase.MARIADB) {
           before = new Datum(Meaning.DOUBLE, before.text());
         }
+        // INET6 holds an IPv4 address in its mapped form (RFC 4291).
+        if (before != null
+            && columns.get(column).declaration().equals("inet6")
+            && before.text().matches("\\d+(\\.\\d+){3}")) {
+          before = new Datum(Meaning.TEXT, "::ffff:" + before.text());
+        }
         Datum after = stored.get(row).get(column);
         if (!Objects.equals(before, after)
             && (before == null || after == null || !before.isStoredAs(after, zones))) {

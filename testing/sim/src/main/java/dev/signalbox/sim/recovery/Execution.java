@@ -71,7 +71,7 @@ final class Execution {
       } else if (live.length == 0) {
         cluster.pass(60_000);
       } else if (random.nextDouble() < faultRate / 5) {
-        disturb(run, live);
+        disturb(run, live, beforeAttempt);
       } else {
         int task = live[random.nextInt(live.length)];
         beforeAttempt.accept(run, task);
@@ -81,7 +81,7 @@ final class Execution {
     throw new Mismatch("hang", id + " does not end");
   }
 
-  private void disturb(Run run, int[] live) {
+  private void disturb(Run run, int[] live, ObjIntConsumer<Run> beforeAttempt) {
     int choice = random.nextInt(STOPS.size() + 2);
     if (choice < STOPS.size()) {
       trace.accept("stop " + STOPS.get(choice));
@@ -90,6 +90,7 @@ final class Execution {
       cluster.restart();
     } else {
       trace.accept("worker lost");
+      IntStream.of(live).forEach(task -> beforeAttempt.accept(run, task));
       cluster.apply(new AttemptCommand.LoseWorker(Cluster.WORKER, 0, false));
       cluster.apply(new QueueCommand.RegisterWorker(Cluster.WORKER, 100));
     }
