@@ -120,6 +120,8 @@ install_part_guards() {
   install_history_checker
 }
 
+install_part_long() { :; }
+
 install_part_faults() {
   [[ -x $s3/bin/weed ]] || conda_packages "$s3" seaweedfs=4.18
   install_history_checker
@@ -145,12 +147,16 @@ install_part_integrations() {
 
 install_part_airflow() {
   retry python/airflow-provider/make-environment "$python_airflow/3"
+  retry testing/e2e/python/make-armada-operators "$python_airflow"
+}
+
+install_part_imports() {
+  retry python/airflow-provider/make-environment "$python_airflow/3"
   local version
   for version in 2.7.3 2.9.3 2.11.2 2.11.2-cosmos; do
     retry python/airflow-provider/make-airflow-2 "$python_airflow/$version" "$version"
   done
   retry testing/e2e/python/make-dbt "$python_dbt"
-  retry testing/e2e/python/make-armada-operators "$python_airflow"
 }
 
 install_part_containers() {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Starts and supervises one test JVM. */
 record Fork(TestModule module, BatchQueue queue, Options options, boolean strict) {
@@ -21,11 +22,12 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
               + "|XDG_(DATA|STATE)_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|NO_COLOR|COLUMNS");
 
   /**
-   * JUnit's timeout cannot end a test that ignores interrupts. Two suites have tests whose own
+   * JUnit's timeout cannot end a test that ignores interrupts. Some suites have tests whose own
    * timeouts are up to an hour.
    */
   private int stallMinutes() {
-    return options.suites().contains(Suite.AIRFLOW) || options.suites().contains(Suite.S3)
+    return Stream.of(Suite.AIRFLOW, Suite.IMPORTS, Suite.S3, Suite.LONG)
+            .anyMatch(options.suites()::contains)
         ? 65
         : 15;
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pytest files of {@code python/airflow-provider}, which include a real Airflow 2 and 3. */
+/** The pytest files of the Airflow provider, which include a real Airflow 3. */
 @Tag("slow")
 @Tag("airflow")
 final class AirflowProviderTest {
@@ -19,21 +19,6 @@ final class AirflowProviderTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   Stream<DynamicTest> pytest(@TempDir Path temp) throws Exception {
     return Pytest.run(environment(), temp, TESTS, "--ignore-glob=*/test_import_*");
-  }
-
-  @TestFactory
-  @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  Stream<DynamicTest> imports(@TempDir Path temp) throws Exception {
-    return Pytest.run(
-        environment(),
-        temp,
-        files("import_files", "import_projects", "import_runs", "import_times", "import_together"));
-  }
-
-  @TestFactory
-  @Timeout(value = 90, unit = TimeUnit.MINUTES)
-  Stream<DynamicTest> importedExamples(@TempDir Path temp) throws Exception {
-    return Pytest.run(environment(), temp, "-rP", file("import_examples"));
   }
 
   /** The lower bound in pyproject.toml, with the files that use Airflow through the provider. */
@@ -52,16 +37,12 @@ final class AirflowProviderTest {
         environment, temp, Stream.concat(selection, Stream.of(files)).toArray(String[]::new));
   }
 
-  private static Path environment() throws Exception {
+  static Path environment() throws Exception {
     return Pytest.environment(
         "python/airflow-provider/make-environment", "testing/e2e/target/airflow/3");
   }
 
-  private static String[] files(String... names) {
-    return Stream.of(names).map(AirflowProviderTest::file).toArray(String[]::new);
-  }
-
-  private static String file(String name) {
-    return TESTS + "/test_" + name + ".py";
+  static String[] files(String... names) {
+    return Stream.of(names).map(name -> TESTS + "/test_" + name + ".py").toArray(String[]::new);
   }
 }

@@ -34,7 +34,7 @@ class TutorialsTest {
   }
 
   @Test
-  @Tag("airflow")
+  @Tag("imports")
   void anImportedDagGivesAirflowsResultAndIsSwitchedOver() throws Exception {
     Path airflow =
         Pytest.environment(
