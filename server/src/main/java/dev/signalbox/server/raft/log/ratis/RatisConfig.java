@@ -39,7 +39,8 @@ public record RatisConfig(
   }
 
   /**
-   * When snapshots are taken: whichever comes first since the last one.
+   * When snapshots are taken: whichever comes first since the last one. See also {@link
+   * SnapshotTrigger#APPLY_MAX_NS}.
    *
    * @param entriesMax entries applied
    * @param bytesMax bytes of entries applied

@@ -8,6 +8,7 @@ final class SnapshotTrigger {
 
   private long entries;
   private long bytes;
+  private long applyNs;
   private boolean writing;
   private boolean segmentsDone;
   private long notBeforeNs;
@@ -19,6 +20,12 @@ final class SnapshotTrigger {
 
   static final long RETRY_AFTER_NS = 10_000_000_000L;
 
+  /**
+   * Bounds the replay after a crash. The count and size of entries do not: one small entry can
+   * update the inboxes of many jobs.
+   */
+  static final long APPLY_MAX_NS = 10_000_000_000L;
+
   SnapshotTrigger(RatisConfig.Snapshots limits, boolean manySegments, Clock clock) {
     this.limits = limits;
     this.manySegments = manySegments;
@@ -26,18 +33,21 @@ final class SnapshotTrigger {
     this.notBeforeNs = clock.nanoTime();
   }
 
-  synchronized void restored() {
+  synchronized void reset() {
     entries = 0;
     bytes = 0;
+    applyNs = 0;
   }
 
   /** Counts an entry; true if a snapshot is due. */
-  synchronized boolean applied(long entryBytes) {
+  synchronized boolean applied(long entryBytes, long elapsedNs) {
     entries++;
     bytes += entryBytes;
+    applyNs += elapsedNs;
     boolean due =
         entries >= limits.entriesMax()
             || bytes >= limits.bytesMax()
+            || applyNs >= APPLY_MAX_NS
             || (manySegments && !segmentsDone);
     return due && !writing && clock.nanoTime() - notBeforeNs >= 0;
   }
@@ -45,8 +55,7 @@ final class SnapshotTrigger {
   /** The state has been copied for a snapshot. */
   synchronized void begin() {
     writing = true;
-    entries = 0;
-    bytes = 0;
+    reset();
   }
 
   synchronized void written() {

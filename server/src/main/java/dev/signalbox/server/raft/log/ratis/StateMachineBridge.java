@@ -144,7 +144,7 @@ final class StateMachineBridge extends BaseStateMachine {
 
   private void restored(TermIndex at) {
     setLastAppliedTermIndex(at);
-    trigger.restored();
+    trigger.reset();
     events.applied(Math.max(0, at.getIndex()));
   }
 
@@ -231,6 +231,7 @@ final class StateMachineBridge extends BaseStateMachine {
       return false;
     }
     long index = at.getIndex();
+    long startNs = System.nanoTime();
     try {
       if (applier.apply(index, bytes, proposal == null ? null : proposal.local())) {
         followers.urgent(index);
@@ -243,7 +244,7 @@ final class StateMachineBridge extends BaseStateMachine {
     lastCommandIndex = index;
     updateLastAppliedTermIndex(at);
     events.applied(index);
-    if (trigger.applied(bytes.length)) {
+    if (trigger.applied(bytes.length, System.nanoTime() - startNs)) {
       copyState().ifPresent(events::snapshotDue);
     }
     return true;
