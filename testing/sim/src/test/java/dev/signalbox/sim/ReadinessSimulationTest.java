@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(1_800)
@@ -53,10 +54,12 @@ class ReadinessSimulationTest {
     assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");
   }
 
-  @Test
+  /** A seed takes about a second, so all of them together would come close to the timeout. */
+  @ParameterizedTest
+  @CsvSource({"60, 200", "200, 400", "400, 600", "600, 800", "800, 1000"})
   @Tag("long")
-  void thatHoldsForMoreSeeds() {
-    assertThat(run(60, 1_000)).contains("correction");
+  void thatHoldsForMoreSeeds(long from, long to) {
+    assertThat(run(from, to)).contains("correction");
   }
 
   @Test

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Starts and supervises one test JVM. */
 record Fork(TestModule module, BatchQueue queue, Options options, boolean strict) {
@@ -21,15 +20,9 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
           "SIGNALBOX_(?!TEST_|JAVA_HOME|JDK_|REBUILD).*|(DOCKER|AWS|GIT|KUBERNETES)_.*|KUBECONFIG|PG[A-Z]+"
               + "|XDG_(DATA|STATE)_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|NO_COLOR|COLUMNS");
 
-  /**
-   * JUnit's timeout cannot end a test that ignores interrupts. Some suites have tests whose own
-   * timeouts are up to an hour.
-   */
+  /** JUnit's timeout cannot end a test that ignores interrupts. */
   private int stallMinutes() {
-    return Stream.of(Suite.AIRFLOW, Suite.IMPORTS, Suite.S3, Suite.LONG)
-            .anyMatch(options.suites()::contains)
-        ? 65
-        : 15;
+    return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
   }
 
   /** Writes NUMBER.log and NUMBER.results into the directory of the queue. */

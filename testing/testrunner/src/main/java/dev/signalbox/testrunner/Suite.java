@@ -70,6 +70,11 @@ enum Suite {
     return stage;
   }
 
+  /** Whether it has tests with timeouts of up to an hour. */
+  boolean hasLongTimeouts() {
+    return this == AIRFLOW || this == IMPORTS || this == S3 || this == LONG;
+  }
+
   /** The CPU time that the suite may take, in multiples of the {@link ReferenceWorkload}. */
   int budget() {
     return budget;
