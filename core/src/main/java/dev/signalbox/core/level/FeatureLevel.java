@@ -15,11 +15,13 @@ public enum FeatureLevel {
   L3,
   /** Release 0.4.0. */
   L4,
+  /** Release 0.5.0. */
+  L5,
   /** Not released yet. */
-  L5;
+  L6;
 
   /** The highest level that this build supports. All unreleased changes share it. */
-  public static final FeatureLevel CURRENT = L5;
+  public static final FeatureLevel CURRENT = L6;
 
   public int number() {
     return ordinal() + 1;
