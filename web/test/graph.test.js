@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { env } from 'node:process';
 import { test } from 'node:test';
 import { collapse } from '../src/graph/groups.js';
 import { layOut, NODE_HEIGHT } from '../src/graph/layout.js';
 
+const SEED = Number(env.SIGNALBOX_TEST_SEED ?? 0);
 const range = (length) => Array.from({ length }, (_, at) => at);
 
 /** Returns a function that gives a number below its argument. */
@@ -66,7 +68,7 @@ const layOutEqual = (needs) =>
   );
 
 test('a random graph is drawn rightwards, without overlaps, and with exactly its dependencies', () => {
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = SEED + 1; seed <= SEED + 300; seed++) {
     const random = randomOf(seed);
     const needs = randomNeeds(random);
     const widths = needs.map(() => 128 + random(100));
@@ -92,7 +94,7 @@ test('an implied dependency is not drawn', () => {
 
 test('collapsing random groups loses only dependencies that are part of a cycle', () => {
   let cycles = 0;
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = SEED + 1; seed <= SEED + 300; seed++) {
     const random = randomOf(seed);
     const tasks = randomNeeds(random).map((needs, at) => ({ name: `t${at}`, needs, group: ['a', 'b', ''][random(3)] }));
     const nodes = collapse(tasks, []);

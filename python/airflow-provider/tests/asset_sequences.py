@@ -1,8 +1,12 @@
 """Seeded triggers, and sequences of steps that both Airflow and Signalbox can follow."""
 
+import os
 import random
 from typing import NamedTuple
 
+SEED = int(os.environ.get("SIGNALBOX_TEST_SEED") or 0)
+# The first sequences ignore SEED, because they are known to reach every case.
+FIXED_SEEDS = 3
 DATASETS = "abcd"
 Condition = str | dict[str, list["Condition"]]
 
@@ -21,7 +25,7 @@ class Step(NamedTuple):
 
 
 def consumers(seed: int) -> dict[str, Consumer]:
-    rng = random.Random(seed)
+    rng = random.Random(seed if seed < FIXED_SEEDS else SEED + seed)
     a, b, c, d = (f"{name}{seed}" for name in rng.sample(DATASETS, len(DATASETS)))
     by_name = {
         "one": Consumer({"all": [a]}),
@@ -38,7 +42,7 @@ def consumers(seed: int) -> dict[str, Consumer]:
 
 
 def steps(seed: int) -> list[Step]:
-    rng = random.Random(seed)
+    rng = random.Random(seed if seed < FIXED_SEEDS else SEED + seed)
     jobs = consumers(seed)
     result = []
     for _ in range(3):

@@ -16,11 +16,11 @@ from typing import Any
 
 import httpx
 import pytest
-from asset_sequences import Consumer, Step, consumers, steps
+from asset_sequences import FIXED_SEEDS, SEED, Consumer, Step, consumers, steps
 
 from signalbox_testing import Server, wait_until
 
-SEEDS = range(int(os.environ.get("SIGNALBOX_AIRFLOW_SEEDS", "3")))
+SEEDS = range(int(os.environ.get("SIGNALBOX_AIRFLOW_SEEDS", "6" if SEED else "3")))
 TIMEOUT_S = 300
 # By consumer, each run's step, its kind, and the steps of its updates.
 Started = dict[str, list]
@@ -71,7 +71,7 @@ def test_updates_start_the_same_runs(
 
 def test_sequences_merge_updates_and_keep_them_across_ticks(airflow_runs: list[Started]) -> None:
     causes, kept = set(), False
-    for seed in SEEDS:
+    for seed in SEEDS[:FIXED_SEEDS]:
         for runs in airflow_runs[seed].values():
             assert any(len(updates) > 0 for _, _, updates in runs)
             ticks = [step for step, kind, _ in runs if kind == "scheduled"]

@@ -2,6 +2,7 @@
 
 import itertools
 import json
+import os
 import random
 import runpy
 
@@ -15,6 +16,7 @@ from signalbox_airflow.importer import exports
 from signalbox_airflow.importer.model import BadInput
 from signalbox_testing import cli
 
+SEED = int(os.environ.get("SIGNALBOX_TEST_SEED") or 0)
 CUSTOM = """
 from dateutil.relativedelta import relativedelta
 from airflow.timetables.base import DagRunInfo, Timetable
@@ -56,7 +58,7 @@ def timetable(rng, year):
 
 def test_schedules_have_the_times_of_their_timetables(tmp_path):
     year = pendulum.now().year + 1
-    cases = [each for seed in range(3) for each in timetable(random.Random(seed), year)]
+    cases = [each for seed in range(3) for each in timetable(random.Random(SEED + seed), year)]
     start, end = f"pendulum.datetime({year}, 2, 3)", f"pendulum.datetime({year}, 11, 20, 5)"
     source = CUSTOM + "\n".join(
         f"d{n} = DAG('d{n}', schedule={each}, start_date={start}, end_date={end}, catchup=True)"

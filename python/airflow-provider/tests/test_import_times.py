@@ -13,7 +13,7 @@ from importing import TESTS, import_dags, python_of, write_dag
 
 from signalbox_testing import cli
 
-SEED = int(os.environ.get("SEED", "0"))
+SEED = int(os.environ.get("SIGNALBOX_TEST_SEED") or 0)
 CASES = int(os.environ.get("CASES", "60"))
 # With changes at 02:00, at midnight, of half an hour, in the south, and none.
 ZONES = (
@@ -95,4 +95,4 @@ def test_times_and_intervals_are_those_of_airflow(version, tmp_path):
         found = [
             each for part in pool.map(differences, expected, expected.values()) for each in part
         ]
-    assert not found, f"SEED={SEED}\n" + "\n".join(found)
+    assert not found, f"SIGNALBOX_TEST_SEED={SEED}\n" + "\n".join(found)

@@ -43,6 +43,10 @@ WHEN = {
 RULES = [*WHEN, "always"]
 SEEDS = range(int(os.environ.get("SIGNALBOX_AIRFLOW_SEEDS", "8")))
 GRAPHS = {"table": truth_table(RULES)} | {f"seed-{n}": random_graph(n, RULES) for n in SEEDS}
+SEED = int(os.environ.get("SIGNALBOX_TEST_SEED") or 0)
+if SEED:
+    # The fixed graphs stay, because they are known to reach every case.
+    GRAPHS |= {f"seed-{n}": random_graph(n, RULES) for n in range(SEED, SEED + 3)}
 TESTS = Path(__file__).parent
 TIMEOUT_S = 300
 SCRIPT = """

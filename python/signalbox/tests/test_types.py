@@ -1,5 +1,6 @@
 """The types of results. DuckDB's Python package is the reference for native=True."""
 
+import os
 import random
 from datetime import date, timedelta
 from decimal import Decimal
@@ -15,6 +16,8 @@ import pytest
 import signalbox
 from signalbox.errors import ConversionWarning
 from signalbox.events import Column
+
+SEED = int(os.environ.get("SIGNALBOX_TEST_SEED") or 0)
 
 pytestmark = pytest.mark.filterwarnings("error::signalbox.errors.ConversionWarning")
 
@@ -90,7 +93,7 @@ def client(server):
         yield connected
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(SEED, SEED + 6))
 def test_native_values_equal_those_of_duckdb(client, monkeypatch, seed):
     r = random.Random(seed)
     columns = [generate(r, at % 3) for at in range(45)]

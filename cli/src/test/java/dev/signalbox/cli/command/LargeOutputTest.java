@@ -6,6 +6,7 @@ import static dev.signalbox.cli.Responses.out;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -15,6 +16,7 @@ class LargeOutputTest extends ServerFixture {
 
   @ParameterizedTest
   @CsvSource({"100, 1", "2, 2", "0, 6"})
+  @Tag("slow")
   void eachPageIsShownOnceWhereverTheStreamBreaks(int pagesPerStream, int fetches)
       throws IOException {
     server.here(directory).breakStreamsAfter(pagesPerStream);

@@ -22,10 +22,12 @@ import dev.signalbox.core.run.WorkerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RunCommandTest extends ServerFixture {
   @Test
+  @Tag("slow")
   void sqlFileBecomesAJobOfOneTaskThatRunsInTheFilesDirectory() throws IOException {
     Path file = Files.createDirectories(directory.resolve("sub")).resolve("weather.sql");
     Files.writeString(file, "select 1;");
@@ -42,6 +44,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
+  @Tag("slow")
   void commandKeepsItsArgumentsAsTheyAre() throws IOException {
     server.here(directory).page(SUCCEEDED);
     var ended =

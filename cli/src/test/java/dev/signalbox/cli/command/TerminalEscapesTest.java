@@ -7,6 +7,7 @@ import dev.signalbox.cli.Responses;
 import dev.signalbox.cli.Sessions.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TerminalEscapesTest extends ServerFixture {
@@ -39,6 +40,7 @@ class TerminalEscapesTest extends ServerFixture {
   }
 
   @Test
+  @Tag("slow")
   void theErrorOfATaskIsShownAsTextInTheProgress() throws IOException {
     var failed = Responses.state("a", 0, "FAILED", 1).toBuilder();
     failed.getStatusBuilder().setMessage(ESCAPES);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class UiCommandTest extends ServerFixture {
   }
 
   @Test
+  @Tag("slow")
   void commandsLinkToTheRunOnlyOnATerminal() {
     server.page(JobStatus.Code.FAILED);
     assertThat(sessions.run("status", "r1").err()).isEmpty();

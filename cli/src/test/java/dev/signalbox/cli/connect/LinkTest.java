@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinkTest {
@@ -95,6 +96,7 @@ class LinkTest {
   }
 
   @Test
+  @Tag("slow")
   void theOnlyServerMayRespondLaterThanTheFailoverTimeout() throws Exception {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -22,6 +22,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class LogSelectionTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final Run RUNNING =
       Run.newBuilder()
           .setId("r1")
@@ -71,7 +72,7 @@ class LogSelectionTest {
 
   @Test
   void tailCountsWholeLinesHoweverTheyAreSplitIntoPiecesAndWindows() {
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed = SEED; seed < SEED + 200; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<String> lines = new ArrayList<>();
       List<Line> log = new ArrayList<>();

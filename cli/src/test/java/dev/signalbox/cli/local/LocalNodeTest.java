@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class LocalNodeTest {
   }
 
   @Test
+  @Tag("slow")
   void aLivingNodeIsUsed() {
     ready(listening.getLocalPort());
     ScriptedStarter starter = new ScriptedStarter();

@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the files of a project with those that git lists. */
 class GitIgnoreTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final List<String> DIRECTORIES = List.of("a", "b", "ab", "é");
   private static final List<String> FILES =
       List.of(".env", "a.py", "B.py", "c", "1", "#c", "!c", "c ", "[c]", "-", "ü", "*", "+");
@@ -57,10 +59,21 @@ class GitIgnoreTest {
   @TempDir Path repository;
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void seededTreesAgreeWithGit() throws Exception {
+    compareWithGit(200);
+  }
+
+  @Test
+  void seededTreesAgreeWithGitInASample() throws Exception {
+    compareWithGit(30);
+  }
+
+  private void compareWithGit(int seeds) throws Exception {
     git("init", "-q");
     Set<String> ours = new TreeSet<>();
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Path root = generate(seed);
       AssetFiles files = new AssetFiles(root);
       files.enter(new ProjectAssets(".", List.of(), List.of(), false));
@@ -77,7 +90,7 @@ class GitIgnoreTest {
     assertThat(theirs.stream().filter(name -> !ours.contains(name))).as("not sent").isEmpty();
   }
 
-  private Path generate(int seed) throws IOException {
+  private Path generate(long seed) throws IOException {
     Random random = new Random(seed);
     Path root = Files.createDirectories(repository.resolve(seed + "/project"));
     for (int i = 0; i < 15; i++) {

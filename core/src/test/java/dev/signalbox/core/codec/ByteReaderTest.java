@@ -18,7 +18,7 @@ class ByteReaderTest {
 
   @Test
   void whatWasWrittenIsRead() {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 2_000; i++) {
       long value = random.nextLong() >> random.nextInt(64);
       double real = Double.longBitsToDouble(random.nextLong() & ~(0x7ffL << 52));

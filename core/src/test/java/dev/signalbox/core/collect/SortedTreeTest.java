@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SortedTreeTest {
   @Test
   void behavesLikeATreeSetAndComparesOnlyWhatHasChanged() {
-    var random = new Random(1);
+    var random = new Random(Long.getLong("signalbox.seed", 1));
     var expected = new TreeSet<Integer>();
     SortedTree<Integer> tree = SortedTree.empty(Comparator.<Integer>naturalOrder());
     for (int step = 0; step < 5_000; step++) {

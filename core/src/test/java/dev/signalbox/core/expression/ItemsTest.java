@@ -53,7 +53,7 @@ class ItemsTest {
 
   @Test
   void anyItemsSurviveAJsonArray() throws Exception {
-    SplittableRandom random = new SplittableRandom(32);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 32));
     for (int i = 0; i < 3_000; i++) {
       List<String> items = texts(random);
       assertThat(Items.of(JsonArray.of(items), ValueType.UNKNOWN)).isEqualTo(items);
@@ -77,7 +77,7 @@ class ItemsTest {
 
   @Test
   void theMeasuredSizeNeverExceedsTheRealOne() {
-    SplittableRandom random = new SplittableRandom(34);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 34));
     for (int i = 0; i < 100; i++) {
       TaskSpec task =
           TaskSpec.of("t", new Action.Command(texts(random))).withEnv(Map.of("V", text(random)));

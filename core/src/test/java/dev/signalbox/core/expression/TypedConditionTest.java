@@ -86,7 +86,7 @@ class TypedConditionTest {
 
   @Test
   void anyTwoDoublesCompareAsNumbersInAnyNotation() throws Exception {
-    SplittableRandom random = new SplittableRandom(32);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 32));
     for (int i = 0; i < 3_000; i++) {
       double a = random.nextDouble(-1, 1) * Math.pow(10, random.nextInt(-30, 30));
       double b = i % 10 == 0 ? a : random.nextDouble(-1, 1) * Math.pow(10, random.nextInt(-30, 30));
@@ -99,7 +99,7 @@ class TypedConditionTest {
 
   @Test
   void anyTwoTimesCompareAsInstantsAtAnyOffset() throws Exception {
-    SplittableRandom random = new SplittableRandom(33);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 33));
     for (int i = 0; i < 1_000; i++) {
       Instant a = Instant.ofEpochSecond(1_800_000_000L + random.nextInt(100_000));
       Instant b = Instant.ofEpochSecond(1_800_000_000L + random.nextInt(100_000));

@@ -94,7 +94,7 @@ class TypedOperandsTest {
             "%F %T %%", "uuuu-MM-dd HH:mm:ss %",
             "%y %j", "uu DDD",
             "%G %V %u", "YYYY ww e");
-    SplittableRandom random = new SplittableRandom(1);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 500; i++) {
       OffsetDateTime time =
           Instant.ofEpochSecond(random.nextLong(4_000_000_000L))

@@ -17,7 +17,7 @@ final class RequestRingTest {
   @Test
   void itFindsWhatAMapFinds() {
     for (int seed = 0; seed < 50; seed++) {
-      Random random = new Random(seed);
+      Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
       RequestRing ring = new RequestRing(100);
       Map<Integer, Requests.Entry> map = new LinkedHashMap<>();
       for (long nowMs = 0; nowMs < 1_000; nowMs++) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SharedListTest {
   @Test
   void aChangedCopyIsAsAnyListWouldBeAndTheOthersStay() {
-    Random random = new Random(7);
+    Random random = new Random(Long.getLong("signalbox.seed", 7));
     List<Integer> expected = new ArrayList<>();
     List<Integer> list = SharedList.copyOf(List.of());
     List<List<Integer>> before = new ArrayList<>();

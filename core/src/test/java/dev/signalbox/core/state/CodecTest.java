@@ -24,6 +24,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CodecTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   /** Reads bytes; throws whatever it throws. */
   private interface Decoder {
     void read(byte[] bytes) throws IOException;
@@ -31,7 +33,7 @@ class CodecTest {
 
   private static List<Run> runs() {
     List<Run> runs = new ArrayList<>();
-    for (long seed = 0; seed < 10; seed++) {
+    for (long seed = SEED; seed < SEED + 10; seed++) {
       runs.addAll(new RandomHistory(seed).go(100).state.runs().values());
     }
     return runs;
@@ -39,7 +41,7 @@ class CodecTest {
 
   @Test
   void bytesGiveTheSameEntryBack() {
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed = SEED; seed < SEED + 20; seed++) {
       for (Entry entry : new RandomHistory(seed).go(50).entries) {
         assertThat(Entry.decode(entry.encode())).isEqualTo(entry);
         assertThat(Entry.timeMs(entry.encode())).isEqualTo(entry.timeMs());
@@ -91,7 +93,7 @@ class CodecTest {
   @Test
   void malformedStatesAreRefusedAsSuch() {
     List<byte[]> all = new ArrayList<>();
-    for (long seed = 0; seed < 20; seed++) {
+    for (long seed = SEED; seed < SEED + 20; seed++) {
       all.add(StateBytes.of(new RandomHistory(seed).go(30).state));
     }
     spoil(all, bytes -> StateCodec.read(new ByteArrayInputStream(bytes)));
@@ -99,7 +101,7 @@ class CodecTest {
 
   /** Flips, cuts and mixes bytes: nothing but a clean refusal may come of it. */
   private static void spoil(List<byte[]> all, Decoder decoder) {
-    Random random = new Random(42);
+    Random random = new Random(Long.getLong("signalbox.seed", 42));
     int refused = 0;
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = all.get(random.nextInt(all.size())).clone();

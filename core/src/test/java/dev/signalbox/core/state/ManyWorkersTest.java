@@ -25,6 +25,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ManyWorkersTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final Command FILL_ALL = new AttemptCommand.FillSlotsExcept(List.of());
 
   private static WorkerId id(int number) {
@@ -34,7 +35,7 @@ class ManyWorkersTest {
   @Test
   void excludingWorkersDecidesAsListingTheOthersDoes() {
     int assignments = 0;
-    for (int seed = 0; seed < 20; seed++) {
+    for (long seed = SEED; seed < SEED + 20; seed++) {
       Random random = new Random(seed);
       Story listing = new Story();
       Story excluding = new Story();

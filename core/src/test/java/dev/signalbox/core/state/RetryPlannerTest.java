@@ -31,18 +31,31 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RetryPlannerTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 600;
 
   private final Story story = Story.withSlots(4);
 
   /** The rule of retries: a fresh run in which the reused tasks give their recorded results. */
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void aRetryDoesWhatAFreshRunDoesWithTheReusedResults() {
+    assertThat(compareRetries(SEEDS)).isGreaterThan(SEEDS);
+  }
+
+  @Test
+  void aRetryDoesWhatAFreshRunDoesWithTheReusedResultsInASample() {
+    compareRetries(40);
+  }
+
+  private int compareRetries(int seeds) {
     int reused = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       try {
         reused +=
             compareWithFreshRuns(new Random(seed), false)
@@ -51,7 +64,7 @@ class RetryPlannerTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
-    assertThat(reused).isGreaterThan(SEEDS);
+    return reused;
   }
 
   /** Retries up to three times, with failures each day. Returns the number of reused results. */

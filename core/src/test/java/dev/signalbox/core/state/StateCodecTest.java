@@ -9,9 +9,11 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StateCodecTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 60;
 
   /** All that is looked up but not kept: it must be a function of the runs. */
@@ -30,8 +32,19 @@ class StateCodecTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void whatIsLookedUpIsTheSameInARestoredState() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    compareIndexes(SEEDS);
+  }
+
+  @Test
+  void whatIsLookedUpIsTheSameInARestoredStateInASample() {
+    compareIndexes(8);
+  }
+
+  private void compareIndexes(int seeds) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       RandomHistory history = new RandomHistory(seed);
       for (int i = 0; i < 10; i++) {
         history.go(30);
@@ -42,16 +55,38 @@ class StateCodecTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void bytesOfARestoredStateAreTheSame() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    compareBytes(SEEDS);
+  }
+
+  @Test
+  void bytesOfARestoredStateAreTheSameInASample() {
+    compareBytes(8);
+  }
+
+  private void compareBytes(int seeds) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       byte[] bytes = StateBytes.of(new RandomHistory(seed).go(200).state);
       assertThat(StateBytes.of(StateBytes.read(bytes))).as("seed " + seed).isEqualTo(bytes);
     }
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void aSnapshotAnywhereAndTheTailGiveTheSameAsTheWholeLog() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    compareReplays(SEEDS);
+  }
+
+  @Test
+  void aSnapshotAnywhereAndTheTailGiveTheSameAsTheWholeLogInASample() {
+    compareReplays(8);
+  }
+
+  private void compareReplays(int seeds) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       RandomHistory history = new RandomHistory(seed);
       history.go(1 + history.random.nextInt(200));
       State tail = StateBytes.read(StateBytes.of(history.state));

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BoundedRegexTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   private static String pick(Random random, String... all) {
     return all[random.nextInt(all.length)];
   }
@@ -28,7 +30,7 @@ class BoundedRegexTest {
   @Test
   void agreesWithTheJdk() {
     int matches = 0;
-    for (int seed = 0; seed < 3_000; seed++) {
+    for (long seed = SEED; seed < SEED + 3_000; seed++) {
       Random random = new Random(seed);
       String regex =
           pick(random, "", "^") + regex(random, random.nextInt(3)) + pick(random, "", "$");

@@ -17,7 +17,7 @@ final class TokenCodecTest {
 
   @Test
   void whatIsEncodedIsDecoded() {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 5_000; i++) {
       Token token = anyToken(random, random.nextInt(5));
       assertThat(codec.decode(codec.encode(token))).contains(token);
@@ -73,7 +73,7 @@ final class TokenCodecTest {
 
   @Test
   void noiseIsRefused() {
-    Random random = new Random(4);
+    Random random = new Random(Long.getLong("signalbox.seed", 4));
     for (int i = 0; i < 5_000; i++) {
       byte[] noise = new byte[random.nextInt(200)];
       random.nextBytes(noise);

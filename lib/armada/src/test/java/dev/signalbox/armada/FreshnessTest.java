@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ final class FreshnessTest {
   }
 
   @Test
+  @Tag("slow")
   void aJobSetThatIsAskedAboutIsNotDropped() throws Exception {
     Duration retention = Duration.ofMillis(200);
     fixture.end();
@@ -167,6 +169,7 @@ final class FreshnessTest {
   }
 
   @Test
+  @Tag("slow")
   void whatNobodyAnswersIsAsOldAsTheLastWord() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(600_000, 300, 20, 200, 100, 200));

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -226,6 +227,7 @@ final class OldFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void aParkedStreamKeepsItsCursor() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(500, 60_000, 20, 200, 60_000, 200));
@@ -241,6 +243,7 @@ final class OldFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void parkingAStreamAnswersThoseWhoWaitForItsHistory() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(100, 600_000, 20, 200, 600_000, 200));

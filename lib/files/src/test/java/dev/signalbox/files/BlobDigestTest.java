@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class BlobDigestTest {
   @Test
   void anyPiecesGiveTheHashOfTheJdk() {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("signalbox.seed", 1));
     byte[] bytes = new byte[300_000];
     random.nextBytes(bytes);
     MessageDigest ours = BlobDigest.of(Long.MAX_VALUE);

@@ -94,7 +94,7 @@ class DatasetTriggersTest {
   void aDayRunsOnceWhenItsLastPartArrives(int seed) {
     job("c", "on: {all: [hourly, daily]}");
     List<Integer> parts = new ArrayList<>(IntStream.range(0, 75).boxed().toList());
-    Collections.shuffle(parts, new Random(seed));
+    Collections.shuffle(parts, new Random(Long.getLong("signalbox.seed", 0) + seed));
     while (!parts.isEmpty()) {
       int part = parts.removeLast();
       int day = part / 25;

@@ -124,7 +124,7 @@ class IdentityTest {
     IntFunction<IdentityIssuer.Key> key =
         n -> new IdentityIssuer.Key("k" + n, "public", "private", 0);
     var keys = new IdentityIssuer.Keys(key.apply(0), key.apply(1), List.of(), 0);
-    Random random = new Random(0);
+    Random random = new Random(Long.getLong("signalbox.seed", 0));
     Map<String, Long> validUntilMs = new TreeMap<>();
     long nowMs = 0;
     for (int n = 2; n < 200; n++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Five hundred broken files: each gives a clear answer, none anything else. */
 class JobFileFuzzTest {
-  private static final long SEED = 20_260_131;
+  private static final long SEED = Long.getLong("signalbox.seed", 20_260_131);
   private static final String SAMPLE =
       """
       name: nightly

@@ -88,7 +88,7 @@ class SeparateRunsTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void noLossOfAWorkerStartsASecondRunOrLosesAResult(int seed) {
-    Random random = new Random(seed);
+    Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
     int retries = random.nextInt(2);
     driver.register(
         INNER.replace("script: x", "script: x, retries: 100, exit-codes: {no-retry: 1}"));

@@ -138,7 +138,7 @@ class TypedValuesTest {
     TimeZoneRules rules =
         ((ScheduleCommand.SetTimeZone) Entry.decodeCommand(Entry.encode(command))).zone();
     TaskSpec task = JobDriver.parse("command: ['${run.time}']").tasks().getFirst();
-    SplittableRandom random = new SplittableRandom(id.hashCode());
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", id.hashCode()));
     for (int i = 0; i < 300; i++) {
       Instant change =
           zone.getRules()

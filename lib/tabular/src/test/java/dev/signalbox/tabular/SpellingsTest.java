@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,16 +25,31 @@ import org.junit.jupiter.params.provider.ValueSource;
  * key that then makes it load.
  */
 class SpellingsTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = Integer.getInteger("signalbox.seeds", 3_000);
   private static final Pattern KEY =
       Pattern.compile("\"(delimiter|encoding|decimal|date-format|skip)\\b");
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
+  @Tag("exhaustive")
   void eachSpellingGivesTheSameRowsOrNamesItsKey(boolean tableExists) throws IOException {
+    int unaided = checkSpellings(SEEDS, tableExists);
+    assertThat(unaided).as("files that need no key").isGreaterThan(SEEDS / 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void eachSpellingGivesTheSameRowsOrNamesItsKeyInASample(boolean tableExists) throws IOException {
+    checkSpellings(150, tableExists);
+  }
+
+  /** Returns the number of files that need no key. */
+  private int checkSpellings(int seeds, boolean tableExists) throws IOException {
     int unaided = 0;
     List<String> wrong = new ArrayList<>();
-    for (int seed = 0; seed < SEEDS && wrong.size() < 10; seed++) {
+    for (long seed = SEED; seed < SEED + seeds && wrong.size() < 10; seed++) {
       Spelling spelling = new Spelling(seed);
       // With commas between the fields, 12.345 is standard CSV for a fraction.
       FileFormat format =
@@ -62,7 +78,7 @@ class SpellingsTest {
       }
     }
     assertThat(wrong).isEmpty();
-    assertThat(unaided).as("files that need no key").isGreaterThan(SEEDS / 2);
+    return unaided;
   }
 
   private static List<List<Object>> expected(Spelling spelling) {

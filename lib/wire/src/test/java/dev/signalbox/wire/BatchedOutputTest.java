@@ -24,7 +24,7 @@ class BatchedOutputTest {
       Integer.MIN_VALUE,
       Integer.MAX_VALUE
     };
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 50_000; i++) {
       double real =
           i < edges.length

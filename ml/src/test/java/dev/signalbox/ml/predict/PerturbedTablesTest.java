@@ -81,7 +81,7 @@ class PerturbedTablesTest {
 
   /** Seed 0 keeps the columns clean. Odd seeds add an odd value. */
   private static void check(Prompt sql, int seed) {
-    SplittableRandom random = new SplittableRandom(seed);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 0) + seed);
     List<String> odd = seed % 2 == 1 ? ODD.get(seed / 2 % ODD.size()) : List.of("");
     Map<String, String> columns = new LinkedHashMap<>();
     for (List<String> forms : FORMS) {

@@ -22,7 +22,7 @@ final class OutputColumnTest {
 
   @Test
   void anyRowsReachAForEachUnchanged() throws Exception {
-    SplittableRandom random = new SplittableRandom(32);
+    SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 32));
     for (int i = 0; i < 5_000; i++) {
       List<String> rows =
           Stream.generate(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class SplitterAgainstDuckDbTest {
   private static final int PROGRAMS = 400;
-  private static final long SEED = Long.getLong("seed", 7);
+  private static final long SEED = Long.getLong("signalbox.seed", 7);
 
   private static final List<String> ITEMS =
       List.of(

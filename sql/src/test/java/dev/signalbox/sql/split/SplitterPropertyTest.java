@@ -5,22 +5,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random programs. A failure names its seed; {@code -Dseed=N} runs that one alone. */
 class SplitterPropertyTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 3_000;
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void anyTextComesBackWhole() {
+    checkTexts(SEEDS);
+  }
+
+  @Test
+  void anyTextComesBackWholeInASample() {
+    checkTexts(300);
+  }
+
+  private void checkTexts(int count) {
     SplitterFuzz fuzz = new SplitterFuzz();
-    seeds().forEach(fuzz::check);
+    seeds(count).forEach(fuzz::check);
   }
 
   /** Statements made of whole tokens, joined by semicolons, come apart as they were. */
   @Test
   void joinedStatementsComeApartAgain() {
-    for (long seed : seeds()) {
+    for (long seed : seeds(SEEDS)) {
       Random random = new Random(seed);
       Dialect dialect = Dialect.values()[random.nextInt(Dialect.values().length)];
       List<String> bodies = new ArrayList<>();
@@ -92,13 +105,13 @@ class SplitterPropertyTest {
     };
   }
 
-  private static List<Long> seeds() {
+  private static List<Long> seeds(int count) {
     Long one = Long.getLong("seed");
     if (one != null) {
       return List.of(one);
     }
     List<Long> seeds = new ArrayList<>();
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = SEED; seed < SEED + count; seed++) {
       seeds.add(seed);
     }
     return seeds;

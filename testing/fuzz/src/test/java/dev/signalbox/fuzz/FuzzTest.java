@@ -22,10 +22,13 @@ class FuzzTest {
   static final Path ROOT = Path.of(System.getProperty("signalbox.test.root", "../.."));
   static final int BYTES_MAX = 4096;
 
-  /** 0 is the short run, which tries the same inputs each time. */
+  /** 0 is the short run, which tries the same inputs for the same seed. */
   private static final long SECONDS = Long.getLong("signalbox.fuzz.seconds", 0);
 
   private static final int SHORT_RUN_INPUTS = 20_000;
+
+  /** Jazzer takes 0 as a request for a random seed. */
+  private static final long SEED = 1 + Long.getLong("signalbox.seed", 0);
 
   /** A file to try instead of fuzzing, such as one that an earlier run has saved. */
   private static final String INPUT = System.getProperty("signalbox.fuzz.input", "");
@@ -112,7 +115,7 @@ class FuzzTest {
       command.add(Files.createDirectories(directory.resolve("corpus")).toString());
     } else {
       // Tracing comparisons helps to find keywords, but makes text parsers ten times slower.
-      command.addAll(List.of("--trace=cov", "-seed=1", "-runs=" + SHORT_RUN_INPUTS));
+      command.addAll(List.of("--trace=cov", "-seed=" + SEED, "-runs=" + SHORT_RUN_INPUTS));
     }
     return command;
   }

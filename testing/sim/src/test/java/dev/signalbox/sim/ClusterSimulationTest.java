@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 
 /** Three members, three workers, and leases on clocks that run unlike. */
 class ClusterSimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   @BeforeAll
   static void silence() {
     Quiet.logs();
@@ -22,19 +24,26 @@ class ClusterSimulationTest {
   }
 
   @Test
+  void invariantsHoldInASample() throws IOException {
+    allPass(SEED, 1);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void nothingRunsTwiceAndAllEndsWhoeverLeadsDiesOrIsCutOff() throws IOException {
-    allPass(0, 8);
+    allPass(SEED, 8);
   }
 
   @Test
   @Tag("long")
   void theSameHoldsInManyWorlds() throws IOException {
-    allPass(1_000, 25);
+    allPass(SEED + 1_000, 25);
   }
 
   @Test
   void theSameSeedGivesTheSameWorld() throws IOException {
-    var settings = Simulation.Settings.ofCluster(3, Bug.NONE);
+    var settings = Simulation.Settings.ofCluster(SEED + 3, Bug.NONE);
     assertThat(Simulation.run(settings).traceHash())
         .isEqualTo(Simulation.run(settings).traceHash());
   }

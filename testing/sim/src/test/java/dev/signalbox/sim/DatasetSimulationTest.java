@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(400)
 class DatasetSimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   @BeforeAll
   static void silence() {
     Quiet.logs();
@@ -34,16 +36,19 @@ class DatasetSimulationTest {
 
   @Test
   void invariantsHoldAndASeedRepeats() throws IOException {
-    run(0);
-    assertThat(run(1).traceHash()).isEqualTo(run(1).traceHash());
+    run(4 * SEED);
+    assertThat(run(4 * SEED + 1).traceHash()).isEqualTo(run(4 * SEED + 1).traceHash());
   }
 
   @Test
   @Tag("long")
   void invariantsHoldInEveryCase() throws IOException {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 0; seed < 40; seed++) {
+    for (long seed = SEED; seed < SEED + 40; seed++) {
       cases.addAll(run(seed).cases());
+    }
+    if (SEED != 0) {
+      return; // Only the fixed seeds are known to reach every case.
     }
     assertThat(cases)
         .contains("all", "any", "all by window", "any by window", "merged", "repeated request")

@@ -12,15 +12,17 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(400)
 class QuotaSimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   @BeforeAll
   static void silence() {
     Quiet.logs();
   }
 
   /** Every fourth seed has a cluster. */
-  private static Set<String> run(int seeds) throws IOException {
+  private static Set<String> run(long first, int seeds) throws IOException {
     Set<String> cases = new TreeSet<>();
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed = first; seed < first + seeds; seed++) {
       var settings =
           new Simulation.Settings(
               seed,
@@ -38,12 +40,16 @@ class QuotaSimulationTest {
 
   @Test
   void invariantsHold() throws IOException {
-    assertThat(run(2)).isNotEmpty();
+    assertThat(run(0, 2)).isNotEmpty();
   }
 
   @Test
   @Tag("long")
   void invariantsHoldAtEveryLimit() throws IOException {
-    assertThat(run(20)).contains("tasks", "runs", "bytes");
+    Set<String> cases = run(SEED, 20);
+    if (SEED != 0) {
+      return; // Only the fixed seeds are known to reach every case.
+    }
+    assertThat(cases).contains("tasks", "runs", "bytes");
   }
 }

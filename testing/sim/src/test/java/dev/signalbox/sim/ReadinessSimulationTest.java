@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(1_800)
 class ReadinessSimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   private static Set<String> run(long from, long to) {
     Set<String> cases = new TreeSet<>();
     for (long seed = from; seed < to; seed++) {
@@ -59,7 +61,7 @@ class ReadinessSimulationTest {
   @CsvSource({"60, 200", "200, 400", "400, 600", "600, 800", "800, 1000"})
   @Tag("long")
   void thatHoldsForMoreSeeds(long from, long to) {
-    assertThat(run(from, to)).contains("correction");
+    assertThat(run(SEED + from, SEED + to)).contains("correction");
   }
 
   @Test

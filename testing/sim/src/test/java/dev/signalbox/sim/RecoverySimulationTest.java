@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
 class RecoverySimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   private static Set<String> run(long from, long to) {
     Set<String> cases = new TreeSet<>();
     for (long seed = from; seed < to; seed++) {
@@ -37,7 +39,7 @@ class RecoverySimulationTest {
   @Test
   @Tag("long")
   void thatHoldsForThousandsOfSeeds() {
-    assertThat(run(300, 5_000)).contains("repaired");
+    assertThat(run(SEED + 300, SEED + 5_000)).contains("repaired");
   }
 
   @Test

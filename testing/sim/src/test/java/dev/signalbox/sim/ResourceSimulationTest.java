@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
 class ResourceSimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   private static Set<String> run(long from, long to) {
     Set<String> cases = new TreeSet<>();
     for (long seed = from; seed < to; seed++) {
@@ -33,6 +35,6 @@ class ResourceSimulationTest {
   @Test
   @Tag("long")
   void thatHoldsForManySeeds() {
-    assertThat(run(100, 2_000)).contains("full worker");
+    assertThat(run(SEED + 100, SEED + 2_000)).contains("full worker");
   }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(400)
 class SimulationTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int BUG_SEEDS = 60;
 
   @BeforeAll
@@ -23,31 +24,39 @@ class SimulationTest {
     return Simulation.run(Simulation.Settings.of(seed, bug));
   }
 
-  private static void allPass(long first, int count) throws IOException {
+  /** Returns the number of jobs that ran within runs. */
+  private static int allPass(long first, int count) throws IOException {
     int subJobs = 0;
     for (long seed = first; seed < first + count; seed++) {
       Simulation.Result result = run(seed, Bug.NONE);
       assertThat(result.violation()).as(Repeat.line(result.settings(), "HEAD")).isEmpty();
       subJobs += result.subJobs();
     }
-    assertThat(subJobs).as("jobs within runs").isPositive();
+    return subJobs;
   }
 
   @Test
+  void invariantsHoldInASample() throws IOException {
+    allPass(SEED, 2);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void invariantsHoldWhateverHappens() throws IOException {
-    allPass(0, 30);
+    assertThat(allPass(SEED, 30)).as("jobs within runs").isPositive();
   }
 
   @Test
   @Tag("long")
   void invariantsHoldInManyWorlds() throws IOException {
-    allPass(1_000, 150);
+    assertThat(allPass(SEED + 1_000, 150)).as("jobs within runs").isPositive();
   }
 
   @Test
   @Tag("long")
   void invariantsHoldInLongLives() throws IOException {
-    for (long seed = 0; seed < 5; seed++) {
+    for (long seed = SEED; seed < SEED + 5; seed++) {
       Simulation.Result result =
           Simulation.run(new Simulation.Settings(seed, 10_000, Bug.NONE, false));
       assertThat(result.violation()).as(Repeat.line(result.settings(), "HEAD")).isEmpty();
@@ -79,8 +88,19 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void theSameSeedGivesTheSameWorld() throws IOException {
-    for (long seed = 0; seed < 5; seed++) {
+    checkDeterminism(5);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameWorldInASample() throws IOException {
+    checkDeterminism(1);
+  }
+
+  private void checkDeterminism(int seeds) throws IOException {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Simulation.Result first = run(seed, Bug.NONE);
       Simulation.Result again = Simulation.run(new Simulation.Settings(seed, 800, Bug.NONE, true));
       assertThat(again.traceHash()).isEqualTo(first.traceHash());

@@ -33,11 +33,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passes files through workspaces, as the tasks of a run do. */
 class WorkspaceTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   @TempDir Path temp;
 
   private final MemoryBlobs blobs = new MemoryBlobs();
@@ -154,8 +157,19 @@ class WorkspaceTest {
 
   /** The reference is one directory, in which the upstream tasks have run one after the other. */
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void aTaskReceivesWhatItsUpstreamTasksWouldHaveLeftInOneDirectory() throws Exception {
-    for (int seed = 0; seed < 40; seed++) {
+    compareWithOneDirectory(40);
+  }
+
+  @Test
+  void aTaskReceivesWhatItsUpstreamTasksWouldHaveLeftInOneDirectoryInASample() throws Exception {
+    compareWithOneDirectory(5);
+  }
+
+  private void compareWithOneDirectory(int seeds) throws Exception {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Random random = new Random(seed);
       stored.clear();
       Map<String, Work> works = new LinkedHashMap<>();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** No secret comes through, wherever the stream is cut. */
 final class MaskTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final List<String> SECRETS =
       List.of("pass word/1", "pass word/1 and more", "aaaaaaab", "short", "several\nlines");
 
@@ -36,7 +37,7 @@ final class MaskTest {
     String text =
         "é pass word/1 pass word/1 and more pass word/1 and aaaaaaaaaaab short several\n"
             + "lines pass w";
-    for (int seed = 0; seed < 500; seed++) {
+    for (long seed = SEED; seed < SEED + 500; seed++) {
       assertThat(masked(new Random(seed), text))
           .as("seed %d", seed)
           .isEqualTo("é *** *** *** and aaaa*** short *** pass w");
@@ -110,7 +111,7 @@ final class MaskTest {
 
   @Test
   void anyIdentityTokenIsReplacedWholeWhereverItIsCut() {
-    for (int seed = 0; seed < 200; seed++) {
+    for (long seed = SEED; seed < SEED + 200; seed++) {
       Random random = new Random(seed);
       byte[] rest = new byte[300 + random.nextInt(300)];
       random.nextBytes(rest);
@@ -133,7 +134,7 @@ final class MaskTest {
 
   @Test
   void theBeginningOfASecretBeforeAnEllipsisIsReplaced() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (long seed = SEED; seed < SEED + 50; seed++) {
       assertThat(masked(new Random(seed), "bad pass word…, several lin…, pass…, pass word."))
           .isEqualTo("bad ***…, ***…, pass…, pass word.");
     }

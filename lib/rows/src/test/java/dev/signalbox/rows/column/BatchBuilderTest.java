@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BatchBuilderTest {
-  private final Random random = new Random(7);
+  private final Random random = new Random(Long.getLong("signalbox.seed", 7));
   private final List<ColumnType> types =
       Stream.of("BOOLEAN", "SMALLINT", "VARCHAR", "TIMESTAMP_NS", "BOOLEAN[]", "VARCHAR[][]")
           .map(ColumnType::parse)

@@ -86,7 +86,7 @@ class FrameCodecTest {
 
   @Test
   void malformedFramesAreRefusedAsSuch() {
-    Random random = new Random(5);
+    Random random = new Random(Long.getLong("signalbox.seed", 5));
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = FrameCodec.toBytes(FRAMES.get(random.nextInt(FRAMES.size())));
       for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {

@@ -7,9 +7,12 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RowPiecesTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
+
   private static Value value(Random random, int depth) {
     int length = random.nextInt(random.nextInt(8) == 0 ? 300_000 : 20);
     return switch (random.nextInt(depth < 3 ? 7 : 6)) {
@@ -41,8 +44,19 @@ class RowPiecesTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void piecesOfAnyRowJoinToItsPackedForm() {
-    for (int seed = 0; seed < 300; seed++) {
+    checkPieces(300);
+  }
+
+  @Test
+  void piecesOfAnyRowJoinToItsPackedFormInASample() {
+    checkPieces(30);
+  }
+
+  private void checkPieces(int seeds) {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Random random = new Random(seed);
       List<Value> row = new ArrayList<>();
       for (int i = random.nextInt(12); i >= 0; i--) {

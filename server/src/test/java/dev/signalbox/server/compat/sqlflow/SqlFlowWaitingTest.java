@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a fetch is answered, how a program ends, and what becomes of runs whose client leaves. */
@@ -239,6 +240,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
+  @Tag("slow")
   void whoReadsManyRowsKeepsItsLease() throws Exception {
     SqlFlowLimits brief =
         new SqlFlowLimits(

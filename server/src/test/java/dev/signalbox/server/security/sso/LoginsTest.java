@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LoginsTest {
@@ -314,6 +315,7 @@ final class LoginsTest {
   }
 
   @Test
+  @Tag("slow")
   void aProviderThatIsDownSlowOrVerboseFailsTheLogin() throws Exception {
     provider.respond("/token", 502, Map.of());
     assertLoginFails("SB-SSO-503", "status 502");

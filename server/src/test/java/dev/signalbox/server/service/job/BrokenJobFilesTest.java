@@ -29,11 +29,12 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The example jobs, each with one slip of the kind that people make. */
 final class BrokenJobFilesTest {
-  private static final long SEED = 20_261_217;
+  private static final long SEED = Long.getLong("signalbox.seed", 20_261_217);
   private static final int COUNT = 300;
   private static final String ASSET = "seattle-weather.csv";
   private static final Path EXAMPLES =
@@ -88,11 +89,11 @@ final class BrokenJobFilesTest {
     return texts;
   }
 
-  private static Set<String> broken() throws IOException {
+  private static Set<String> broken(int count) throws IOException {
     Random random = new Random(SEED);
     List<String> examples = examples();
     Set<String> broken = new LinkedHashSet<>();
-    while (broken.size() < COUNT) {
+    while (broken.size() < count) {
       String good = examples.get(random.nextInt(examples.size()));
       Slip slip = SLIPS.get(random.nextInt(SLIPS.size()));
       List<MatchResult> places = slip.right().matcher(good).results().toList();
@@ -106,9 +107,20 @@ final class BrokenJobFilesTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void eachIsToldWithItsPlaceAndNothingOfItsDirectoryIsApplied() throws IOException {
+    checkBrokenFiles(COUNT);
+  }
+
+  @Test
+  void eachIsToldWithItsPlaceAndNothingOfItsDirectoryIsAppliedInASample() throws IOException {
+    checkBrokenFiles(40);
+  }
+
+  private void checkBrokenFiles(int count) throws IOException {
     Services runs = new FakeReplica().service(ServiceLimits.DEFAULT, Thread::startVirtualThread);
-    for (String text : broken()) {
+    for (String text : broken(count)) {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
       assertThat(
               JobFile.parse(

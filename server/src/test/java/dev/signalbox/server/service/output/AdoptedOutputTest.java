@@ -33,10 +33,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A reader gets the output of a pod once, however often the pod is adopted. */
 final class AdoptedOutputTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int ITEMS = 30;
   private static final int STATEMENT_ITEMS = 10;
 
@@ -144,8 +146,19 @@ final class AdoptedOutputTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void rowsAndLinesComeOnceUnderOneAttemptNumber() throws Exception {
-    for (long seed = 0; seed < 200; seed++) {
+    checkRowsAndLines(200);
+  }
+
+  @Test
+  void rowsAndLinesComeOnceUnderOneAttemptNumberInASample() throws Exception {
+    checkRowsAndLines(20);
+  }
+
+  private void checkRowsAndLines(int seeds) throws Exception {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Scenario run = new Scenario(seed, 1);
       for (int adoptions = 0; adoptions < 2; adoptions++) {
         run.results(run.random.nextInt(ITEMS));
@@ -171,8 +184,19 @@ final class AdoptedOutputTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void pagesOfOneResultHaveTheHeadOfTheirRows() throws Exception {
-    for (long seed = 0; seed < 200; seed++) {
+    checkPages(200);
+  }
+
+  @Test
+  void pagesOfOneResultHaveTheHeadOfTheirRowsInASample() throws Exception {
+    checkPages(20);
+  }
+
+  private void checkPages(int seeds) throws Exception {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       Scenario run = new Scenario(seed, 1);
       var sources = FakeReplica.rules(ServiceLimits.DEFAULT).dataSources();
       RowPages pages =

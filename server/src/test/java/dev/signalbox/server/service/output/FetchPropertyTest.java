@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,11 +42,23 @@ import org.junit.jupiter.api.Test;
  * thing once, in order.
  */
 final class FetchPropertyTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 400;
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void everythingComesOnceAndInOrderOnEveryChainOfTokens() throws Exception {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    playScenarios(SEEDS);
+  }
+
+  @Test
+  void everythingComesOnceAndInOrderOnEveryChainOfTokensInASample() throws Exception {
+    playScenarios(40);
+  }
+
+  private void playScenarios(int seeds) throws Exception {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       new Scenario(seed).play();
     }
   }

@@ -29,15 +29,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two tasks that write results, logs and notices at random, fetched by pages of random size. */
 final class RowPagesTest {
+  private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 200;
 
   @Test
+  @Tag("slow")
+  @Tag("exhaustive")
   void everyRowComesOnceWithTheHeadOfItsResult() throws Exception {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    playScenarios(SEEDS);
+  }
+
+  @Test
+  void everyRowComesOnceWithTheHeadOfItsResultInASample() throws Exception {
+    playScenarios(20);
+  }
+
+  private void playScenarios(int seeds) throws Exception {
+    for (long seed = SEED; seed < SEED + seeds; seed++) {
       new Scenario(seed).play();
     }
   }

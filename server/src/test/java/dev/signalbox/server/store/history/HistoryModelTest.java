@@ -31,7 +31,7 @@ class HistoryModelTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void answersAsThePlainMap(long seed) throws Exception {
-    Random random = new Random(seed);
+    Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
     History history = History.open(dir.resolve("history"), SMALL);
     for (int step = 0; step < 200; step++) {
       switch (random.nextInt(20)) {

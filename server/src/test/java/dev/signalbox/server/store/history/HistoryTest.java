@@ -260,7 +260,7 @@ class HistoryTest {
             Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
       List<Future<Integer>> readers = new ArrayList<>();
       for (int seed = 0; seed < 3; seed++) {
-        Random random = new Random(seed);
+        Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
         readers.add(
             threads.submit(() -> readUntil(6_000, history, appended, expiredBelow, random)));
       }

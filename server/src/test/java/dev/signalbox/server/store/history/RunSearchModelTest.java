@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,8 +65,19 @@ class RunSearchModelTest {
 
   @ParameterizedTest
   @CsvSource({"1, 60, 20", "2, 150, 40", "3, 3000, 200"})
+  @Tag("slow")
+  @Tag("exhaustive")
   void agreesWithTheModel(long seed, int segmentRuns, int runsPerStep) throws Exception {
-    random = new Random(seed);
+    compareWithModel(seed, segmentRuns, runsPerStep);
+  }
+
+  @Test
+  void agreesWithTheModelInASample() throws Exception {
+    compareWithModel(1, 60, 20);
+  }
+
+  private void compareWithModel(long seed, int segmentRuns, int runsPerStep) throws Exception {
+    random = new Random(Long.getLong("signalbox.seed", 0) + seed);
     History history = open(segmentRuns);
     for (int step = 0; step < 150; step++) {
       switch (random.nextInt(20)) {

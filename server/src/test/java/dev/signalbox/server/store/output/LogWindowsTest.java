@@ -154,7 +154,7 @@ class LogWindowsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void windowsGiveEveryLineOnceInBothDirectionsFromAnyPosition(int seed) throws IOException {
-    Random random = new Random(seed);
+    Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
     output.append(frames(random, seed == 1 ? 40 : 500));
     if (seed % 2 == 0) {
       output.buildIndex();
@@ -202,7 +202,7 @@ class LogWindowsTest {
   @Tag("slow")
   @Test
   void followerOfAGrowingFileGetsEveryLineOnce() throws IOException {
-    Random random = new Random(9);
+    Random random = new Random(Long.getLong("signalbox.seed", 9));
     List<Frame> frames = frames(random, 1_000);
     ByteWriter file = new ByteWriter(1024);
     frames.forEach(frame -> FrameCodec.write(frame, file));

@@ -53,7 +53,7 @@ class OutputStoreTest {
 
   @Test
   void pagesOfAnySizeGiveEveryFrameOnce() throws Exception {
-    Random random = new Random(4);
+    Random random = new Random(Long.getLong("signalbox.seed", 4));
     List<Frame> written = new ArrayList<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (int i = 0; i < 300; i++) {

@@ -35,7 +35,7 @@ final class ResultHeadsTest {
   void everyPlaceHasTheLastHeadBeforeIt() throws Exception {
     OutputStore store = new OutputStore(dir);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    Random random = new Random(3);
+    Random random = new Random(Long.getLong("signalbox.seed", 3));
     List<Long> places = new ArrayList<>();
     List<Optional<Frame.Head>> expected = new ArrayList<>();
     Optional<Frame.Head> last = Optional.empty();

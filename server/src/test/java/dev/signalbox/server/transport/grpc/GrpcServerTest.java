@@ -224,7 +224,7 @@ final class GrpcServerTest extends GrpcFixture {
 
   @Test
   void malformedMessagesAreRefusedAndTheServerGoesOn() {
-    Random random = new Random(11);
+    Random random = new Random(Long.getLong("signalbox.seed", 11));
     byte[] good = request("j").toByteArray();
     for (int i = 0; i < 250; i++) {
       byte[] bytes = good.clone();

@@ -350,7 +350,7 @@ final class HttpServerTest {
 
   @Test
   void malformedRequestsAreRefusedWithoutAStackTrace() throws Exception {
-    Random random = new Random(7);
+    Random random = new Random(Long.getLong("signalbox.seed", 7));
     String token = http.post("/v1/runs", SPEC).json(200).get("token").asText();
     for (int i = 0; i < 250; i++) {
       String path = List.of("/v1/runs", "/v1/fetch", "/v1/runs:batch", "/v1/watch").get(i % 4);

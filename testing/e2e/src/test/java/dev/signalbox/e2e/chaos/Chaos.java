@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -35,6 +36,9 @@ record Chaos(
     Path build,
     boolean archived) {
   static final int SLOTS = 3;
+
+  /** All clients share this generator, so thread scheduling decides who draws which number. */
+  static final Random CLIENT_RANDOM = new Random(1);
 
   static final String FOLLOWED = "runs followed to their end";
   static final String SCHEDULED = "runs started by the schedule";

@@ -15,7 +15,6 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,7 +33,7 @@ public record ChaosClient(Supplier<List<Machine>> members) {
 
   public <T> T call(Function<SignalboxBlockingStub, T> call) throws InterruptedException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
-    int first = ThreadLocalRandom.current().nextInt(members.get().size());
+    int first = Chaos.CLIENT_RANDOM.nextInt(members.get().size());
     // The first deadline is short, so that requests are also repeated while they are under way.
     for (int tries = 0; ; tries++) {
       List<Machine> servers = members.get();

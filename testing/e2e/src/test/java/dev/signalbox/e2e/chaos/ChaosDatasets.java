@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -86,7 +85,7 @@ final class ChaosDatasets {
         var _ = update(id);
         sent.add(id);
         report.add(SENT);
-        String earlier = sent.get(ThreadLocalRandom.current().nextInt(sent.size()));
+        String earlier = sent.get(Chaos.CLIENT_RANDOM.nextInt(sent.size()));
         if (!update(earlier).getExisting()) {
           report.violation("I14", "request %s was recorded again", earlier);
         }

@@ -30,7 +30,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -145,7 +144,7 @@ final class ChaosHistory implements AutoCloseable {
     void repeat(int meanPauseMs, Callable<Boolean> step) {
       try {
         while (true) {
-          Thread.sleep(1 + ThreadLocalRandom.current().nextInt(2 * meanPauseMs));
+          Thread.sleep(1 + Chaos.CLIENT_RANDOM.nextInt(2 * meanPauseMs));
           // Without a connection, a write would fail at once and yet stay open.
           boolean reachable = machines.servers().contains(server) && server.isConnected();
           long startNs = System.nanoTime();
@@ -167,7 +166,7 @@ final class ChaosHistory implements AutoCloseable {
       if (all.isEmpty()) {
         return true;
       }
-      var random = ThreadLocalRandom.current();
+      var random = Chaos.CLIENT_RANDOM;
       ChaosWorkload.Key key =
           (random.nextInt(4) == 0 ? all.get(random.nextInt(all.size())) : all.getLast()).key();
       return send(key, workload.read(key));

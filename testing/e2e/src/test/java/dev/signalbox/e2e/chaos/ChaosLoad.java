@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -78,7 +77,7 @@ final class ChaosLoad implements AutoCloseable {
         followed.add(run);
         report.add(Chaos.FOLLOWED);
         getAgain(run);
-        Followed earlier = followed.get(ThreadLocalRandom.current().nextInt(followed.size()));
+        Followed earlier = followed.get(Chaos.CLIENT_RANDOM.nextInt(followed.size()));
         repeat(earlier.request(), earlier.job());
         getAgain(earlier);
       }

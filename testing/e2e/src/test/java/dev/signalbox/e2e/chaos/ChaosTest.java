@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("chaos")
 @Timeout(1_500)
 class ChaosTest {
-  /** It adds servers early, when they have few runs to fetch, and partitions the five voters. */
-  static final long SEED = 936;
+  /** 936 adds servers early, when they have few runs to fetch, and partitions the five voters. */
+  static final long SEED = Long.getLong("signalbox.seed", 936);
 
   @Test
   void invariantsHoldUnderEveryKindOfFault() throws Exception {

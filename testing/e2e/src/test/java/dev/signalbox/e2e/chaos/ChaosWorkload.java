@@ -24,7 +24,6 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -121,9 +120,9 @@ enum ChaosWorkload {
 
   Call write(Key key, int unique) {
     return switch (this) {
-      case VARIABLE -> ThreadLocalRandom.current().nextInt(5) == 0 ? delete(key) : set(key, unique);
+      case VARIABLE -> Chaos.CLIENT_RANDOM.nextInt(5) == 0 ? delete(key) : set(key, unique);
       case JOB -> {
-        boolean resume = ThreadLocalRandom.current().nextBoolean();
+        boolean resume = Chaos.CLIENT_RANDOM.nextBoolean();
         var request = PauseJobRequest.newBuilder().setJob(key.name).setResume(resume).build();
         yield Call.write(
             resume ? "resume" : "pause",
@@ -187,7 +186,7 @@ enum ChaosWorkload {
   /** A read checks the token after the barrier, and this write checks it in the log. */
   private static String useToken(Channel to) {
     try {
-      if (ThreadLocalRandom.current().nextBoolean()) {
+      if (Chaos.CLIENT_RANDOM.nextBoolean()) {
         var _ = AuthGrpc.newBlockingStub(to).whoAmI(WhoAmIRequest.getDefaultInstance());
       } else {
         var request = SetValueRequest.newBuilder().setName("token-use/x").build();
@@ -207,7 +206,7 @@ enum ChaosWorkload {
   private static String readRun(Key key, Channel to) {
     var api = SignalboxGrpc.newBlockingStub(to);
     GetRequest request = GetRequest.newBuilder().setRun(key.id).build();
-    if (ThreadLocalRandom.current().nextBoolean()) {
+    if (Chaos.CLIENT_RANDOM.nextBoolean()) {
       return state(api.get(request));
     }
     JobStatus status = api.status(request);

@@ -126,7 +126,7 @@ class RestartTest {
   }
 
   private void killRepeatedly(SmallDisk disk, int kills) throws Exception {
-    long seed = Long.getLong("signalbox.seed", System.nanoTime());
+    long seed = Long.getLong("signalbox.seed", 1);
     Random random = new Random(seed);
     Path witness = temp.resolve("witness");
     List<String> succeeded = new ArrayList<>();

@@ -65,7 +65,7 @@ class HostileInputTest {
       int port = Integer.parseInt(server.httpAddress().replaceAll(".*:", ""));
       List<Future<?>> clients = new ArrayList<>();
       for (int i = 0; i < CLIENTS; i++) {
-        Random random = new Random(i);
+        Random random = new Random(Long.getLong("signalbox.seed", 0) + i);
         boolean http = i % 2 == 0;
         clients.add(
             threads.submit(

@@ -41,14 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random values of every type and size arrive whole, whichever database has them and whichever form
- * they are read in. {@code -Dsignalbox.seed=N} for the same values again, {@code
+ * they are read in. {@code -Dsignalbox.seed=N} for another set of values, {@code
  * -Dsignalbox.rounds=N} for more.
  */
 @Tag("slow")
 class WholeValuesTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
-  private static final long SEED = Long.getLong("signalbox.seed", System.nanoTime() >>> 10);
+  private static final long SEED = Long.getLong("signalbox.seed", 1);
   private static final int ROUNDS = Integer.getInteger("signalbox.rounds", 1);
   private static final int MEBIBYTE = 1024 * 1024;
   private static final String ALPHABET = "ab ,;\"'\n\r\t|{é雨😀\u0001";

@@ -46,7 +46,7 @@ class PodLogTest {
   /** Lines are stamped before they are written, so a time may be earlier than the one before. */
   @Test
   void everyLineComesOnceWhereverTheLogIsCutAndHoweverItsTimesAreOrdered() throws Exception {
-    Random random = new Random(1);
+    Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int round = 0; round < 200; round++) {
       List<Instant> times =
           IntStream.range(0, 8)

@@ -228,6 +228,7 @@ final class LeaseTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaseThatIsRenewedDoesNotEnd() {
     start();
     engine.renew(in(2_000));

@@ -16,7 +16,7 @@ final class KillTest {
   @Tag("slow")
   void killedProcessLosesNothingItAcknowledged() throws Exception {
     Path raft = dir.resolve("raft");
-    Random random = new Random(7);
+    Random random = new Random(Long.getLong("signalbox.seed", 7));
     long acknowledged = 0;
     for (int round = 0; round < 3; round++) {
       long stopAfter = 500L + random.nextInt(7_000);

@@ -96,7 +96,7 @@ final class SegmentCheckTest {
 
   @Test
   void garbageAfterTheLastRecordIsDropped() throws Exception {
-    Random random = new Random(42);
+    Random random = new Random(Long.getLong("signalbox.seed", 42));
     for (int round = 0; round < 50; round++) {
       byte[] file = Arrays.copyOf(whole, whole.length + 1 + random.nextInt(5000));
       for (int i = whole.length; i < file.length; i++) {

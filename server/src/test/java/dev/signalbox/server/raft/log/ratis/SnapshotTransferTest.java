@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in one process exchange a snapshot that is larger than the message limit. */
+@Tag("slow")
 final class SnapshotTransferTest {
   private static final int SNAPSHOT_BYTES = 6 << 20;
 
@@ -222,7 +223,6 @@ final class SnapshotTransferTest {
   }
 
   @Test
-  @Tag("slow")
   void learnerKeepsReplicatingAfterAnotherJoinTimesOut() throws Exception {
     SumApplier learner = open("n2");
     addLearners("n2").join();
