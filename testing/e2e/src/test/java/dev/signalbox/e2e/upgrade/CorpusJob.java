@@ -1,0 +1,97 @@
+package dev.signalbox.e2e.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.signalbox.e2e.support.Launcher;
+import java.io.IOException;
+import java.lang.module.ModuleDescriptor.Version;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** A job file of the corpus. Its {@code x-} keys say what happens to it on each day. */
+record CorpusJob(String text, JsonNode document) {
+  static final Path CORPUS = Launcher.root().resolve("testing/compat/corpus");
+  static final ObjectMapper YAML = new YAMLMapper();
+
+  /** The jobs that were written for this release or an earlier one, in the order of their files. */
+  static List<CorpusJob> of(String release) throws IOException {
+    List<CorpusJob> jobs = new ArrayList<>();
+    for (Path directory : list(CORPUS)) {
+      if (!Files.isDirectory(directory) || isAfter(directory.getFileName().toString(), release)) {
+        continue;
+      }
+      for (Path file : list(directory.resolve("jobs"))) {
+        for (String text : Files.readString(file).split("(?m)^---\n", -1)) {
+          JsonNode document = YAML.readTree(text);
+          if (!isAfter(release, document.path("x-until").asText(release))) {
+            jobs.add(new CorpusJob(text, document));
+          }
+        }
+      }
+    }
+    return jobs;
+  }
+
+  static boolean isAfter(String release, String other) {
+    return Version.parse(release).compareTo(Version.parse(other)) > 0;
+  }
+
+  static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
+  String name() {
+    String name = document.path("name").asText();
+    return document.has("namespace") ? document.path("namespace").asText() + "/" + name : name;
+  }
+
+  String path() {
+    return "jobs/" + name().replace("/", "%2F");
+  }
+
+  JsonNode steps(int day) {
+    JsonNode steps = document.has("x-days") ? document.get("x-days") : document.get("x-day-" + day);
+    return steps == null ? YAML.createArrayNode().add("run") : steps;
+  }
+
+  /** The keys and values that the job uses, as {@link #canonical} writes them. */
+  Set<String> keys() {
+    Set<String> keys = new TreeSet<>();
+    addKeys("", document, keys);
+    return keys;
+  }
+
+  /** A line of job-keys.txt, without the place of a task or a parameter's declaration. */
+  static String canonical(String key) {
+    String inTask = key.replace("[]", "").replace(".wait-for.inputs.*.", ".params.*.");
+    // At the top level, these are the job's own keys.
+    String prefix =
+        inTask.matches(".*\\.(at-most|params|priority|renamed-from|timeout)")
+                && inTask.matches("\\.(tasks\\.\\*|hooks\\.[^.]+|defaults)\\.[^.]+")
+            ? ".task."
+            : ".";
+    return inTask.replaceFirst("^\\.(tasks\\.\\*|hooks\\.[^.]+|defaults)\\.", prefix);
+  }
+
+  private static void addKeys(String path, JsonNode node, Set<String> keys) {
+    keys.add(canonical(path));
+    if (node.isArray()) {
+      node.forEach(item -> addKeys(path, item, keys));
+    } else if (node.isValueNode()) {
+      keys.add(canonical(path + " = " + node.asText()));
+    }
+    for (var field : node.properties()) {
+      // Only the schema knows whether a name is a key or the user's choice.
+      addKeys(path + "." + field.getKey(), field.getValue(), keys);
+      addKeys(path + ".*", field.getValue(), keys);
+    }
+  }
+}
