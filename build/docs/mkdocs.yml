@@ -138,6 +138,7 @@ nav:
           - reference/job-file.md
           - reference/test-file.md
           - reference/values.md
+          - reference/job-rules.md
           - reference/retries.md
           - reference/datasets.md
           - reference/schedules.md

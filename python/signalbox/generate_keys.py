@@ -33,7 +33,8 @@ def python_type(schema: dict[str, Any]) -> str:
         table = schema["$ref"].rpartition("/")[2]
         return "Hook | object" if table == "hook" else class_name(table)
     if "enum" in schema:
-        return f"Literal[{json.dumps(schema['enum'])[1:-1]}]"
+        texts = [each for each in schema["enum"] if isinstance(each, str)]
+        return f"Literal[{json.dumps(texts)[1:-1]}]"
     if "anyOf" in schema:
         return " | ".join(dict.fromkeys(map(python_type, schema["anyOf"])))
     kind = schema.get("type")

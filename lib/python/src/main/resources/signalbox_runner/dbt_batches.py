@@ -69,6 +69,12 @@ class Batches:
                     f"{key} has full_refresh, so it would keep only this run's window;"
                     ' set "event-time: none"'
                 )
+            if not choice and os.environ.get("SIGNALBOX_RULES") == "unknown":
+                print(
+                    "Warning: the microbatch models build this run's window, where release 0.4"
+                    ' used the range of dbt. Set "event-time" or "rules" to choose.',
+                    flush=True,
+                )
             self._own_range = False
             texts = (each.strftime("%Y-%m-%dT%H:%M:%S") for each in bounds)
             return [f"--event-time-{name}={text}" for name, text in zip(("start", "end"), texts)]

@@ -170,7 +170,8 @@ class _Invocation:
         if given or "DBT_EVENT_TIME_START" in os.environ or self.command not in ("build", "run"):
             return "given"
         # A full refresh of one window would drop all others.
-        return "none" if self._refreshes() else self.options.get("event-time", "")
+        default = "none" if os.environ.get("SIGNALBOX_RULES") == "0.4" else ""
+        return "none" if self._refreshes() else self.options.get("event-time", default)
 
     def _refreshes(self) -> bool:
         texts = (os.environ.get(f"DBT_{each}FULL_REFRESH", "") for each in ("", "ENGINE_"))

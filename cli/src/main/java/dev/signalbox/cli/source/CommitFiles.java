@@ -1,5 +1,6 @@
 package dev.signalbox.cli.source;
 
+import dev.signalbox.core.job.JobRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,7 +21,12 @@ public final class CommitFiles {
   private final Set<Path> paths;
   private final Set<Path> submodules;
 
-  private CommitFiles(Path top, Set<Path> paths) {
+  private final JobRules rules;
+  private final Consumer<String> log;
+
+  private CommitFiles(Path top, Set<Path> paths, JobRules rules, Consumer<String> log) {
+    this.rules = rules;
+    this.log = log;
     this.top = top;
     this.paths = paths;
     // Git creates an empty directory only for a submodule.
@@ -33,10 +40,12 @@ public final class CommitFiles {
     paths.forEach(path -> submodules.remove(path.getParent()));
   }
 
-  public static CommitFiles in(Path checkout) throws IOException {
+  /** A sync of release 0.4 logs warnings where a later one fails. */
+  public static CommitFiles in(Path checkout, JobRules rules, Consumer<String> log)
+      throws IOException {
     Path top = checkout.toRealPath();
     try (Stream<Path> all = Files.walk(top)) {
-      return new CommitFiles(top, all.collect(Collectors.toCollection(HashSet::new)));
+      return new CommitFiles(top, all.collect(Collectors.toCollection(HashSet::new)), rules, log);
     }
   }
 
@@ -58,7 +67,8 @@ public final class CommitFiles {
   void checkSearch(Path directory) throws IOException {
     for (Path submodule : submodules) {
       if (isSearched(directory, submodule)) {
-        throw new IOException(
+        report(
+            rules.mayBeOld(),
             top.relativize(submodule)
                 + " is a submodule, which a sync does not fetch, and may have jobs; set --path to a directory without it");
       }
@@ -85,7 +95,8 @@ public final class CommitFiles {
         if (name.endsWith(".py")
             ? PythonJobs.definesJobs(file)
             : (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB)) {
-          throw new IOException(
+          report(
+              rules.mayBeOld(),
               top.relativize(link)
                   + " links to a directory with jobs, which a sync does not follow; move them below --path");
         }
@@ -103,16 +114,24 @@ public final class CommitFiles {
       }
     }
     if (submodules.stream().anyMatch(real::startsWith)) {
-      throw missing(real, "in a submodule, which a sync does not fetch");
+      reportMissing(real, "in a submodule, which a sync does not fetch");
     } else if (head.startsWith("version https://git-lfs.github.com/spec/")) {
-      throw missing(real, "in Git LFS, which a sync does not fetch");
+      reportMissing(real, "in Git LFS, which a sync does not fetch");
     } else if (head.startsWith("\0GITCRYPT")) {
-      throw missing(real, "encrypted by git-crypt");
+      reportMissing(real, "encrypted by git-crypt");
     }
   }
 
-  private IOException missing(Path path, String why) {
-    return new IOException(
+  private void report(boolean tolerated, String problem) throws IOException {
+    if (!tolerated) {
+      throw new IOException(problem);
+    }
+    log.accept("warning: " + problem);
+  }
+
+  private void reportMissing(Path path, String why) throws IOException {
+    report(
+        rules == JobRules.V0_4,
         top.relativize(path)
             + " is "
             + why

@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.cli.Sessions;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.jobfile.JobFile;
 import java.io.IOException;
@@ -117,7 +118,7 @@ class ProjectFilesTest {
 
   @Test
   void aCommitSendsItsIgnoredFilesButNoneThatWereAddedSince() throws IOException {
-    commit = CommitFiles.in(path(""));
+    commit = CommitFiles.in(path(""), JobRules.UNSET, _ -> {});
     write("etl/cache/a", "x");
     assertThat(sent("assets: {root: .., paths: [etl]}"))
         .containsExactlyInAnyOrder("etl/a.sql", "etl/.env", "etl/build/b");
@@ -221,5 +222,17 @@ class ProjectFilesTest {
   void aDamagedJobIsNeverSkipped(String text) throws IOException {
     write("a.yml", text);
     assertThatThrownBy(this::load).hasMessageContaining("./a.yml:");
+  }
+
+  @Test
+  void aSyncOfRelease04WarnsOfWhatItCannotFetch() throws IOException {
+    Files.createDirectory(path("jobs/vendor"));
+    write("etl/model.bin", "version https://git-lfs.github.com/spec/v1");
+    List<String> log = new ArrayList<>();
+    commit = CommitFiles.in(path(""), JobRules.V0_4, log::add);
+    commit.checkSearch(path("jobs"));
+    assertThat(sent("assets: {root: .., paths: [etl]}")).contains("etl/a.sql");
+    assertThat(String.join("\n", log))
+        .contains("jobs/vendor is a submodule", "etl/model.bin is in Git LFS");
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.copy.db;
 
 import dev.signalbox.copy.table.DriverLoad;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.FailedSql;
@@ -41,13 +42,31 @@ public final class Session {
   private final StderrLog log;
   private final Cancellation cancellation;
   private final Product product;
+  private final JobRules rules;
   private @Nullable String timeZone;
 
   public Session(Database database, StderrLog log, Cancellation cancellation) {
+    this(database, log, cancellation, JobRules.UNSET);
+  }
+
+  public Session(Database database, StderrLog log, Cancellation cancellation, JobRules rules) {
+    this.rules = rules;
     this.database = database;
     this.log = log;
     this.cancellation = cancellation;
     this.product = productOf(database);
+  }
+
+  /** Those of the job that copies. */
+  public JobRules rules() {
+    return rules;
+  }
+
+  /** Logs how release 0.4 differed, if the job may have been written for either release. */
+  public void warnOfRules(String difference) {
+    if (rules == JobRules.UNKNOWN) {
+      log("Warning: " + JobRules.warning(difference) + ".");
+    }
   }
 
   public Product product() {

@@ -1,6 +1,7 @@
 package dev.signalbox.copy.db;
 
 import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -26,7 +27,8 @@ public final class TargetName {
     Catalog catalog = new Catalog(session);
     List<String> parts = TableName.split(name, catalog::fold);
     parts.forEach(part -> checkLength(session, part));
-    List<List<String>> schemas = parts.size() == 1 ? searchPath(session) : List.of();
+    List<List<String>> schemas =
+        (parts.size() == 1 && session.rules() != JobRules.V0_4) ? searchPath(session) : List.of();
     for (List<String> schema : schemas) {
       TableName table = new TableName(Stream.concat(schema.stream(), parts.stream()).toList());
       if (schemas.size() == 1 || !catalog.columns(table).isEmpty()) {
@@ -78,5 +80,25 @@ public final class TargetName {
       case MYSQL, OTHER -> {}
     }
     return schemas;
+  }
+
+  /** Release 0.4 ignored the program's settings, and all but the first schema of a search path. */
+  public static void warnIfMoved(Session target, String name, TableName chosen)
+      throws SQLException {
+    if (target.rules() != JobRules.UNKNOWN) {
+      return;
+    }
+    try {
+      TableName old = new Catalog(target).resolve(new Name(name, ExtendedException.NO_OFFSET));
+      if (!target.quote(old).equalsIgnoreCase(target.quote(chosen))) {
+        target.warnOfRules(
+            "the rows go to "
+                + target.quote(chosen)
+                + ", where release 0.4 wrote "
+                + target.quote(old));
+      }
+    } catch (ExtendedException e) {
+      // Without a default schema, that release failed.
+    }
   }
 }

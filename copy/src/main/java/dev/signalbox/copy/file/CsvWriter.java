@@ -21,9 +21,20 @@ public final class CsvWriter implements Closeable {
   private final Writer out;
 
   public CsvWriter(Path file, List<String> names) throws IOException {
+    this(file, names, false);
+  }
+
+  /** Release 0.4 put quotes around every name that is not one ASCII word. */
+  public CsvWriter(Path file, List<String> names, boolean asRelease04) throws IOException {
     out = Files.newBufferedWriter(file);
     // Quotes around every field of a file would say nothing about which are text.
-    line(names.stream().map(name -> name.matches("[^,;|\"\\t\\r\\n]+") ? name : quoted(name)));
+    line(
+        names.stream()
+            .map(
+                name ->
+                    name.matches(asRelease04 ? "\\w+" : "[^,;|\"\\t\\r\\n]+")
+                        ? name
+                        : quoted(name)));
   }
 
   public void add(List<Value> row) throws IOException {

@@ -9,6 +9,7 @@ import dev.signalbox.copy.table.RowSource;
 import dev.signalbox.copy.table.TypedRows;
 import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.copy.type.SqlTypes;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -53,7 +54,10 @@ public final class ParquetFile {
   public String query() throws SQLException, IOException {
     List<Part> parts = parts();
     TypedRows.requireDistinctNames(parts.stream().map(Part::name).toList());
-    Map<String, String> units = durationUnits();
+    Map<String, String> units = duckDb.rules() == JobRules.V0_4 ? Map.of() : durationUnits();
+    if (!units.isEmpty()) {
+      duckDb.warnOfRules("durations become intervals, where release 0.4 loaded integers");
+    }
     String items =
         parts.stream()
             .map(part -> item(part.name, units.getOrDefault(part.name, "")))

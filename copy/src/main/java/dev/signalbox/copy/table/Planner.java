@@ -8,17 +8,20 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.table.Plan.Route;
+import dev.signalbox.copy.type.Release04Types;
 import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.copy.type.SourceColumn.Evidence;
 import dev.signalbox.copy.type.SqlTypes;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.TypeId;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -44,6 +47,12 @@ final class Planner {
   /** Whether a staging table can take the old one's place without a loss. */
   private final boolean swappable;
 
+  /**
+   * Whether the job may be from release 0.4, which dropped this table for a result with other
+   * columns.
+   */
+  private final boolean disposable;
+
   /** The text columns that an earlier file has left without a value, and so without a type. */
   private final Set<String> untyped = new HashSet<>();
 
@@ -56,13 +65,16 @@ final class Planner {
     this.exists = !new Catalog(session).columns(target).isEmpty();
     this.old =
         (exists && spec.mode() == Mode.REPLACE) ? ExistingTable.inspect(session, target) : null;
+    this.disposable =
+        old != null && session.rules().mayBeOld() && !new Catalog(session).isCustomized(target);
     this.swappable =
         old != null
             && (product == Product.POSTGRES
                 ? (old.plain() && ExistingTable.isRecreatedAlike(session))
                 : (product == Product.MYSQL
-                    && old.marked()
+                    && (old.marked() || disposable)
                     && !ExistingTable.hasLinksInMySql(session, target)));
+
     if (old != null && old.marked() && old.plain() && spec.loads()) {
       for (TargetColumn column : old.columns()) {
         if (column.type().id() == TypeId.VARCHAR && !hasValues(column)) {
@@ -84,6 +96,10 @@ final class Planner {
     return exists;
   }
 
+  boolean choosesTypes() {
+    return !exists || (old != null && old.marked());
+  }
+
   boolean replacesAllColumns(List<SourceColumn> result) {
     ExistingTable table = old;
     return table != null && result.stream().allMatch(each -> column(table, each).isEmpty());
@@ -100,7 +116,9 @@ final class Planner {
   Plan plan(List<SourceColumn> result, Set<String> unfit) {
     Route route = spec.mode() == Mode.MERGE ? Route.MERGE : Route.DIRECT;
     if (old != null) {
-      return replace(old, result, unfit);
+      return session.rules() == JobRules.V0_4
+          ? replaceAsRelease04(old, result)
+          : replace(old, result, unfit);
     }
     if (exists) {
       return new Plan(route, List.of(), false, List.of());
@@ -139,6 +157,39 @@ final class Planner {
     return "comment on table " + session.quote(table) + " is '" + ExistingTable.mark(target) + "'";
   }
 
+  /** A table without a key, an index or a trigger always gets the columns of the result. */
+  private Plan replaceAsRelease04(ExistingTable table, List<SourceColumn> result) {
+    boolean untypedFile =
+        spec.loads() && !spec.load().toLowerCase(Locale.ROOT).endsWith(".parquet");
+    boolean same =
+        table.columns().size() == result.size()
+            && result.stream()
+                .allMatch(
+                    each ->
+                        column(table, each)
+                            .filter(
+                                column ->
+                                    untypedFile
+                                        || Release04Types.suits(
+                                            each.type(),
+                                            column.type(),
+                                            SqlTypes.of(each.type(), session, false)))
+                            .isPresent());
+    if (same || !disposable) {
+      return keep(table, List.of());
+    }
+    Plan plan = recreate(table, result, result);
+    return table.plain()
+        ? plan
+        : new Plan(
+            plan.route(),
+            plan.statements(),
+            false,
+            List.of(
+                plan.notes().getFirst(),
+                "Warning: its own defaults, constraints and grants are gone. With \"rules: 0.5\", a copy keeps them."));
+  }
+
   private Plan replace(ExistingTable table, List<SourceColumn> result, Set<String> unfit) {
     List<SourceColumn> added =
         result.stream().filter(each -> column(table, each).isEmpty()).toList();
@@ -164,19 +215,22 @@ final class Planner {
     changed.removeIf(each -> !canAlter(table, each));
     // A renamed column would leave the old one empty for those who read it.
     boolean widens =
-        table.marked()
+        (table.marked() || (disposable && changed.isEmpty()))
             && (added.isEmpty() ? !changed.isEmpty() : missing.isEmpty())
             && (product != Product.MYSQL || swappable);
     List<String> notes =
         missing.stream()
             .filter(column -> !table.defaulted().contains(column.name()))
-            .map(
-                column ->
-                    "Column "
-                        + Quoting.quote(column.name())
-                        + " is not in the result, so it is NULL.")
+            .map(this::missingNote)
             .toList();
     return widens ? alter(table, added, changed, notes) : keep(table, notes);
+  }
+
+  private String missingNote(TargetColumn column) {
+    String text = Quoting.quote(column.name()) + " is not in the result, so it is NULL";
+    return disposable
+        ? "Warning: " + JobRules.warning("column " + text + ", where release 0.4 dropped it") + "."
+        : "Column " + text + ".";
   }
 
   private static Optional<TargetColumn> column(ExistingTable table, SourceColumn column) {

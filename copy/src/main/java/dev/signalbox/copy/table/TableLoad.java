@@ -52,6 +52,7 @@ public final class TableLoad implements AutoCloseable {
   private List<SourceColumn> sources = List.of();
   private List<TargetColumn> columns = List.of();
   private boolean existed;
+  private boolean choosesTypes;
   private boolean inUtc;
   private boolean open;
 
@@ -152,6 +153,7 @@ public final class TableLoad implements AutoCloseable {
     replacement.begin();
     Planner planner = new Planner(session, spec, target);
     existed = planner.exists();
+    choosesTypes = planner.choosesTypes();
     appends.open(replacement, existed);
     return planner;
   }
@@ -215,6 +217,9 @@ public final class TableLoad implements AutoCloseable {
             result.stream().map(SourceColumn::name).toList(), TargetColumn.of(session, table));
     Conversion conversion = new Conversion(session, result, columns);
     notes.addAll(plan.notes());
+    if (route == Route.MERGE && existed) {
+      conversion.matchKeys(session, target, result, spec.keys());
+    }
     inUtc = conversion.needsUtcSession();
     destination = table;
     if (route == Route.REFILL || route == Route.MERGE || inUtc) {
@@ -302,6 +307,11 @@ public final class TableLoad implements AutoCloseable {
     return appends.earlier().isPresent();
   }
 
+  /** Whether the table has the types that this or an earlier copy has found in its rows. */
+  public boolean choosesTypes() {
+    return choosesTypes;
+  }
+
   TableName destination() {
     return destination;
   }
@@ -335,6 +345,7 @@ public final class TableLoad implements AutoCloseable {
       notes.addAll(new Sequences(session, table).advance(columns));
     }
     appends.add(outputs);
+    TargetName.warnIfMoved(session, spec.table(), target);
     if (route == Route.SWAP && session.product() == Product.MYSQL) {
       replacement.commit();
     } else {

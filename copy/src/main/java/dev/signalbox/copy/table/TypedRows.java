@@ -46,6 +46,7 @@ public final class TypedRows implements RowSource, AutoCloseable {
   private ByteWriter batch = new ByteWriter(2 * BATCH_BYTES);
   private int batchRows;
   private long count;
+  private boolean guessedHeader;
 
   public TypedRows(Path directory) throws IOException {
     this.directory = directory;
@@ -84,8 +85,13 @@ public final class TypedRows implements RowSource, AutoCloseable {
   }
 
   public void add(List<Value> row) {
+    add(row, row);
+  }
+
+  /** Stores a row of text, whose types are those of the values that it stands for. */
+  public void add(List<Value> row, List<Value> meanings) {
     for (int i = 0; i < row.size(); i++) {
-      profiles.get(i).add(row.get(i));
+      profiles.get(i).add(meanings.get(i));
     }
     FrameCodec.writeRow(row, batch);
     count++;
@@ -126,6 +132,16 @@ public final class TypedRows implements RowSource, AutoCloseable {
 
   @Override
   public void complete() {}
+
+  public TypedRows withGuessedHeader() {
+    guessedHeader = true;
+    return this;
+  }
+
+  @Override
+  public boolean hasGuessedHeader() {
+    return guessedHeader;
+  }
 
   public List<Column> columns() {
     return IntStream.range(0, declared.size())

@@ -21,6 +21,7 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.FileKind;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Copy;
@@ -39,6 +40,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -58,6 +60,10 @@ public final class CopyTask implements Copy {
   private final Copy.Context context;
   private final CopySpec spec;
   private final boolean embedded;
+
+  /** Whether the job has the rules of release 0.4. */
+  private final boolean old;
+
   private @Nullable Session target;
 
   /** The table as the program's own connection sees it, if the data source is the same. */
@@ -78,6 +84,7 @@ public final class CopyTask implements Copy {
   public CopyTask(Copy.Context context) {
     this.context = context;
     this.spec = context.order().spec();
+    this.old = context.order().rules() == JobRules.V0_4;
     this.embedded = EMBEDDED.contains(Datasource.kind(context.target().url()));
   }
 
@@ -113,6 +120,7 @@ public final class CopyTask implements Copy {
 
   private void chooseTable(Session source) throws SQLException, IOException {
     if (context.targetIsSource()
+        && !old
         && spec.artifact().isEmpty()
         && source.product() != Product.OTHER) {
       chosen = TargetName.resolve(source, spec.table());
@@ -135,7 +143,7 @@ public final class CopyTask implements Copy {
   }
 
   private Session session(Database database) {
-    return new Session(database, context.log(), context.cancellation());
+    return new Session(database, context.log(), context.cancellation(), context.order().rules());
   }
 
   private void closeTarget() throws SQLException {
@@ -204,14 +212,14 @@ public final class CopyTask implements Copy {
     boolean streams =
         spec.artifact().isEmpty()
             && spec.atomic()
+            && !old
             && switch (source.product()) {
               case DUCKDB, SQLITE -> !embedded;
               case POSTGRES, MYSQL -> !source.database().inTransaction();
               case OTHER -> false;
             };
-    TypedRows stored = new TypedRows(Path.of(context.memory().defaultPath()).resolveSibling(""));
-    spool = stored;
-    new ExactQuery(source, query)
+    TypedRows stored = newSpool();
+    new ExactQuery(source, query, !old || spec.artifact().isEmpty())
         .run(
             withoutOutputs,
             (result, origins) -> {
@@ -231,6 +239,14 @@ public final class CopyTask implements Copy {
               "Column %s is read as text, because no other type holds all of its values."
                   .formatted(Quoting.quote(column.name())));
     }
+  }
+
+  private TypedRows newSpool() throws IOException {
+    if (spool != null) {
+      spool.close();
+    }
+    spool = new TypedRows(Path.of(context.memory().defaultPath()).resolveSibling(""));
+    return spool;
   }
 
   private boolean stream(RowSource all) {
@@ -275,6 +291,9 @@ public final class CopyTask implements Copy {
               + Quoting.quote(spec.load())
               + " does not exist. Add it to \"assets\", or to the \"artifacts\" of a task in \"needs\"");
     }
+    if (old && Release04Files.covers(context.order())) {
+      return Release04Files.read(file, newSpool(), context.cancellation());
+    }
     FileKind kind = FileKind.of(spec.load()).orElseThrow();
     FileFormat format = context.order().format();
     if (kind == FileKind.JSON_LINES
@@ -306,7 +325,9 @@ public final class CopyTask implements Copy {
     }
     try {
       Map<String, String> outputs = new TreeMap<>(earlier);
-      if (pipe == null) {
+      if (!old && Release04Files.covers(context.order())) {
+        outputs = loadByEitherRules(outputs);
+      } else if (pipe == null) {
         outputs = write(spec.loads() ? openFile() : Objects.requireNonNull(rows), outputs);
       } else {
         outputs.put(ROWS_OUTPUT, Long.toString(pipe.rows()));
@@ -323,6 +344,36 @@ public final class CopyTask implements Copy {
     }
   }
 
+  /** Prefers the current reader, and uses that of release 0.4 for a file that only it accepts. */
+  private Map<String, String> loadByEitherRules(Map<String, String> outputs)
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    try {
+      rows = openFile();
+      return write(rows, outputs);
+    } catch (TableFileException | ExtendedException e) {
+      // Without a transaction, some rows may have been written.
+      if (!Release04Files.isAboutFile(e, rows) || !spec.atomic()) {
+        throw e;
+      }
+      TypedRows all = readAsRelease04().orElseThrow(() -> e);
+      if (load != null) {
+        load.close();
+        load = null;
+      }
+      target()
+          .warnOfRules(
+              "the file is read as in release 0.4, because 0.5 refuses it ("
+                  + ErrorCode.COPY_INVALID.textOf(String.valueOf(e.getMessage()))
+                  + ")");
+      return write(all.withGuessedHeader(), outputs);
+    }
+  }
+
+  private Optional<TypedRows> readAsRelease04() throws IOException, SQLException {
+    return Release04Files.tryRead(
+        context.workdir().resolve(spec.load()), newSpool(), context.cancellation());
+  }
+
   private Map<String, String> write(RowSource all, Map<String, String> outputs)
       throws SQLException, IOException, RefusedException, InterruptedException {
     if (!spec.artifact().isEmpty()) {
@@ -337,20 +388,30 @@ public final class CopyTask implements Copy {
       load = careful;
       careful.writeComplete(all);
     }
-    if (all instanceof FileRows file) {
-      describe(file);
+    if (all instanceof FileRows || Release04Files.covers(context.order())) {
+      describe(all);
     }
     outputs.put(ROWS_OUTPUT, Long.toString(all.count()));
     return load == null ? outputs : load.commit(outputs);
   }
 
-  private void describe(FileRows file) {
-    file.notes().forEach(context.log()::line);
+  private void describe(RowSource file)
+      throws SQLException, IOException, RefusedException, InterruptedException {
+    List<SourceColumn> columns = file.columns(Product.OTHER, spec.mode() != Mode.REPLACE);
+    if (file instanceof FileRows current) {
+      current.notes().forEach(context.log()::line);
+      if (Release04Files.covers(context.order()) && (load == null || load.choosesTypes())) {
+        Session session = target();
+        readAsRelease04().ifPresent(before -> Release04Files.warnOfTypes(session, columns, before));
+      }
+    }
     context
         .log()
         .line(
-            file.columns(Product.OTHER, spec.mode() != Mode.REPLACE).stream()
-                .map(column -> column.name() + " " + column.typeName().replace("ANY", "(empty)"))
+            columns.stream()
+                .map(
+                    column ->
+                        column.name() + " " + column.type().toString().replace("ANY", "(empty)"))
                 .collect(Collectors.joining(", ", "The columns of " + spec.load() + ": ", "")));
   }
 
@@ -366,7 +427,7 @@ public final class CopyTask implements Copy {
       } else {
         List<SourceColumn> columns = all.columns(Product.OTHER, false);
         try (CsvWriter csv =
-            new CsvWriter(partial, columns.stream().map(SourceColumn::name).toList())) {
+            new CsvWriter(partial, columns.stream().map(SourceColumn::name).toList(), old)) {
           all.read(columns.stream().map(column -> column.type().id()).toList(), false, csv::add);
         }
       }

@@ -5,6 +5,7 @@ import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.table.PostgresPipe;
 import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.Frame.Column;
@@ -47,13 +48,22 @@ final class ExactQuery {
   private final Session source;
   private final boolean mysql;
   private final String query;
+  private final boolean offsets;
+
+  /** Release 0.4 copied money and the times of SQLite as a query shows them. */
+  private final boolean old;
 
   /** The TIMESTAMP columns whose seconds since 1970 follow the query's own columns. */
   private final List<String> timestamps = new ArrayList<>();
 
   private int moneyScale;
 
-  ExactQuery(Session source, String query) throws SQLException {
+  /**
+   * @param offsets whether MySQL's TIMESTAMP gets its offset
+   */
+  ExactQuery(Session source, String query, boolean offsets) throws SQLException {
+    this.offsets = offsets;
+    this.old = source.rules() == JobRules.V0_4;
     this.source = source;
     this.mysql = source.product() == Product.MYSQL;
     if (mysql) {
@@ -64,7 +74,7 @@ final class ExactQuery {
     } else if (source.product() == Product.POSTGRES && PostgresPipe.supports(source)) {
       moneyScale = source.moneyScale();
     }
-    this.query = (mysql && !source.timeZone().isEmpty()) ? withEpochs(query) : query;
+    this.query = (mysql && offsets && !source.timeZone().isEmpty()) ? withEpochs(query) : query;
   }
 
   /** The session's zone must stay as it is, because the query's own expressions depend on it. */
@@ -139,7 +149,8 @@ final class ExactQuery {
       this.rows = rows;
       for (Column column : rows.columns().subList(0, rows.columns().size() - timestamps.size())) {
         Origin origin = origin(column);
-        boolean money = source.product() == Product.POSTGRES && column.type().equals("money");
+        boolean money =
+            !old && source.product() == Product.POSTGRES && column.type().equals("money");
         if (money || origin == Origin.SESSION_TIME) {
           adjusted.add(columns.size());
           ColumnType type =
@@ -153,10 +164,10 @@ final class ExactQuery {
     }
 
     private Origin origin(Column column) {
-      if (source.product() == Product.SQLITE) {
+      if (source.product() == Product.SQLITE && !old) {
         return Origin.SQLITE;
       }
-      if (mysql && column.type().equals("TIMESTAMP")) {
+      if (offsets && mysql && column.type().equals("TIMESTAMP")) {
         return Origin.SESSION_TIME;
       }
       return (column.type().matches("(?i)(var)?bit") && column.logicalType().id() == TypeId.OTHER)
@@ -176,7 +187,7 @@ final class ExactQuery {
 
     @Override
     public List<Value> values() throws SQLException {
-      List<Value> all = rows.storedValues();
+      List<Value> all = old ? rows.values() : rows.storedValues();
       if (adjusted.isEmpty() && timestamps.isEmpty()) {
         return all;
       }

@@ -5,8 +5,10 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.table.PostgresPipe;
 import dev.signalbox.copy.table.RowSource;
 import dev.signalbox.copy.table.TypedRows;
+import dev.signalbox.copy.type.Release04Types;
 import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Rows;
@@ -79,6 +81,9 @@ final class QueryRows implements RowSource {
   @Override
   public List<SourceColumn> columns(Product product, boolean grows) {
     List<SourceColumn> columns = stored.columns(product, grows);
+    if (source.rules() == JobRules.V0_4) {
+      return columns.stream().map(Release04Types::column).toList();
+    }
     return (product == Product.POSTGRES && source.product() == product)
         ? columns.stream().map(PostgresPipe::withOwnType).toList()
         : columns;

@@ -2,8 +2,10 @@ package dev.signalbox.copy.type;
 
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
@@ -30,15 +32,31 @@ public final class Conversion {
   private final List<TargetColumn> columns;
   private final TargetType[] types;
   private final Origin[] origins;
+  private final @Nullable FloatKeys[] floatKeys;
 
   /** It asks the database about its settings, so no rows may be under way on the connection. */
   public Conversion(Session session, List<SourceColumn> sources, List<TargetColumn> columns)
       throws SQLException {
     this.columns = columns;
+    this.floatKeys = new FloatKeys[columns.size()];
     this.types = new TargetType[columns.size()];
     this.origins = sources.stream().map(SourceColumn::origin).toArray(Origin[]::new);
     for (int i = 0; i < types.length; i++) {
       types[i] = new TargetType(session, columns.get(i));
+    }
+  }
+
+  /** Makes the keys of a merge match those that the table has. */
+  public void matchKeys(
+      Session session, TableName table, List<SourceColumn> sources, List<String> keys)
+      throws SQLException {
+    for (int i = 0; i < types.length; i++) {
+      String name = columns.get(i).name();
+      if (types[i].kind == TargetKind.TEXT
+          && SqlTypes.family(sources.get(i).type().id()) == TypeId.DOUBLE
+          && keys.stream().anyMatch(name::equalsIgnoreCase)) {
+        floatKeys[i] = new FloatKeys(session, table, name);
+      }
     }
   }
 
@@ -81,6 +99,10 @@ public final class Conversion {
   }
 
   private @Nullable Object cell(Value value, int at) {
+    FloatKeys keys = floatKeys[at];
+    if (keys != null && value instanceof Value.Real(double number)) {
+      return Texts.limited(Value.Text.of(keys.text(number)), types[at]);
+    }
     Object cell = ConversionTable.convert(value, origins[at], types[at]);
     if (cell == null && types[at].product == Product.MYSQL) {
       Unfit.unless(
@@ -109,9 +131,26 @@ public final class Conversion {
         .boxed()
         .flatMap(
             i ->
-                change(sources.get(i), types[i]).stream()
-                    .map(change -> subject(sources.get(i)) + change))
+                Stream.concat(
+                    change(sources.get(i), types[i]).stream()
+                        .map(change -> subject(sources.get(i)) + change),
+                    warning(sources.get(i), i).stream()))
         .toList();
+  }
+
+  private Optional<String> warning(SourceColumn source, int at) {
+    FloatKeys keys = floatKeys[at];
+    if (keys != null) {
+      return keys.warning();
+    }
+    return Release04Types.difference(source, types[at])
+        .filter(_ -> types[at].rules == JobRules.UNKNOWN)
+        .map(
+            old ->
+                "Warning: "
+                    + JobRules.warning(
+                        "in column " + Quoting.quote(source.name()) + ", release 0.4 stored " + old)
+                    + ".");
   }
 
   private static String subject(SourceColumn source) {

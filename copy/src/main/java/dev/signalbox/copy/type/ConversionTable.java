@@ -18,6 +18,7 @@ import static dev.signalbox.copy.type.SourceKind.TIMESTAMP;
 import static dev.signalbox.copy.type.SourceKind.UUID;
 
 import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.Value;
 import java.util.List;
 import java.util.stream.Stream;
@@ -251,6 +252,10 @@ final class ConversionTable {
       return null;
     }
     SourceKind from = SourceKind.of(value, origin);
+    Object old = to.rules == JobRules.V0_4 ? Release04Types.cell(value, from, to) : null;
+    if (old != null) {
+      return old;
+    }
     Rule rule = RULES[to.kindFor(origin).ordinal()][from.ordinal()];
     if (rule == null) {
       throw new Unfit("has the type " + from.label + ", which is not converted to this one");

@@ -4,6 +4,7 @@ import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
@@ -25,6 +26,7 @@ final class TargetType {
 
   final Product product;
   final Dialect dialect;
+  final JobRules rules;
   final ColumnType type;
 
   /** The type as the table declares it, in lower case. Empty for a part of a nested column. */
@@ -55,6 +57,7 @@ final class TargetType {
 
   TargetType(Session session, TargetColumn column) throws SQLException {
     product = session.product();
+    rules = session.rules();
     dialect = session.database().dialect();
     type = column.type();
     declared = column.declaration().toLowerCase(Locale.ROOT);

@@ -9,6 +9,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.JsonText;
@@ -53,6 +54,8 @@ final class Copies implements AutoCloseable {
   /** For the next loads. */
   FileFormat format = FileFormat.NONE;
 
+  JobRules rules = JobRules.UNSET;
+
   Copies(Path dir) {
     this.dir = dir;
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
@@ -88,7 +91,7 @@ final class Copies implements AutoCloseable {
     try (Copy copy =
         Copy.load(
             new Copy.Context(
-                new CopyOrder(spec, format, id, Map.of()),
+                new CopyOrder(spec, format, id, Map.of(), rules),
                 source(spec.datasource()),
                 !spec.loads() && from.equals(spec.datasource()),
                 source(MEMORY),
@@ -128,7 +131,7 @@ final class Copies implements AutoCloseable {
     try (TypedRows rows = new TypedRows(dir)) {
       try (Database database = open(source(from))) {
         Session session = new Session(database, log, cancellation);
-        new ExactQuery(session, query)
+        new ExactQuery(session, query, true)
             .run(
                 all -> all,
                 (all, origins) -> new QueryRows(session, all, origins, rows, true).complete());

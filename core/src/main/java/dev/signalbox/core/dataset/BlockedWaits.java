@@ -2,6 +2,7 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
@@ -70,6 +71,10 @@ public final class BlockedWaits {
         .filter(
             each ->
                 each.job().equals(job) && each.next().isPresent() && !each.order().ignoresInputs())
+        .filter(
+            each ->
+                each.order().rules() != JobRules.V0_4
+                    || state.waitOf(each, _ -> true, false).isPresent())
         .toList();
   }
 

@@ -2,6 +2,7 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertView;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Backfill;
@@ -45,7 +46,10 @@ public interface DatasetView extends ScheduleView, AlertView {
   @Override
   default Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice) {
     RegisteredJob job = jobs().get(backfill.job()).orElseThrow();
-    if (!level().has(Feature.READINESS)) {
+    // Release 0.4 could not backfill a job without a schedule.
+    FeatureLevel rules =
+        job.schedule().isNone() ? level() : backfill.order().rules().limit(level());
+    if (!rules.has(Feature.READINESS)) {
       return Level4Waits.ofBackfill(this, job, backfill);
     }
     Tick tick = backfill.next().orElseThrow();

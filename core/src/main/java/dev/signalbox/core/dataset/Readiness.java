@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.JobDatasets;
@@ -46,7 +47,12 @@ public final class Readiness {
   /** The inputs that must agree with each other where there is no window. */
   private final List<String> joined;
 
-  private Readiness(DatasetView state, String consumer, long ownRun, List<String> joined) {
+  /** By the rules of 0.4, data that is present is ready, whatever its producers are doing. */
+  private final boolean waitsForWork;
+
+  private Readiness(
+      DatasetView state, String consumer, JobRules rules, long ownRun, List<String> joined) {
+    this.waitsForWork = rules.limit(state.level()).has(Feature.READINESS);
     this.state = state;
     this.lineage = state.lineage();
     this.consumer = consumer;
@@ -57,7 +63,9 @@ public final class Readiness {
   /** What keeps pending updates from starting their run. */
   static List<Blocker> ofMatch(DatasetView state, RegisteredJob job, Match match) {
     JobDatasets keys = job.schedule().datasets();
-    var rule = new Readiness(state, job.name(), 0, keys.byWindow() ? match.required() : List.of());
+    var rule =
+        new Readiness(
+            state, job.name(), job.rules(), 0, keys.byWindow() ? match.required() : List.of());
     List<Blocker> blockers =
         rule.of(match.need(), match.window(), name -> !match.absent().contains(name));
     return blockers.isEmpty() ? rule.ofAlternatives(keys.trigger(), match) : blockers;
@@ -71,7 +79,7 @@ public final class Readiness {
             ? keys.trigger()
             : DatasetCondition.allOf(keys.after().stream().map(DatasetCondition::of).toList());
     List<Blocker> blockers = new ArrayList<>();
-    var rule = new Readiness(state, job.name(), 0, need.datasets());
+    var rule = new Readiness(state, job.name(), job.rules(), 0, need.datasets());
     for (String upstream : job.schedule().after().jobs()) {
       rule.ofJob(upstream, Dependency.of(tick, job.schedule(), state.level()), backfill)
           .ifPresent(blockers::add);
@@ -90,7 +98,7 @@ public final class Readiness {
   static Optional<Blocker> ofTask(DatasetView state, Run run, int task, String dataset) {
     DataWindow window = DatasetWaits.window(state, run, task).orElse(null);
     String job = run.submission().origin().version() > 0 ? run.spec().name() : "";
-    return new Readiness(state, job, run.id().value(), List.of())
+    return new Readiness(state, job, JobRules.of(run.taskSpec(task)), run.id().value(), List.of())
         .of(dataset, window, has(state, dataset, window, RunMetadata.firstCreatedMs(run)));
   }
 
@@ -134,8 +142,11 @@ public final class Readiness {
   }
 
   private Optional<Blocker> of(String dataset, @Nullable DataWindow window, boolean present) {
+    if (present && !waitsForWork) {
+      return Optional.empty();
+    }
     if (!state.level().has(Feature.READINESS)) {
-      return present ? Optional.empty() : Optional.of(noData(dataset, window));
+      return Optional.of(noData(dataset, window));
     }
     Optional<Blocker> work = workOn(dataset, window, present);
     return present || work.filter(each -> each.kind() == Blocker.Kind.FAILED).isPresent()
@@ -351,6 +362,9 @@ public final class Readiness {
                 .onWholeJob(job)
                 .filter(each -> needed.needs(Objects.requireNonNull(each.window()).tick())));
     Optional<String> gap = state.plans().lacks(job, needed);
+    if (gap.isEmpty() && !waitsForWork && !backfill) {
+      return Optional.empty();
+    }
     return hold.filter(each -> gap.isPresent() || each.phase() != Hold.Phase.FAILED_EARLY)
         .map(each -> blocker(each, "", null))
         .or(() -> gap.map(text -> new Blocker(Blocker.Kind.NO_DATA, "", job, 0, text)))

@@ -77,6 +77,20 @@ public record JobSpec(
     return new JobSpec(name, params, queue, timeoutMs, graph, parameters, assets, limits);
   }
 
+  /** With this option in every task. */
+  public <T> JobSpec with(TaskOption<T> option, T value) {
+    return withTasks(tasks.stream().map(task -> task.with(option, value)).toList());
+  }
+
+  public JobRules rules() {
+    return JobRules.of(tasks.getFirst());
+  }
+
+  /** See {@link TaskOption#PREDATES_LEVEL_5}. */
+  public boolean predatesLevel5() {
+    return tasks.getFirst().get(TaskOption.PREDATES_LEVEL_5);
+  }
+
   public JobSpec withAssets(Assets others) {
     return new JobSpec(name, params, queue, timeoutMs, tasks, parameters, others, limits);
   }

@@ -164,6 +164,18 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Identity> IDENTITY =
       of(38, Feature.IDENTITY, Identity.NONE, Identity::read, Identity::write);
 
+  /** Its job's {@code rules} key. Read it with {@link JobRules#of}. */
+  public static final TaskOption<JobRules> RULES =
+      of(
+          39,
+          Feature.JOB_RULES,
+          JobRules.UNSET,
+          in -> in.oneOf(JobRules.values()),
+          (rules, out) -> out.u8(rules.ordinal()));
+
+  /** Its job or run was created below level 5, so it has the rules of 0.4 by default. */
+  public static final TaskOption<Boolean> PREDATES_LEVEL_5 = flag(40, Feature.JOB_RULES);
+
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;
@@ -226,7 +238,11 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** What a task's options count toward the size of its job. */
   public static long bytes(TaskSpec task) {
     Map<TaskOption<?>, Object> all = stored(task);
-    return all.keySet().stream().mapToLong(option -> option.sizeIn(all)).sum();
+    // An upgrade must not push a job over the limit.
+    return all.keySet().stream()
+        .filter(option -> !option.equals(PREDATES_LEVEL_5))
+        .mapToLong(option -> option.sizeIn(all))
+        .sum();
   }
 
   static void write(TaskSpec task, ByteWriter out) {

@@ -117,7 +117,10 @@ public enum Feature {
   STATE_BUDGET(FeatureLevel.L5, "the state budget, and clearing the state of a whole job"),
   IDENTITY(FeatureLevel.L5, "identity tokens for tasks"),
   SECRET_STORES(FeatureLevel.L5, "secrets from external stores"),
-  SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings");
+  SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings"),
+
+  /** Before, raising the level changed the rules of existing jobs, runs and backfills. */
+  JOB_RULES(FeatureLevel.L6, "the job key \"rules\"");
 
   private final FeatureLevel since;
   private final String description;

@@ -4,7 +4,11 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +44,28 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
       }
     }
     return first;
+  }
+
+  /**
+   * Whether the cluster has worked below level 5. A new cluster's log starts at level 2, and is
+   * raised before the first run.
+   */
+  public boolean predatesLevel5() {
+    return of(new RunId(1)).isBelow(FeatureLevel.L5)
+        || raises.stream().anyMatch(raise -> raise.level().isBelow(FeatureLevel.L5));
+  }
+
+  /** The rules that a task follows in this cluster. */
+  public JobRules rulesOf(TaskSpec task) {
+    JobRules own = active().isBelow(FeatureLevel.L5) ? JobRules.V0_4 : JobRules.of(task);
+    return own == JobRules.UNSET && predatesLevel5() ? JobRules.UNKNOWN : own;
+  }
+
+  /** A run from the history, with the rules under which it ran. */
+  public Run withRules(Run finished) {
+    return active().has(Feature.JOB_RULES) && of(finished.id()).isBelow(FeatureLevel.L5)
+        ? finished.predatingLevel5()
+        : finished;
   }
 
   public LevelHistory raised(FeatureLevel level, long firstRun) {

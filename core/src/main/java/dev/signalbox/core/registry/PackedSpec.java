@@ -3,6 +3,7 @@ package dev.signalbox.core.registry;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.SpecCodec;
@@ -18,6 +19,8 @@ final class PackedSpec {
   private final List<String> subJobs;
   private final RunLimits limits;
   private final List<DatasetEdge> edges;
+  private final JobRules rules;
+  private final boolean predatesLevel5;
   private final byte[] bytes;
 
   PackedSpec(JobSpec spec) {
@@ -27,6 +30,8 @@ final class PackedSpec {
     subJobs = spec.subJobs();
     edges = DatasetEdge.of(spec);
     limits = spec.limits().isNone() ? RunLimits.NONE : spec.limits();
+    rules = spec.rules();
+    predatesLevel5 = spec.predatesLevel5();
     bytes = out.toByteArray();
   }
 
@@ -49,6 +54,14 @@ final class PackedSpec {
 
   RunLimits limits() {
     return limits;
+  }
+
+  JobRules rules() {
+    return rules;
+  }
+
+  boolean predatesLevel5() {
+    return predatesLevel5;
   }
 
   JobSpec spec() {

@@ -2,8 +2,10 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +86,22 @@ public record RegisteredJob(
     return packed.limits();
   }
 
+  public JobRules rules() {
+    return packed.rules();
+  }
+
+  /** Makes the rules of 0.4 the default for this version and all later ones. */
+  public RegisteredJob predatingLevel5() {
+    PackedSpec marked = new PackedSpec(packed.spec().with(TaskOption.PREDATES_LEVEL_5, true));
+    return new RegisteredJob(marked, priority, schedule, alerts, metadata, paused, versions);
+  }
+
+  /** Another definition, with what belongs to the job and not to one version. */
+  private RegisteredJob redefined(JobDefinition definition, List<JobVersion> all) {
+    RegisteredJob next = of(definition, paused, all).withFormerNames(metadata.formerNames());
+    return packed.predatesLevel5() ? next.predatingLevel5() : next;
+  }
+
   public JobVersion latest() {
     return versions.getLast();
   }
@@ -96,7 +114,7 @@ public record RegisteredJob(
   public boolean is(JobDefinition definition) {
     return latest().text().equals(definition.text())
         && latest().assets().equals(definition.spec().assets())
-        && equals(of(definition, paused, versions).withFormerNames(metadata.formerNames()));
+        && equals(redefined(definition, versions));
   }
 
   /** A sync adopts an equal job with a new version, so that it can later delete it. */
@@ -108,7 +126,7 @@ public record RegisteredJob(
     List<JobVersion> all = new ArrayList<>(versions);
     all.add(next);
     List<JobVersion> kept = all.subList(Math.max(0, all.size() - versionsMax), all.size());
-    return of(definition, paused, kept).withFormerNames(metadata.formerNames());
+    return redefined(definition, kept);
   }
 
   /** With one more former name. Only the latest ones are remembered. */

@@ -191,7 +191,8 @@ final class EarlierResults {
             && !(Triggers.of(run, task, context) instanceof Triggers.Verdict.Start))) {
       return Optional.empty();
     }
-    boolean itself = context.level().has(Feature.RECOVERY) && hasSkippedItself(run, task);
+    boolean itself =
+        context.levelOf(run.taskSpec(task)).has(Feature.RECOVERY) && hasSkippedItself(run, task);
     return Optional.of(itself ? Reuse.Kind.SKIPPED_ITSELF : Reuse.Kind.SKIPPED);
   }
 

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.CheckedTasks;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskGroups;
@@ -67,6 +68,7 @@ public final class PartialRetry {
 
   private static TaskSpec doneByHand(TaskSpec task) {
     return TaskSpec.of(task.name(), new Action.Command(List.of("echo", "done by hand")))
+        .with(TaskOption.RULES, JobRules.of(task))
         .withNeeds(task.needs().toArray(String[]::new))
         .withWhen(task.when().rule())
         .withFiles(FileSpec.NONE.withInherited(task.files().inherited()))

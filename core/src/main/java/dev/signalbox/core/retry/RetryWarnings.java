@@ -135,7 +135,7 @@ final class RetryWarnings {
 
   private IntStream runningWithState() {
     return StateStarts.statefulTasks(trial.run())
-        .filter(task -> trial.running().get(task) && !RunMetadata.isOfBackfill(trial.run()));
+        .filter(task -> trial.running().get(task) && !RunMetadata.hasBackfillState(trial.run()));
   }
 
   /** For a run of only some tasks that takes nothing from an earlier run. */

@@ -35,7 +35,7 @@ final class StateStarts {
    */
   static Map<String, Carryover.Start> recordedBy(Run run) {
     Map<String, Carryover.Start> starts = new TreeMap<>(RunMetadata.of(run).carryover().states());
-    boolean ofBackfill = RunMetadata.isOfBackfill(run);
+    boolean ofBackfill = RunMetadata.hasBackfillState(run);
     for (int index = 0; index < run.tasks().size(); index++) {
       Task task = run.task(index);
       Values read = firstRead(run, index).orElse(null);
@@ -94,7 +94,8 @@ final class StateStarts {
       String slot = slots.stream().filter(starts::containsKey).findFirst().orElse("");
       Carryover.Start start = starts.remove(slot);
       if (start != null
-          && (RunMetadata.isOfBackfill(shape) || !isOverridden(start, states.find(shape, task)))) {
+          && (RunMetadata.hasBackfillState(shape)
+              || !isOverridden(start, states.find(shape, task)))) {
         boolean resumes = continues.test(task) && !readsOwnOutputs(shape.taskSpec(task));
         starts.put(slots.getFirst(), resumes ? latest.getOrDefault(slot, start) : start);
       }

@@ -180,7 +180,7 @@ public record Work(
                 first.edit().putText(" task", StateKey.of(run, task).task()).build().texts());
         started.add(hash);
         if (beforeFailure.get(task)
-            && !RunMetadata.isOfBackfill(run)
+            && !RunMetadata.hasBackfillState(run)
             && !TaskStateDecisions.updated(spec, first, run.values(task))
                 .texts()
                 .equals(first.texts())) {

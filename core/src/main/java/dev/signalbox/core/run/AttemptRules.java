@@ -33,7 +33,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     Outcome success =
         spec.action() instanceof Action.Approval approval
-            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.level())
+            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.levelOf(spec))
             : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }

@@ -153,7 +153,7 @@ final class Expansion {
     }
     if (plain.get(TaskOption.TYPED_ITEMS)
         && !one.fanOut().over().isEmpty()
-        && context.level().has(Feature.TYPED_VALUES)) {
+        && context.levelOf(one).has(Feature.TYPED_VALUES)) {
       markStrings(made, list(one, inputs).text());
     }
     if (one.isRound()) {
@@ -232,7 +232,7 @@ final class Expansion {
         value.type() == ValueType.JSON
             ? context.level().has(Feature.EXPRESSIONS)
             : ValueNames.isOutput(over);
-    return expressions || known || context.level().has(Feature.TYPED_VALUES)
+    return expressions || known || context.levelOf(task).has(Feature.TYPED_VALUES)
         ? value
         : TypedValue.untyped(value.text());
   }
@@ -318,7 +318,7 @@ final class Expansion {
       return JobParameters.typed(
           alone.withVariables(found).effectiveValues(),
           job.parameters(),
-          type -> type.isJson() || context.level().has(Feature.TYPED_VALUES));
+          type -> type.isJson() || job.rules().limit(context.level()).has(Feature.TYPED_VALUES));
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.storedAt(context.level()));
     }
@@ -327,7 +327,7 @@ final class Expansion {
   /** A job file with one task has no other place for that task's timeout than the job's. */
   private TaskSpec withJobTimeout(TaskSpec task, JobSpec job) {
     boolean applies =
-        context.level().has(Feature.RECOVERY)
+        context.levelOf(task).has(Feature.RECOVERY)
             && job.tasks().size() == 1
             && job.timeoutMs() > 0
             && task.timeoutMs() == 0

@@ -9,6 +9,7 @@ import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -34,7 +35,8 @@ public record Inputs(Run run, FeatureLevel level) {
 
   private Resolver resolver(TaskSpec task, Values values, List<Parameter> ofNestedJob) {
     List<Parameter> declared = task.parent().isEmpty() ? run.spec().parameters() : ofNestedJob;
-    return Resolver.of(task, new Scope(values, declared, RunMetadata.of(run).zone(), level));
+    return Resolver.of(
+        task, new Scope(values, declared, RunMetadata.of(run).zone(), levelOf(task)));
   }
 
   Values of(int task) {
@@ -55,7 +57,13 @@ public record Inputs(Run run, FeatureLevel level) {
       addOwnValues(task, all);
       reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));
     }
-    return basic.has("run.id") || !isTyped() ? all.build() : withExactItem(reader, all.build());
+    return basic.has("run.id") || !levelOf(reader).has(Feature.TYPED_VALUES)
+        ? all.build()
+        : withExactItem(reader, all.build());
+  }
+
+  private FeatureLevel levelOf(TaskSpec task) {
+    return JobRules.of(task).limit(level);
   }
 
   private boolean isTyped() {
@@ -111,7 +119,8 @@ public record Inputs(Run run, FeatureLevel level) {
       }
     }
     // A repetition that fails starts again from the outputs of the one before it.
-    boolean repeats = !reader.get(TaskOption.REPEAT).isNone() && level.has(Feature.RECOVERY);
+    boolean repeats =
+        !reader.get(TaskOption.REPEAT).isNone() && levelOf(reader).has(Feature.RECOVERY);
     (repeats ? run.task(task).successes() : run.task(task).attempts())
         .forEach(attempt -> all.putAll("self.", attempt.values()));
     if (reader.isRound() && reader.fanOut().isOfItem()) {

@@ -95,7 +95,12 @@ public record Run(
 
   /** Evaluates a task's references. Decisions use {@link RunContext#resolver} instead. */
   public Resolver resolver(int task) {
-    return new Inputs(this, FeatureLevel.CURRENT).resolver(task, List.of());
+    return resolver(task, FeatureLevel.CURRENT);
+  }
+
+  /** The same at another level. */
+  public Resolver resolver(int task, FeatureLevel level) {
+    return new Inputs(this, level).resolver(task, List.of());
   }
 
   /** The parameters and variables of the job that a task belongs to, which may be nested. */
@@ -146,16 +151,22 @@ public record Run(
   }
 
   /** With other assets instead of those that it has. */
-  @SuppressWarnings("ReferenceEquality") // Most runs have what was submitted, be it ever so long.
   public Run withAssets(UnaryOperator<Assets> change) {
-    if (!Assets.areIn(spec)) {
-      return this;
-    }
-    JobSpec submitted = Assets.map(submission.spec(), change);
+    return Assets.areIn(spec) ? withSpecs(job -> Assets.map(job, change)) : this;
+  }
+
+  /** See {@link TaskOption#PREDATES_LEVEL_5}. */
+  public Run predatingLevel5() {
+    return withSpecs(job -> job.with(TaskOption.PREDATES_LEVEL_5, true));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Most runs have what was submitted, be it ever so long.
+  private Run withSpecs(UnaryOperator<JobSpec> change) {
+    JobSpec submitted = change.apply(submission.spec());
     return new Run(
         id,
         submission.withFormOf(submitted),
-        spec == submission.spec() ? submitted : Assets.map(spec, change),
+        spec == submission.spec() ? submitted : change.apply(spec),
         index,
         createdMs,
         startedMs,

@@ -2,7 +2,9 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.validation.Variables;
@@ -27,6 +29,11 @@ public record RunContext(
     this(jobs, variables, level, new StateBudget());
   }
 
+  /** The level that decides for this task where {@link JobRules} differ. */
+  public FeatureLevel levelOf(TaskSpec task) {
+    return JobRules.of(task).limit(level);
+  }
+
   /** The variables that a run of this submission gets. */
   public Variables variablesOf(Submission submission) {
     return Variables.of(submission.spec(), submission.effectiveParams(), variables, level);
@@ -42,7 +49,7 @@ public record RunContext(
                     jobs.called(nested.name())
                         .filter(
                             job ->
-                                !level.has(Feature.TYPED_VALUES)
+                                !levelOf(run.taskSpec(task)).has(Feature.TYPED_VALUES)
                                     || job.version() == nested.version()))
             .map(job -> job.spec().parameters())
             .orElse(List.of());

@@ -2,6 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -161,6 +162,13 @@ public final class RunMetadata {
   /** The same, or whether such a run has triggered it, directly or through others. */
   public static boolean followsBackfill(Run run) {
     return isOfBackfill(run) || of(run).afterBackfill();
+  }
+
+  /**
+   * Whether it works on a backfill's copy of the task state. By the rules of 0.4, there is none.
+   */
+  public static boolean hasBackfillState(Run run) {
+    return isOfBackfill(run) && run.spec().rules() != JobRules.V0_4;
   }
 
   private static Submission with(Submission run, Consumer<RunDetails.Builder> change) {

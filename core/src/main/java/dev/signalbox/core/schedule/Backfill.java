@@ -1,5 +1,6 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.job.JobRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -171,6 +172,21 @@ public record Backfill(
     String why = phase == Phase.PAUSED && failuresLeft == 0 ? "" : message;
     return new Backfill(
         number, order, now, why, count, begun, live, failuresLeft, left, beganMs, endedMs);
+  }
+
+  public Backfill withRules(JobRules rules) {
+    return new Backfill(
+        number,
+        order.withRules(rules),
+        phase,
+        message,
+        count,
+        begun,
+        live,
+        failures,
+        failed,
+        beganMs,
+        endedMs);
   }
 
   Backfill paused(boolean now) {

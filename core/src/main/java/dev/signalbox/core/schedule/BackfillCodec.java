@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.schedule.Backfill.Ran;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class BackfillCodec {
   private static final Extensions.Field TRIGGERS = FIELDS.field(3, Feature.DATASETS);
 
   private static final Extensions.Field IGNORES_INPUTS = FIELDS.field(4, Feature.READINESS);
+  private static final Extensions.Field RULES = FIELDS.field(5, Feature.JOB_RULES);
 
   private BackfillCodec() {}
 
@@ -36,6 +38,9 @@ public final class BackfillCodec {
     }
     if (order.ignoresInputs()) {
       fields.put(IGNORES_INPUTS, _ -> {});
+    }
+    if (order.rules() != JobRules.UNSET) {
+      fields.put(RULES, value -> value.u8(order.rules().ordinal()));
     }
     fields.write(out);
     out.string(order.requestId()).string(order.job()).string(order.queue());
@@ -54,7 +59,8 @@ public final class BackfillCodec {
         fields.get(STARTED_BY).map(ByteReader::string).orElse(""),
         fields.get(PARAMS).map(ByteReader::map).orElse(Map.of()),
         fields.get(TRIGGERS).isPresent(),
-        fields.get(IGNORES_INPUTS).isPresent());
+        fields.get(IGNORES_INPUTS).isPresent(),
+        fields.get(RULES).map(value -> value.oneOf(JobRules.values())).orElse(JobRules.UNSET));
   }
 
   public static void write(Backfill backfill, ByteWriter out) {

@@ -3,7 +3,9 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
@@ -41,7 +43,8 @@ public final class BackfillDecisions {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    step.emit(new ScheduleEvent.BackfillBegun(order));
+    JobRules rules = state.jobs().get(order.job()).orElseThrow().rules();
+    step.emit(new ScheduleEvent.BackfillBegun(order.withRules(rules)));
     passTicks(step);
     return step.accepted();
   }
@@ -188,7 +191,7 @@ public final class BackfillDecisions {
       return false;
     }
     Tick tick = backfill.next().orElseThrow();
-    JobSpec spec = job.spec().as(job.name(), queue, job.spec().timeoutMs());
+    JobSpec spec = specOf(backfill.order(), job).as(job.name(), queue, job.spec().timeoutMs());
     Submission submission =
         new Submission(
             spec,
@@ -209,6 +212,14 @@ public final class BackfillDecisions {
         backfill.order().triggers() ? RunMetadata.triggering(submission) : submission,
         id -> step.emit(new ScheduleEvent.BackfillRan(number, id.value())));
     return true;
+  }
+
+  /** The job's current version, with the rules under which the backfill began. */
+  private static JobSpec specOf(BackfillOrder order, RegisteredJob job) {
+    boolean old = order.rules() == JobRules.V0_4;
+    return old == (job.rules() == JobRules.V0_4)
+        ? job.spec()
+        : job.spec().with(TaskOption.RULES, old ? JobRules.V0_4 : JobRules.V0_5);
   }
 
   private static String queueOf(BackfillOrder order, RegisteredJob job) {

@@ -3,6 +3,7 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.budget.HeapSize;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobRules;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param params for each of its runs
  * @param triggers whether its dataset updates start other jobs
  * @param ignoresInputs whether its runs start without waiting for other jobs and datasets
+ * @param rules those of its job when it began
  */
 public record BackfillOrder(
     String requestId,
@@ -31,7 +33,8 @@ public record BackfillOrder(
     String startedBy,
     Map<String, String> params,
     boolean triggers,
-    boolean ignoresInputs) {
+    boolean ignoresInputs,
+    JobRules rules) {
 
   private static final long BACKFILL_BYTES = 8_000;
   private static final long TICK_BYTES = 100;
@@ -68,17 +71,53 @@ public record BackfillOrder(
       List<Tick> ticks,
       String startedBy,
       Map<String, String> params) {
-    this(requestId, job, queue, atMost, goesOn, ticks, startedBy, params, false, false);
+    this(
+        requestId,
+        job,
+        queue,
+        atMost,
+        goesOn,
+        ticks,
+        startedBy,
+        params,
+        false,
+        false,
+        JobRules.UNSET);
   }
 
   public BackfillOrder withTriggers() {
     return new BackfillOrder(
-        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, true, ignoresInputs);
+        requestId,
+        job,
+        queue,
+        atMost,
+        goesOn,
+        ticks,
+        startedBy,
+        params,
+        true,
+        ignoresInputs,
+        rules);
   }
 
   public BackfillOrder ignoringInputs() {
     return new BackfillOrder(
-        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true);
+        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true, rules);
+  }
+
+  BackfillOrder withRules(JobRules others) {
+    return new BackfillOrder(
+        requestId,
+        job,
+        queue,
+        atMost,
+        goesOn,
+        ticks,
+        startedBy,
+        params,
+        triggers,
+        ignoresInputs,
+        others);
   }
 
   BackfillOrder withoutTicks() {

@@ -271,6 +271,7 @@ public final class State implements AttemptView, LineageView, SettingView {
       case QueueEvent e -> lines.apply(e);
       case ScheduleEvent e -> evolveSchedules(e);
       case ClusterEvent.LevelRaised(FeatureLevel level) -> {
+        ExistingRules.keep(this, runs, level);
         relist(jobs, levels.raised(level, nextRun));
         plans.reconsider();
         setSettings(settings);

@@ -60,7 +60,7 @@ public final class TaskStateDecisions {
     return state
         .taskStates()
         .find(StateKey.of(run, task))
-        .filter(now -> !now.values().equals(result) && !RunMetadata.isOfBackfill(run))
+        .filter(now -> !now.values().equals(result) && !RunMetadata.hasBackfillState(run))
         .filter(now -> changes.stream().noneMatch(next -> next.key().equals(now.key())))
         .map(now -> outcome.withNote("the state from " + now.author() + " is kept"))
         .orElse(outcome);

@@ -32,7 +32,7 @@ public final class WorkingCopies {
   static Optional<StateKey> keyOf(TaskStateView state, Run run, StateKey key) {
     long backfill = run.submission().origin().backfill();
     if (!state.level().has(Feature.RECOVERY)
-        || !(RunMetadata.isOfBackfill(run) || RunMetadata.of(run).carryover().base() != null)) {
+        || !(RunMetadata.hasBackfillState(run) || RunMetadata.of(run).carryover().base() != null)) {
       return Optional.empty();
     }
     String owner = backfill > 0 ? OF_BACKFILL + backfill : OF_RUN + run.id().value();
@@ -43,7 +43,7 @@ public final class WorkingCopies {
   static boolean mayPublish(TaskStates states, Run run, int task, Values next) {
     StateKey key = StateKey.of(run, task);
     Carryover carryover = RunMetadata.of(run).carryover();
-    if (RunMetadata.isOfBackfill(run) || carryover.held().contains(key.task())) {
+    if (RunMetadata.hasBackfillState(run) || carryover.held().contains(key.task())) {
       return false;
     }
     TaskStates.Stored current = states.find(key).orElse(null);

@@ -12,6 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,7 +29,17 @@ class ReleaseReplayTest {
 
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("slow")
   void recordedCommandsGiveTheRecordedBytes(Path release) throws IOException {
+    replay(release, 1);
+  }
+
+  @Test
+  void soDoesASampleOfTheLatestRelease() throws IOException {
+    replay(releases().getLast(), 10);
+  }
+
+  private static void replay(Path release, int everyNthScenario) throws IOException {
     List<String> lines;
     try (InputStream in =
         new GZIPInputStream(Files.newInputStream(release.resolve("replay.txt.gz")))) {
@@ -38,10 +50,15 @@ class ReleaseReplayTest {
         FeatureLevel.of(Integer.parseInt(lines.getFirst().replace("level ", ""))).orElseThrow();
     State state = new State(level);
     String scenario = "";
+    int scenarios = 0;
     for (String line : lines.subList(1, lines.size())) {
       if (line.startsWith("#")) {
         scenario = line;
+        scenarios++;
         state = new State(level);
+        continue;
+      }
+      if (scenarios % everyNthScenario != 0) {
         continue;
       }
       String[] step = line.split(" ", -1);

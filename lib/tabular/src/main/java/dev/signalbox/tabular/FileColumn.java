@@ -43,6 +43,7 @@ public final class FileColumn {
   private char decimal;
   private String doubt = "";
   private boolean readAsNumber;
+  private String firstGrouped = "";
 
   /**
    * @param pointIsUsual whether 1.234 is a fraction if nothing shows the decimal separator
@@ -88,6 +89,17 @@ public final class FileColumn {
    */
   boolean mayBeCodes() {
     return readAsNumber && declared == null && guess.isUnevenlyPadded();
+  }
+
+  /** A field such as 101,205 that was read as a whole number, but could be a list. */
+  Optional<String> possibleList() {
+    return Optional.of(firstGrouped)
+        .filter(
+            text ->
+                !text.isEmpty()
+                    && readAsNumber
+                    && declared == null
+                    && guess.type(false).id() == TypeId.BIGINT);
   }
 
   /** Records a field's type, and returns what it stands for. Null stands for text. */
@@ -173,6 +185,7 @@ public final class FileColumn {
       // It has quotes because of its comma, or because it is text such as a list.
       boolean unclear = style.quotes == Quotes.MARK_TEXT || separator >= 0;
       doubt = unclear ? Quoting.quote(text) + " can be a number or text" : "";
+      firstGrouped = firstGrouped.isEmpty() ? text : firstGrouped;
     }
     return number(number);
   }
@@ -219,7 +232,7 @@ public final class FileColumn {
         .formatted(Quoting.quote(text), NumberText.read(text, '.'), NumberText.read(text, ','));
   }
 
-  private static Value number(String digits) {
+  static Value number(String digits) {
     boolean whole =
         NumberText.simpleSeparator(digits, '.') == digits.length()
             && (digits.length() < 19 || new BigInteger(digits).bitLength() < Long.SIZE);

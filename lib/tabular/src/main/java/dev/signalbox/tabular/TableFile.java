@@ -200,6 +200,15 @@ public final class TableFile {
                     + Quoting.quote(column.name())
                     + " is read as numbers, so 1.10 is the same as 1.1. If it has codes, make it text with \"types\".")
         .forEach(notes::add);
+    for (FileColumn column : columns) {
+      column
+          .possibleList()
+          .ifPresent(
+              text ->
+                  notes.add(
+                      "Warning: %s in column %s is read as one number. If it is a list, make the column text with \"types\"; otherwise set \"decimal\"."
+                          .formatted(Quoting.quote(text), Quoting.quote(column.name()))));
+    }
     if (emptyRows > 0) {
       notes.add("Rows in which every field is empty, and so NULL: " + emptyRows + ".");
     }

@@ -3,6 +3,7 @@ package dev.signalbox.sim;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueEvent;
 import dev.signalbox.core.attempt.AttemptCommand;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
@@ -272,7 +273,10 @@ final class Checker implements SimLog.Witness {
               id,
               " was acknowledged and is lost");
           Violation.unless(
-              truth(id).submission().equals(submission), "I1", id, " is another submission now");
+              unmarked(truth(id).submission()).equals(unmarked(submission)),
+              "I1",
+              id,
+              " is another submission now");
         });
   }
 
@@ -405,5 +409,10 @@ final class Checker implements SimLog.Witness {
       }
     }
     return text.toString();
+  }
+
+  /** Raising the level marks the live runs. */
+  private static Submission unmarked(Submission run) {
+    return run.withFormOf(run.spec().with(TaskOption.PREDATES_LEVEL_5, false));
   }
 }

@@ -47,20 +47,21 @@ public final class Announcements {
   }
 
   /**
-   * Checks an announcement, and adds it to the outputs.
+   * Checks an announcement, and adds it to the outputs. Events are checked when the end is
+   * reported.
    *
    * @throws IllegalArgumentException with a message for users
    */
   public static void put(
       Map<String, String> values, String name, String text, List<String> secrets) {
     // In brackets, a dataset's name is not taken for a file to pass on.
-    String json = isJson(text.strip()) ? text : JsonArray.of(List.of(text));
+    String json = (isJson(text.strip()) || !isUpdate(name)) ? text : JsonArray.of(List.of(text));
     try {
       if (hasSecret(json, secrets, 0)) {
         throw new IllegalArgumentException("it contains the value of a secret");
       }
       var _ = in(Map.of(name, json));
-      var _ = TaskEvent.in(Map.of(name, json));
+
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           (isUpdate(name) ? OUTPUT : TaskEvent.OUTPUT) + ": " + e.getMessage(), e);

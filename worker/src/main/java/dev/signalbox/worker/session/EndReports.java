@@ -4,6 +4,8 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.SqlSteps;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -11,19 +13,25 @@ import dev.signalbox.core.submission.TaskEvent;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.worker.engine.Announcements;
 import java.util.List;
-import java.util.Map;
 
-/** Builds the report of an attempt's end. */
-final class EndReports {
-  private EndReports() {}
+/**
+ * Builds the report of an attempt's end.
+ *
+ * @param resumable whether its outputs are reported even if it has failed
+ * @param mayBeOld whether the task may be from release 0.4, which had no events
+ */
+record EndReports(boolean resumable, boolean mayBeOld) {
+  static final EndReports PLAIN = new EndReports(false, false);
 
-  /**
-   * Moves the announcements out of the outputs.
-   *
-   * @param resumable whether its outputs are reported even if it has failed
-   */
-  static AttemptCommand.ReportEnded of(
-      AttemptKey key, Outcome outcome, boolean resumable, long startedMs, double random) {
+  static EndReports forAttempt(WorkerPort.Held attempt) {
+    TaskSpec task = attempt.run().taskSpec(attempt.task());
+    return new EndReports(
+        task.get(TaskOption.EXPRESSIONS) || !task.get(TaskOption.SETS_VARS).isEmpty(),
+        attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty());
+  }
+
+  /** Moves the announcements out of the outputs. */
+  AttemptCommand.ReportEnded of(AttemptKey key, Outcome outcome, long startedMs, double random) {
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A program that continues at its failed statement inherits the announcements as outputs.
@@ -34,8 +42,8 @@ final class EndReports {
         outcome.with(
             (succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
     try {
-      Map<String, String> outputs = succeeded ? outcome.values().texts() : Map.of();
-      return plain.with(told, Announcements.in(outputs)).sending(TaskEvent.in(outputs));
+      Values outputs = succeeded ? outcome.values() : Values.NONE;
+      return withEvents(plain.with(told, Announcements.in(outputs.texts())), outputs);
     } catch (IllegalArgumentException e) {
       return refused(plain, String.valueOf(e.getMessage()));
     }
@@ -45,7 +53,11 @@ final class EndReports {
    * A success whose updates or events cannot be recorded is a failure, because jobs wait for them.
    */
   static AttemptCommand.ReportEnded refused(AttemptCommand.ReportEnded end, String why) {
-    String what = end.events().isEmpty() ? "dataset updates" : "events";
+    return refused(end, end.events().isEmpty() ? "dataset updates" : "events", why);
+  }
+
+  private static AttemptCommand.ReportEnded refused(
+      AttemptCommand.ReportEnded end, String what, String why) {
     Outcome failed =
         Outcome.failed(
             ErrorCode.TASK_OUTPUTS_INVALID, "cannot record the task's " + what + ": " + why);
@@ -54,5 +66,26 @@ final class EndReports {
             ? failed.silently()
             : failed.withOutputBytes(end.outcome().outputBytes());
     return end.with(told, DatasetReport.NONE).sending(List.of());
+  }
+
+  private AttemptCommand.ReportEnded withEvents(AttemptCommand.ReportEnded end, Values outputs) {
+    try {
+      return end.sending(TaskEvent.in(outputs.texts()));
+    } catch (IllegalArgumentException e) {
+      if (!mayBeOld) {
+        return refused(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
+      }
+      // They are ordinary outputs, so they lose the suffix that numbers events.
+      Values.Builder all = end.outcome().values().edit();
+      outputs
+          .filter(TaskEvent::isOutput)
+          .texts()
+          .forEach(
+              (name, text) ->
+                  all.putText(
+                      name.replaceFirst("^(" + TaskEvent.OUTPUT + ")_0\\p{XDigit}{3,}$", "$1"),
+                      text));
+      return end.with(end.outcome().with(all.build()), end.datasets());
+    }
   }
 }

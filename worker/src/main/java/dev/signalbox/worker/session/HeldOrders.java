@@ -31,7 +31,7 @@ final class HeldOrders {
       return written.isNone()
           ? written
           : new Transfer(
-              run.resolver(attempt.task()).task(task),
+              attempt.resolver().task(task),
               written.largeAssets(),
               written.plan(),
               written.restricted());
@@ -45,7 +45,7 @@ final class HeldOrders {
       Held attempt, TaskSpec spec, TaskSecrets secrets, WorkerContext.OutputFiles files)
       throws IOException, ExpressionException {
     Run run = attempt.run();
-    Resolver resolver = run.resolver(attempt.task());
+    Resolver resolver = attempt.resolver();
     Map<String, String> params = resolver.values().encoded();
     TaskSpec task =
         RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())

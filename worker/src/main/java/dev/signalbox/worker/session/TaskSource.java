@@ -11,6 +11,7 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.job.Identity;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -144,6 +145,9 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
                     && VariableReferences.isReadByAttempt(
                         resolved.task(), key.substring(prefix.length())));
     env.putAll(attempt.environment());
+    if (!(task().action() instanceof Action.Dbt || task().action() instanceof Action.Sync)) {
+      env.remove(JobRules.VARIABLE);
+    }
     TaskSpec task = resolved.task().withEnv(env);
     AttemptOrder order = resolved.withTask(task);
     AttemptOrder runnable =
@@ -170,7 +174,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
             copy.withDatasource(PolicyCheck.dataSource(copy.datasource())),
             format,
             CopyIds.of(attempt.run(), attempt.task()),
-            secrets.target().settings());
+            secrets.target().settings(),
+            attempt.rules());
     return secrets.source().withOption(CopyOrder.SETTING, order.encode());
   }
 

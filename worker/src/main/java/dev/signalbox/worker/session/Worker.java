@@ -5,7 +5,6 @@ import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ExpressionException;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
@@ -66,8 +65,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   // Which engine an attempt went to; only touched in orders.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
 
-  /** The attempts whose outputs are reported even if they fail. */
-  private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
+  private final Map<AttemptKey, EndReports> endReports = new ConcurrentHashMap<>();
 
   // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
   // more.
@@ -158,7 +156,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               masks.remove(key);
               credentials.ifPresent(all -> all.remove(key));
               deadlines.end(key);
-              resumable.remove(key);
+              endReports.remove(key);
               reports.forget(key);
               Engine place = places.remove(key);
               if (place != null) {
@@ -233,10 +231,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   private void assign(Held attempt, Engine place) {
     places.put(attempt.key(), place);
     reports.watch(attempt);
-    TaskSpec task = attempt.run().taskSpec(attempt.task());
-    if (task.get(TaskOption.EXPRESSIONS) || !task.get(TaskOption.SETS_VARS).isEmpty()) {
-      resumable.add(attempt.key());
-    }
+    endReports.put(attempt.key(), EndReports.forAttempt(attempt));
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
     place.expect(attempt.key(), HeldOrders.transfer(attempt));
@@ -410,8 +405,9 @@ public final class Worker implements WorkerPort, AttemptListener {
       told = credentials.isPresent() ? credentials.get().explain(key, told) : told;
       told = told.withMessage(masks.apply(key, told.message()));
       AttemptCommand.ReportEnded end =
-          EndReports.of(
-              key, told, resumable.contains(key), started, context.random().getAsDouble());
+          endReports
+              .getOrDefault(key, EndReports.PLAIN)
+              .of(key, told, started, context.random().getAsDouble());
       Uncaught.watch(
           context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end)));
     }

@@ -2,7 +2,10 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.files.FilePlan;
+import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Effect;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
@@ -29,7 +32,18 @@ public interface WorkerPort {
       NamespacePolicy policy,
       boolean logTimes,
       Map<String, String> environment,
-      boolean needsCredentials) {}
+      boolean needsCredentials) {
+    JobRules rules() {
+      return JobRules.in(environment);
+    }
+
+    /** Below level 6, the task itself cannot say that it has the rules of 0.4. */
+    Resolver resolver() {
+      return JobRules.of(run.taskSpec(task)) == JobRules.UNSET
+          ? run.resolver(task, rules().limit(FeatureLevel.CURRENT))
+          : run.resolver(task);
+    }
+  }
 
   /**
    * The worker begins: it finds what it had started before, and reports. Called once before others.

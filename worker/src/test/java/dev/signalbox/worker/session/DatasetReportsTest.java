@@ -38,7 +38,7 @@ final class DatasetReportsTest {
   }
 
   private static AttemptCommand.ReportEnded end(String outputs) {
-    return EndReports.of(KEY, outcome(outputs), false, 0, 0);
+    return EndReports.PLAIN.of(KEY, outcome(outputs), 0, 0);
   }
 
   @Test
@@ -143,5 +143,14 @@ final class DatasetReportsTest {
     assertThat(Entry.encode(end).length).isLessThan(2 << 20);
     assertThat(tables.addTo(end("signalbox_update=more")).outcome().message())
         .contains("at most 5000");
+  }
+
+  @Test
+  void anOutputThatIsNoEventFailsOnlyInNewJobs() {
+    Outcome written = outcome("signalbox_event=launch\nsignalbox_event_count=3");
+    assertThat(EndReports.PLAIN.of(KEY, written, 0, 0).outcome().message())
+        .contains("signalbox_event: it is not a JSON object");
+    assertThat(new EndReports(false, true).of(KEY, written, 0, 0).outcome().values().texts())
+        .isEqualTo(Map.of("signalbox_event", "launch", "signalbox_event_count", "3"));
   }
 }

@@ -10,6 +10,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.files.FileSet;
 import dev.signalbox.wire.BlobMessages;
@@ -117,7 +118,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
             context.nodes());
 
     String namespace = FullName.namespace(context.variable("SIGNALBOX_JOB", ""));
-    CommitFiles files = CommitFiles.in(checkout);
+    CommitFiles files = CommitFiles.in(checkout, JobRules.in(context.environment()), this::log);
     try {
       if (importsDags()) {
         new CommitImport(

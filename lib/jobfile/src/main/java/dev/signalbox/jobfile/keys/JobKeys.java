@@ -8,6 +8,7 @@ import static dev.signalbox.jobfile.keys.Type.anyOf;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.RunLimits;
@@ -136,6 +137,13 @@ public final class JobKeys {
               tag -> !tag.isNull() && isLabel(tag.text()) && !tag.text().contains(","),
               "a list such as [finance, daily]; a tag is " + LABEL + ", without commas"),
           "Up to " + TAGS_MAX + " tags to filter jobs by. Each is " + LABEL + ", without commas.");
+  public static final Key<Job, JobRules> RULES =
+      TABLE
+          .key(
+              "rules",
+              Type.RULES,
+              "The release whose [behaviour](job-rules.md) the job gets where 0.4 and 0.5 differ. Default: `0.4` for a job that was upgraded from that release, and otherwise `0.5`.")
+          .from(job -> job.spec().tasks().getFirst().get(TaskOption.RULES));
   public static final Key<Job, Object> PARAMS =
       TABLE
           .key(

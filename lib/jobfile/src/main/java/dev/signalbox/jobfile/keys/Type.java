@@ -1,6 +1,7 @@
 package dev.signalbox.jobfile.keys;
 
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.text.ByteSizes;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -61,6 +62,18 @@ public record Type<T>(
       json("size", List.of("string", "integer"))
           .with("pattern", "^[0-9]+([KMGT]i?B|B)?$")
           .parsed(0L, text -> boxed(ByteSizes.parse(text)), ByteSizes.FORM, String::valueOf);
+
+  /** Editors read an unquoted release as a number. */
+  static final Type<JobRules> RULES =
+      unparsed("`0.4`, `0.5`", "enum", List.of("0.4", "0.5", 0.4, 0.5))
+          .parsed(
+              JobRules.UNSET,
+              text ->
+                  Stream.of(JobRules.V0_4, JobRules.V0_5)
+                      .filter(each -> each.toString().equals(text))
+                      .findFirst(),
+              "0.4 or 0.5",
+              JobRules::toString);
 
   private static final Pattern INTEGER = Pattern.compile("(-?[0-9]{1,18})(\\.0+)?");
   private static final Pattern DECIMAL =

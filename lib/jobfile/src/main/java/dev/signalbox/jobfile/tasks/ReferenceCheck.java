@@ -18,6 +18,7 @@ import dev.signalbox.jobfile.keys.TaskKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,9 +35,15 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   private static final Pattern SETS_VARIABLE =
       Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
 
-  List<String> problems() {
+  /** A condition with such a reference works, but always reads its default. */
+  List<String> hints() {
+    return inConditions(each -> each.fallback() != null);
+  }
+
+  private List<String> inConditions(Predicate<Expression> selected) {
     List<String> problems = new ArrayList<>();
-    for (Expression each : Condition.references(task.when().condition(), true)) {
+    for (Expression each :
+        Condition.references(task.when().condition(), true).stream().filter(selected).toList()) {
       if (each.root().equals("self")) {
         problems.add(
             each.path() + " has no value in \"if\", which is evaluated before the first attempt");
@@ -49,8 +56,14 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
       }
     }
     Condition.references(task.get(TaskOption.REPEAT).until(), true).stream()
+        .filter(selected)
         .filter(each -> each.root().equals("state"))
         .forEach(each -> undeclaredState(each).ifPresent(problems::add));
+    return problems;
+  }
+
+  List<String> problems() {
+    List<String> problems = inConditions(each -> each.fallback() == null);
     ownTexts()
         .flatMap(References::braces)
         .forEach(text -> inOwnText(text).ifPresent(problems::add));

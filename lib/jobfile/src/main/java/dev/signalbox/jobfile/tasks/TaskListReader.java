@@ -3,6 +3,7 @@ package dev.signalbox.jobfile.tasks;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -18,6 +19,7 @@ import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ public final class TaskListReader {
   private final FilesReader files;
   private final TaskReader reader;
   private final CheckTasks checks = new CheckTasks();
+  private final Set<String> referenceHints = new LinkedHashSet<>();
 
   /**
    * @param directory the job file's, or empty if the job runs elsewhere
@@ -61,21 +64,27 @@ public final class TaskListReader {
         JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));
     List<TaskSpec> tasks = JobKeys.HOOKS.isIn(job) ? withHooks(own) : own;
     int atMost = JobKeys.AT_MOST.get(job);
+    JobRules rules = JobKeys.RULES.get(job);
     if (problems.isEmpty()) {
       tasks =
           TaskExpressions.enable(tasks).stream()
-              .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost))
+              .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost).with(TaskOption.RULES, rules))
               .toList();
       graph.checkOutputs(tasks);
-      graph.checkReferences(tasks, declared);
+      if (rules != JobRules.V0_4) {
+        graph.checkReferences(tasks, declared);
+      }
       files.checkSources(tasks);
+      for (TaskSpec task : tasks) {
+        referenceHints.addAll(new ReferenceCheck(task, declared).hints());
+      }
     }
     return tasks;
   }
 
-  /** The keys that were accepted but have no effect. */
+  /** The keys and references that were accepted but have no effect. */
   public List<String> hints() {
-    return reader.hints();
+    return Stream.concat(reader.hints().stream(), referenceHints.stream()).toList();
   }
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {

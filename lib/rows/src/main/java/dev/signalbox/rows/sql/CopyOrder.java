@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.FileFormat;
+import dev.signalbox.core.job.JobRules;
 import java.util.Base64;
 import java.util.Map;
 
@@ -15,25 +16,29 @@ import java.util.Map;
  * @param id shared by all attempts that together must append the rows only once
  * @param target the connection settings of the target table's data source
  */
-public record CopyOrder(CopySpec spec, FileFormat format, String id, Map<String, String> target) {
+public record CopyOrder(
+    CopySpec spec, FileFormat format, String id, Map<String, String> target, JobRules rules) {
   public static final String SETTING = "SIGNALBOX_SQL_COPY";
 
   public CopyOrder {
     target = Bounds.copy(target);
   }
 
+  public CopyOrder(CopySpec spec, FileFormat format, String id, Map<String, String> target) {
+    this(spec, format, id, target, JobRules.UNSET);
+  }
+
   public CopyOrder(CopySpec spec, String id, Map<String, String> target) {
     this(spec, FileFormat.NONE, id, target);
   }
 
-  /** The value of {@link #SETTING}. Without a format, it is what older images expect. */
+  /** The value of {@link #SETTING}. Older images ignore the fields at its end. */
   public String encode() {
     ByteWriter out = new ByteWriter(256);
     spec.write(out);
     out.string(id).map(target);
-    if (!format.equals(FileFormat.NONE)) {
-      format.write(out);
-    }
+    format.write(out);
+    out.u8(rules.ordinal());
     return Base64.getEncoder().encodeToString(out.toByteArray());
   }
 
@@ -43,7 +48,11 @@ public record CopyOrder(CopySpec spec, FileFormat format, String id, Map<String,
     String id = in.string();
     Map<String, String> target = in.map();
     return new CopyOrder(
-        spec, in.remaining() == 0 ? FileFormat.NONE : FileFormat.read(in), id, target);
+        spec,
+        in.remaining() == 0 ? FileFormat.NONE : FileFormat.read(in),
+        id,
+        target,
+        in.remaining() == 0 ? JobRules.UNSET : in.oneOf(JobRules.values()));
   }
 
   /** Omits the target's settings, which contain a password. */

@@ -5,6 +5,7 @@ import dev.signalbox.core.access.TaskVariables;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
@@ -173,6 +174,10 @@ public final class AttachedWorker {
     String ui = isProcess ? uiUrl.get() : "";
     if (!ui.isEmpty()) {
       environment.put("SIGNALBOX_RUN_URL", ui + "runs/" + run.id());
+    }
+    JobRules rules = state.levels().rulesOf(spec);
+    if (rules.mayBeOld()) {
+      environment.put(JobRules.VARIABLE, rules.toString());
     }
     return environment;
   }

@@ -3,6 +3,7 @@ package dev.signalbox.server.service.job;
 import dev.signalbox.api.v1.Backfill;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Lineage;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.schedule.BackfillOrder;
@@ -34,6 +35,7 @@ record BackfillOutlook(Caller caller, ReplicatedState replica) {
     List<String> unready =
         order.ticks().stream()
             .filter(_ -> state.level().has(Feature.READINESS) && !order.ignoresInputs())
+            .filter(_ -> job.rules() != JobRules.V0_4 || job.schedule().isNone())
             .flatMap(
                 tick ->
                     replica.read(locked -> locked.waitOf(job, tick, true, visible, false)).stream())

@@ -144,7 +144,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
 
   private List<String> statefulTasks(RegisteredJob job) {
     return job.spec().tasks().stream()
-        .filter(_ -> replica.levels().latest().has(Feature.RECOVERY))
+        .filter(_ -> job.rules().limit(replica.levels().latest()).has(Feature.RECOVERY))
         .filter(task -> !task.get(TaskOption.STATE).isEmpty())
         .map(TaskSpec::name)
         .toList();

@@ -87,7 +87,8 @@ final class Retries {
     selections = new TaskSelections(runs.replica(), caller, role);
     jobs = runs.replica().jobs();
     Run found = runs.found(caller, role, request.getRetry());
-    before = options.getLatest() ? found : runs.withAssets(found);
+    before =
+        runs.replica().levels().withRules(options.getLatest() ? found : runs.withAssets(found));
     nodes = NodeRetry.of(before, options.getTasksList(), options.getDownstream());
     registered =
         found.submission().origin().version() > 0
@@ -156,7 +157,11 @@ final class Retries {
   }
 
   private static TaskSpec written(JobSpec job, String task) {
-    return job.tasks().get(job.indexOf(task)).withNeeds().with(TaskOption.TABLES, DatasetUse.NONE);
+    return job.tasks()
+        .get(job.indexOf(task))
+        .withNeeds()
+        .with(TaskOption.TABLES, DatasetUse.NONE)
+        .with(TaskOption.PREDATES_LEVEL_5, false);
   }
 
   /** The queue that needs no role: that of the job that runs, unless the run gets another name. */
@@ -331,7 +336,7 @@ final class Retries {
                           "run %s has only some tasks of its job, and the others have expired with run %s; retry it with --failed, or run the job again"
                               .formatted(before.id(), earlier)));
       Roles.require(caller, role, run.spec().name());
-      chain.add(run);
+      chain.add(runs.replica().levels().withRules(run));
     }
     return chain;
   }

@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.reason.RuleWarnings;
 import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -107,7 +108,11 @@ public record RunService(
    * version of its job. It never blocks for a live run.
    */
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run plain, Run run) {
-    var message = withNoteCount(plain, run.id());
+    List<String> warnings = RuleWarnings.of(run, runs.replica().levels());
+    var message =
+        withNoteCount(
+            warnings.isEmpty() ? plain : plain.toBuilder().addAllWarnings(warnings).build(),
+            run.id());
     boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
     if (!failed
         && run.submission().origin().hasWholeJob()

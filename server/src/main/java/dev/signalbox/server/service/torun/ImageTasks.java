@@ -153,6 +153,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .with(TaskOption.POOL, task.get(TaskOption.POOL))
         .with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY))
         .with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST))
+        .with(TaskOption.RULES, task.get(TaskOption.RULES))
         .withTimeoutMs(task.timeoutMs())
         .withGraceMs(task.graceMs());
   }

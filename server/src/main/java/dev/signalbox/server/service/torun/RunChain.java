@@ -30,7 +30,12 @@ final class RunChain {
 
   /** The options that apply to each task of the chain. */
   private static final List<TaskOption<?>> SHARED =
-      List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST, TaskOption.RESOURCES);
+      List.of(
+          TaskOption.POOL,
+          TaskOption.PRIORITY,
+          TaskOption.JOB_AT_MOST,
+          TaskOption.RESOURCES,
+          TaskOption.RULES);
 
   private final TaskSpec task;
   private final RunProgram program;

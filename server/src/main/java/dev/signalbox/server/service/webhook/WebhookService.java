@@ -250,7 +250,8 @@ public final class WebhookService {
 
   /** Below the feature level, all servers of a cluster must derive the id that older ones do. */
   private String requestId(RegisteredJob job, Payload.Item item) {
-    boolean byBody = !item.unique() && replica.levels().latest().has(Feature.RUN_ADMISSION);
+    boolean byBody =
+        !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
     return (byBody ? RequestLookup.OF_WEBHOOK_BODY : "webhook-")
         + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
   }

@@ -1,0 +1,115 @@
+package dev.signalbox.copy.type;
+
+import dev.signalbox.copy.db.Session.Product;
+import dev.signalbox.copy.type.SourceColumn.Origin;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Where the types and conversions of release 0.4 differ from {@link ConversionTable}. */
+public final class Release04Types {
+  private static final Pattern LOCAL_TIME =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?");
+  private static final Pattern INSTANT = Pattern.compile(LOCAL_TIME + "([-+][\\d:]+)?");
+
+  private Release04Types() {}
+
+  /** Whether a replace kept this column, for a source that a new table would declare as given. */
+  public static boolean suits(ColumnType source, ColumnType column, String declaration) {
+    TypeId from = SqlTypes.family(source.id());
+    TypeId to = SqlTypes.family(column.id());
+    boolean usual = SqlTypes.suits(source, column);
+    return from == TypeId.ANY
+        || switch (to) {
+          case VARCHAR -> from == to || declaration.matches("(LONG)?TEXT.*|(VAR)?CHAR.*|JSON");
+          case DECIMAL ->
+              usual && (from != to || column.precision() == 0 || source.scale() <= column.scale());
+          case BIGINT -> usual || from == TypeId.BOOLEAN;
+          case UUID, JSON, INTERVAL -> usual || declaration.equals(to.name());
+          case LIST -> from == to && suits(source.element(), column.element(), declaration);
+          case STRUCT, MAP -> column.equals(ColumnType.parse(declaration));
+          default -> usual;
+        };
+  }
+
+  /** MySQL's TIMESTAMP was a local time. Its values keep their offset for a column of instants. */
+  public static SourceColumn column(SourceColumn now) {
+    return (now.origin() == Origin.SESSION_TIME && now.type().id() == TypeId.TIMESTAMPTZ)
+        ? new SourceColumn(
+            now.name(),
+            now.typeName(),
+            ColumnType.of(TypeId.TIMESTAMP),
+            now.origin(),
+            now.evidence(),
+            "",
+            "")
+        : now;
+  }
+
+  /** The cell that release 0.4 stored, or null if the current rule applies. */
+  static @Nullable Object cell(Value value, SourceKind from, TargetType to) {
+    return switch (to.kind) {
+      case TEXT -> Texts.limited(Value.Text.of(text(value, from)), to);
+      case OTHER -> from == SourceKind.BINARY ? null : text(value, from);
+      // MySQL finds the label, whatever its case.
+      case ENUM -> text(value, from);
+      case BINARY ->
+          (value instanceof Value.Bytes(byte[] bytes) && bytes.length <= to.length) ? bytes : null;
+      // PostgreSQL takes a number as seconds.
+      case INTERVAL ->
+          (to.product == Product.POSTGRES && Texts.of(value).matches("-?\\d+(\\.\\d{1,6})?"))
+              ? Texts.of(value)
+              : null;
+      case ANY ->
+          (to.type.id() == TypeId.ANY && value instanceof Value.Text) ? text(value, from) : null;
+      case TIMESTAMP, INSTANT ->
+          to.product == Product.SQLITE ? inSqlite(text(value, from), to) : null;
+      default -> null;
+    };
+  }
+
+  private static String text(Value value, SourceKind from) {
+    return switch (value) {
+      case Value.Text text ->
+          from == SourceKind.SESSION_TIME
+              ? text.value().replaceFirst("(Z|[-+][\\d:]+)$", "")
+              : text.value();
+      case Value.Real(double number) -> Double.toString(number);
+      case Value.Bytes(byte[] bytes) -> Base64.getEncoder().encodeToString(bytes);
+      default -> JsonText.TRUSTING.of(value);
+    };
+  }
+
+  /** SQLite stores the text, whose time kept the digits that it came with. */
+  private static @Nullable String inSqlite(String text, TargetType to) {
+    String spelled = text.replace('T', ' ').replace("Z", "+00:00");
+    boolean zoned = to.kind == TargetKind.INSTANT;
+    spelled = zoned ? spelled : spelled.replaceFirst("\\+00(:?00)?$", "");
+    return (zoned ? INSTANT : LOCAL_TIME).matcher(spelled).matches() ? spelled : null;
+  }
+
+  /** Describes what release 0.4 stored instead. */
+  static Optional<String> difference(SourceColumn source, TargetType to) {
+    if (source.origin() == Origin.SESSION_TIME
+        && (to.kind == TargetKind.TEXT || to.kind == TargetKind.INSTANT)) {
+      return Optional.of("local times");
+    }
+    if (source.typeName().equals("money")) {
+      return Optional.of("text with a currency sign");
+    }
+    if (to.kind != TargetKind.TEXT || source.evidence() != SourceColumn.Evidence.DECLARED) {
+      return Optional.empty();
+    }
+    return switch (SqlTypes.family(source.type().id())) {
+      case DOUBLE -> Optional.of("1.0 instead of 1");
+      case BLOB -> Optional.of("Base64");
+      case TIMESTAMP -> Optional.of("times with a T").filter(_ -> source.origin() == Origin.SQLITE);
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,79 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.Map;
+
+/**
+ * The release whose behaviour a job gets where 0.4 and 0.5 differ. docs/reference/job-rules.md
+ * lists the differences. Ordinals are part of the disk format.
+ */
+public enum JobRules {
+  /** Those of 0.5. */
+  UNSET(""),
+  V0_4("0.4"),
+  V0_5("0.5"),
+  /**
+   * What {@link #UNSET} means in a cluster that has run 0.4, where a job may have been written for
+   * either release. It adds warnings to the rules of 0.5, and is never stored.
+   */
+  UNKNOWN("unknown");
+
+  /**
+   * Passes {@link #V0_4} or {@link #UNKNOWN} to a worker, which does not know the cluster's levels.
+   */
+  public static final String VARIABLE = "SIGNALBOX_RULES";
+
+  private final String text;
+
+  JobRules(String text) {
+    this.text = text;
+  }
+
+  /** A task has its own rules, because a run can contain several jobs. */
+  public static JobRules of(TaskSpec task) {
+    JobRules declared = task.get(TaskOption.RULES);
+    return declared == UNSET && task.get(TaskOption.PREDATES_LEVEL_5) ? V0_4 : declared;
+  }
+
+  /** Reads {@link #VARIABLE}. */
+  public static JobRules in(Map<String, String> environment) {
+    String given = environment.get(VARIABLE);
+    return V0_4.text.equals(given) ? V0_4 : UNKNOWN.text.equals(given) ? UNKNOWN : UNSET;
+  }
+
+  /** The level that decides a difference between the two releases. */
+  public FeatureLevel limit(FeatureLevel cluster) {
+    return this == V0_4 && FeatureLevel.L4.isBelow(cluster) ? FeatureLevel.L4 : cluster;
+  }
+
+  /** Whether the job was, or may have been, written for 0.4. */
+  public boolean mayBeOld() {
+    return this == V0_4 || this == UNKNOWN;
+  }
+
+  /** Whether a task of the job uses something in which the releases differ. */
+  public static boolean canAffect(JobSpec job) {
+    return job.tasks().stream()
+        .anyMatch(
+            task ->
+                task.action() instanceof Action.Copy
+                    || task.action() instanceof Action.Dbt
+                    || (task.action() instanceof Action.Program
+                        && !task.get(TaskOption.REPEAT).isNone())
+                    || (!task.get(TaskOption.STATE).isEmpty()
+                        && !(task.action() instanceof Action.Sync))
+                    || !task.when().condition().isEmpty()
+                    || !task.fanOut().over().isEmpty());
+  }
+
+  /** The warning for a job with {@link #UNKNOWN} rules. */
+  public static String warning(String difference) {
+    return difference + ". Set \"rules: 0.4\" or \"rules: 0.5\" in the job file to choose";
+  }
+
+  /** As a job file and {@link #VARIABLE} spell it. */
+  @Override
+  public String toString() {
+    return text;
+  }
+}

@@ -1,0 +1,107 @@
+package dev.signalbox.core.reason;
+
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.machine.LevelHistory;
+import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.TypedValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds where release 0.4 would have run a job of {@link JobRules#UNKNOWN} release differently. The
+ * warnings follow from the run, so they are not stored. Copies and dbt tasks log their own.
+ */
+public final class RuleWarnings {
+  private static final int WARNINGS_MAX = 10;
+
+  private RuleWarnings() {}
+
+  public static List<String> of(Run run, LevelHistory levels) {
+    if (!levels.predatesLevel5() || levels.of(run.id()).isBelow(FeatureLevel.L5)) {
+      return List.of();
+    }
+    Stream<String> ofWebhook =
+        Stream.of("this delivery has no id, and release 0.4 ignored an equal body for 24 hours")
+            .filter(
+                _ ->
+                    run.submission().requestId().startsWith(RequestLookup.OF_WEBHOOK_BODY)
+                        && run.spec().rules() == JobRules.UNSET);
+    Stream<String> ofTasks =
+        IntStream.range(0, run.tasks().size())
+            .filter(
+                task ->
+                    run.task(task).state().terminal()
+                        && JobRules.of(run.taskSpec(task)) == JobRules.UNSET)
+            .boxed()
+            .flatMap(
+                task ->
+                    difference(run, task)
+                        .map(
+                            text ->
+                                "task " + run.taskSpec(task).name() + ": in release 0.4, " + text)
+                        .stream());
+    return Stream.concat(ofWebhook, ofTasks).limit(WARNINGS_MAX).map(JobRules::warning).toList();
+  }
+
+  private static Optional<String> difference(Run run, int index) {
+    // Expanding a task drops its loop and its condition.
+    List<TaskSpec> submitted = run.submission().spec().tasks();
+    TaskSpec task = index < submitted.size() ? submitted.get(index) : run.taskSpec(index);
+    List<Attempt> attempts = run.task(index).attempts();
+    if (RunMetadata.hasBackfillState(run) && !task.get(TaskOption.STATE).isEmpty()) {
+      return Optional.of("a backfill also changed the state of scheduled runs");
+    }
+    if (!task.get(TaskOption.REPEAT).isNone()
+        && attempts.stream()
+            .anyMatch(each -> each.state() != AttemptState.SUCCEEDED && !each.values().isEmpty())) {
+      return Optional.of("\"self\" had the outputs of failed attempts");
+    }
+    if (!task.parent().isEmpty()
+        && attempts.stream().anyMatch(each -> each.state() == AttemptState.TIMED_OUT)
+        && run.taskSpec(run.spec().indexOf(task.parent())).needs().size() == 1) {
+      return Optional.of("the \"timeout\" at the top of a job file did not apply to a nested job");
+    }
+    boolean readsTypes =
+        task.get(TaskOption.EXPRESSIONS)
+            || !task.when().condition().isEmpty()
+            || !task.fanOut().over().isEmpty();
+    return Optional.of(task)
+        .filter(_ -> readsTypes)
+        .flatMap(_ -> results(task, run.resolver(index, FeatureLevel.L4)))
+        .filter(old -> !Optional.of(old).equals(results(task, run.resolver(index))))
+        .map(_ -> "a condition, a loop or a reference had another result");
+  }
+
+  /** Empty if the task fails with this resolver. */
+  private static Optional<List<Object>> results(TaskSpec task, Resolver resolver) {
+    List<Object> results = new ArrayList<>();
+    try {
+      if (!task.when().condition().isEmpty() && !resolver.holds(task.when().condition())) {
+        return Optional.of(results);
+      }
+      Optional<TypedValue> list = resolver.value(task.fanOut().over());
+      results.add(
+          list.isPresent()
+              ? Items.of(list.get().text(), list.get().type())
+              : task.fanOut().isDue() ? task : resolver.task(task));
+      String until = task.get(TaskOption.REPEAT).until();
+      results.add(!until.isEmpty() && resolver.holds(until));
+      return Optional.of(results);
+    } catch (ExpressionException | Items.InvalidListException e) {
+      return Optional.empty();
+    }
+  }
+}
