@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,6 +25,22 @@ record ReleaseData(Path directory) {
 
   /** A request, and the part of its answer that must not change. */
   record Answer(String path, String body, Value recorded) {
+    /** Repeats the call for up to a minute, until it gives the recorded answer. */
+    void awaitFrom(TestServer server) throws Exception {
+      long endNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+      while (true) {
+        try {
+          assertContains(path, from(server), recorded);
+          return;
+        } catch (AssertionError e) {
+          if (System.nanoTime() - endNs > 0) {
+            throw e;
+          }
+          Thread.sleep(50);
+        }
+      }
+    }
+
     Value from(TestServer server) throws Exception {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + path));

@@ -14,12 +14,14 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.RunCounts;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
+import dev.signalbox.e2e.support.WorkerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +111,36 @@ class ReleaseDataTest {
           .isEqualTo(FeatureLevel.CURRENT.number());
       data.assertServedBy(server);
       assertQueuedRunsEndAsRecorded(server, data);
+    }
+  }
+
+  static List<Path> liveWork() throws IOException {
+    return ReleaseData.fixtures("live.tar.gz");
+  }
+
+  @ParameterizedTest
+  @MethodSource("liveWork")
+  void liveWorkInASnapshotEndsAsOnItsRelease(Path release, @TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(release, temp);
+    try (TestServer server = data.embedded()) {
+      data.assertServedBy(server);
+      // The level rises when the worker returns with this build.
+      try (var _ =
+          WorkerProcess.start(
+              temp.resolve("worker"),
+              "--join",
+              server.address(),
+              "--labels",
+              "holder",
+              "--resources.licenses",
+              "1")) {
+        Await.until(
+            "the level rises",
+            () -> ClusterClient.cluster(server).getFeatureLevel() == FeatureLevel.CURRENT.number());
+        for (ReleaseData.Answer answer : data.answers("resume.jsonl")) {
+          answer.awaitFrom(server);
+        }
+      }
     }
   }
 

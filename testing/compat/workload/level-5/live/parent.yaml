@@ -1,0 +1,2 @@
+tasks:
+  child: {job: waiter, separate: true}

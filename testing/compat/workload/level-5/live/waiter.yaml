@@ -1,0 +1,2 @@
+tasks:
+  publish: {workdir: /, pool: database, command: [echo, got a slot]}
