@@ -181,7 +181,8 @@ public final class Server implements AutoCloseable {
     var channels = opened("member channels", new MemberChannels(dataDir.key(), context.blocking()));
     raft = openRaft(id, channels);
     var others = new OtherServers(id, raft.log().group(), channels);
-    cluster = new Cluster(context, raft, others, listeners::grpcAddress, this::uiUrl);
+    var local = new Cluster.Local(listeners::grpcAddress, this::uiUrl, worker::hasOldSupervisor);
+    cluster = new Cluster(context, raft, others, local);
     raft.replica().workers().linkTo(this::uiUrl);
     store = new Store(context, cluster, archive, output);
     rules = rules(stores);

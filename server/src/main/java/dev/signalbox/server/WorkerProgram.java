@@ -107,7 +107,8 @@ final class WorkerProgram {
             new AtomicLong(),
             dataDir.dir("output"),
             new AtomicLong(),
-            MachineCapabilities.checks(config, () -> Optional.ofNullable(supervisors)));
+            MachineCapabilities.checks(config, () -> Optional.ofNullable(supervisors)),
+            () -> Optional.ofNullable(supervisors).filter(Supervisors::isOutdated).isPresent());
     Backoff backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX, Math::random);
     for (int next = 0; ; next = (next + 1) % servers.size()) {
       if (work(self, servers.get(next))) {

@@ -1,6 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.members.v1.MembersGrpc;
+import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.text.Spans;
@@ -14,6 +15,7 @@ import dev.signalbox.server.raft.replica.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,15 @@ public final class Cluster {
       Supplier<String> address,
       List<String> seeds,
       Map<String, String> settings,
-      Supplier<String> uiUrl) {
+      Supplier<String> uiUrl,
+      BooleanSupplier oldSupervisor) {
+    Build build() {
+      return Builds.OWN.toBuilder()
+          .setOldSupervisor(oldSupervisor.getAsBoolean())
+          .setStateBudgetBytes(worker.capacity().stateBytes())
+          .build();
+    }
+
     String id() {
       return worker.worker().value();
     }
@@ -55,26 +65,27 @@ public final class Cluster {
   private volatile boolean wanted;
 
   /**
-   * @param grpc the address that this server listens at
+   * What higher layers know about this server.
+   *
+   * @param grpc the address that it listens at
    */
-  public Cluster(
-      ServerContext context,
-      Raft raft,
-      OtherServers others,
-      Supplier<Address> grpc,
-      Supplier<String> uiUrl) {
+  public record Local(
+      Supplier<Address> grpc, Supplier<String> uiUrl, BooleanSupplier oldSupervisor) {}
+
+  public Cluster(ServerContext context, Raft raft, OtherServers others, Local local) {
     ServerConfig.ClusterConfig config = context.config().cluster();
     Self self =
         new Self(
             raft.applier().ports().settings().worker(),
-            () -> address(config.advertise().orElseGet(grpc), others),
+            () -> address(config.advertise().orElseGet(local.grpc()), others),
             config.join().stream().map(Address::toString).toList(),
             sharedSettings(context.config()),
-            uiUrl);
+            local.uiUrl(),
+            local.oldSupervisor());
     this.context = context;
     this.others = others;
     replica = raft.replica();
-    upgrades = new Upgrades(others, replica);
+    upgrades = new Upgrades(self, others, replica);
     membership = new Membership(self, others);
     handOver = new HandOver(self.id(), others.group(), replica, conditions, membership);
     leases = new WorkerLeaseCalls(self, others, replica, conditions, upgrades);

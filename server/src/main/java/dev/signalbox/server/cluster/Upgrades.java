@@ -45,7 +45,7 @@ public final class Upgrades {
 
   private record Report(Build build, long atNs) {}
 
-  private final String self;
+  private final Cluster.Self self;
   private final OtherServers others;
   private final Replica replica;
 
@@ -54,8 +54,8 @@ public final class Upgrades {
   /** A rejected server of release 0.2.0 retries for a minute; one warning is enough. */
   private volatile String lastWarning = "";
 
-  Upgrades(OtherServers others, Replica replica) {
-    this.self = others.self();
+  Upgrades(Cluster.Self self, OtherServers others, Replica replica) {
+    this.self = self;
     this.others = others;
     this.replica = replica;
   }
@@ -94,7 +94,7 @@ public final class Upgrades {
                     Optional.ofNullable(reports.get(id))
                         .filter(report -> report.atNs() - reportedSinceNs >= 0)
                         .map(Report::build)));
-    builds.put(self, Optional.of(Builds.OWN));
+    builds.put(self.id(), Optional.of(self.build()));
     return new UpgradePlan(replica.level().number(), builds);
   }
 

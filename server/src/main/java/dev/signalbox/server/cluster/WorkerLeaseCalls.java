@@ -64,7 +64,7 @@ public final class WorkerLeaseCalls {
   }
 
   RenewRequest ownRequest() {
-    return request(self.worker(), Builds.OWN)
+    return request(self.worker(), self.build())
         .putAllSettings(self.settings())
         .setUiUrl(self.uiUrl().get())
         .build();

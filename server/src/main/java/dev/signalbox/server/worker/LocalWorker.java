@@ -214,6 +214,10 @@ public final class LocalWorker implements AutoCloseable {
     return supervisors.pid();
   }
 
+  public boolean hasOldSupervisor() {
+    return supervisors.isOutdated();
+  }
+
   Supervisors supervisors() {
     return supervisors;
   }

@@ -72,7 +72,7 @@ public final class ClusterCommand extends ClientCommand {
         "recover: create a new cluster from a stopped server after",
         "  quorum is permanently lost. Without --confirm, nothing",
         "  changes.",
-        "upgrade status: show the feature level and all versions.",
+        "upgrade status: show all versions, and what is left to do.",
         "upgrade finalize: raise the feature level. You cannot roll",
         "  back afterwards."
       })

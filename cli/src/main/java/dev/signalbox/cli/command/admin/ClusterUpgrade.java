@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.FinalizeUpgradeRequest;
 import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.UpgradeStep;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -12,9 +13,13 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.Labels;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** {@code signalbox cluster upgrade status|finalize}. */
 record ClusterUpgrade(ProcessContext context, TargetOptions target) {
+  private static final int SUBJECTS_SHOWN = 10;
+
   int run(String action) {
     boolean finalize = action.equals("finalize");
     if (!finalize && !action.equals("status")) {
@@ -29,7 +34,8 @@ record ClusterUpgrade(ProcessContext context, TargetOptions target) {
               stub ->
                   finalize
                       ? stub.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance())
-                      : stub.getCluster(GetClusterRequest.getDefaultInstance()));
+                      : stub.getCluster(
+                          GetClusterRequest.newBuilder().setUpgradeChecklist(true).build()));
       target.printer(context).document(info, () -> text(info));
       return ExitCode.SUCCEEDED;
     }
@@ -54,7 +60,41 @@ record ClusterUpgrade(ProcessContext context, TargetOptions target) {
         + info.getFeatureLevel()
         + ".\n"
         + (info.getUpgrade().isEmpty() ? "No upgrade is pending." : info.getUpgrade())
-        + "\n";
+        + "\n"
+        + checklist(info);
+  }
+
+  static String checklist(ClusterInfo info) {
+    if (!info.hasUpgradeChecklist()) {
+      return "\nThis server's release cannot list what is left to do. Ask an upgraded one with --server.\n";
+    }
+    String required = section(info, UpgradeStep.Kind.REQUIRED, "Left to do");
+    String reminders = section(info, UpgradeStep.Kind.REMINDER, "To check yourself");
+    String done =
+        "\nNothing is left to do"
+            + (reminders.isEmpty() ? ".\n" : " that the cluster can detect.\n");
+    return (required.isEmpty() ? done : required)
+        + reminders
+        + section(info, UpgradeStep.Kind.INFORMATION, "For information");
+  }
+
+  private static String section(ClusterInfo info, UpgradeStep.Kind kind, String title) {
+    String steps =
+        info.getUpgradeChecklist().getStepsList().stream()
+            .filter(step -> step.getKind() == kind)
+            .map(
+                step ->
+                    "- " + step.getSummary() + subjects(step) + ".\n  " + step.getAdvice() + "\n")
+            .collect(Collectors.joining());
+    return steps.isEmpty() ? "" : "\n" + title + ":\n" + steps;
+  }
+
+  private static String subjects(UpgradeStep step) {
+    List<String> shown = step.getSubjectsList().stream().limit(SUBJECTS_SHOWN).toList();
+    int more = step.getTotal() - shown.size();
+    return shown.isEmpty()
+        ? ""
+        : ": " + String.join(", ", shown) + (more > 0 ? " and " + more + " more (see --json)" : "");
   }
 
   private static void row(Table table, String id, String kind, Build build) {

@@ -1,9 +1,9 @@
 package dev.signalbox.server.ops.doctor;
 
 import dev.signalbox.api.v1.Check;
+import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.ByteSizes;
 import dev.signalbox.wire.doctor.Checks;
@@ -17,9 +17,9 @@ import java.util.TreeMap;
 final class CapacityChecks {
   private CapacityChecks() {}
 
-  static List<Check> judge(State state) {
+  static List<Check> judge(State state, ClusterInfo cluster) {
     return state.level().has(Feature.STATE_BUDGET)
-        ? List.of(budget(state.budget()), enforcement(state))
+        ? List.of(budget(state.budget()), enforcement(state, cluster))
         : List.of();
   }
 
@@ -45,23 +45,43 @@ final class CapacityChecks {
   /**
    * Process monitoring is the normal case on a laptop, so it warns only where quotas rely on it.
    */
-  private static Check enforcement(State state) {
+  private static Check enforcement(State state, ClusterInfo cluster) {
     Map<String, List<String>> workers = new TreeMap<>();
-    for (WorkerSlots worker : state.workers()) {
-      if (worker.slots() > 0) {
+    List<String> old = new ArrayList<>();
+    List<String> unknown = new ArrayList<>();
+    for (ClusterInfo.Worker worker : cluster.getWorkersList()) {
+      if (worker.getSlots() == 0) {
+        continue;
+      }
+      if (worker.getBuild().getOldSupervisor()) {
+        old.add(worker.getId());
+      } else if (!worker.getBuild().hasOldSupervisor() || worker.getEnforcement().isEmpty()) {
+        unknown.add(worker.getId());
+      } else {
         workers
-            .computeIfAbsent(worker.capacity().enforcement(), _ -> new ArrayList<>())
-            .add(worker.id().value());
+            .computeIfAbsent(worker.getEnforcement(), _ -> new ArrayList<>())
+            .add(worker.getId());
       }
     }
     List<String> parts = new ArrayList<>();
-    workers.forEach((how, ids) -> parts.add("on " + Checks.some(ids) + " by " + how));
-    String text =
-        parts.isEmpty()
-            ? "no worker runs tasks"
-            : "limits are enforced " + String.join("; ", parts);
+    workers.forEach(
+        (how, ids) -> parts.add("limits are enforced on " + Checks.some(ids) + " by " + how));
+    if (!unknown.isEmpty()) {
+      parts.add("enforcement is not reported by " + Checks.some(unknown));
+    }
+    if (!old.isEmpty()) {
+      parts.addFirst("the task supervisor is from an older release on " + Checks.some(old));
+      return Checks.warning(
+          "resources",
+          String.join("; ", parts),
+          "Tasks with resources can fail there. To replace it, see: signalbox cluster upgrade status");
+    }
+    String text = parts.isEmpty() ? "no worker runs tasks" : String.join("; ", parts);
     boolean weak =
-        workers.keySet().stream().anyMatch(how -> how.startsWith(Cgroups.FALLBACK))
+        cluster.getWorkersList().stream()
+                .anyMatch(
+                    each ->
+                        each.getSlots() > 0 && each.getEnforcement().startsWith(Cgroups.FALLBACK))
             && state.lines().quotas().all().stream()
                 .anyMatch(each -> !each.quota().resourcesMax().isEmpty());
     return weak

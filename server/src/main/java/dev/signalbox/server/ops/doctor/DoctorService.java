@@ -135,6 +135,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
         new ArrayList<>(
             StateChecks.judge(
                 cluster.replica().state(), self.config().listen().tls().lifetime(), Instant.now()));
+    checks.addAll(CapacityChecks.judge(cluster.replica().state(), cluster.admin().describe()));
     checks.addAll(
         CertificateChecks.leftovers(
             cluster.replica().state().auth(),

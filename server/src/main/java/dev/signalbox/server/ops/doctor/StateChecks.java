@@ -32,7 +32,6 @@ final class StateChecks {
   static List<Check> judge(State state, Duration certificateLifetime, Instant now) {
     List<Check> checks = new ArrayList<>();
     checks.add(placement(state));
-    checks.addAll(CapacityChecks.judge(state));
     calendars(state, now.toEpochMilli()).ifPresent(checks::add);
 
     AuthState auth = state.auth();

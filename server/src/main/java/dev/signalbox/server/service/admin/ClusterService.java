@@ -39,7 +39,10 @@ public record ClusterService(
             serverInfo(caller).toBuilder()
                 .setArmada(table.has(ArmadaGrpc.getListJobSetsMethod()))
                 .build());
-    table.blocking(SignalboxGrpc.getGetClusterMethod(), (caller, request) -> describe(caller));
+    table.blocking(
+        SignalboxGrpc.getGetClusterMethod(),
+        (caller, request) ->
+            request.getUpgradeChecklist() ? withChecklist(caller) : describe(caller));
     table.blocking(SignalboxGrpc.getRemoveServerMethod(), this::removeServer);
     table.blocking(
         SignalboxGrpc.getFinalizeUpgradeMethod(), (caller, request) -> finalizeUpgrade(caller));
@@ -119,7 +122,14 @@ public record ClusterService(
 
   public ClusterInfo finalizeUpgrade(Caller caller) {
     admin.finalizeUpgrade();
-    return describe(caller);
+    return withChecklist(caller);
+  }
+
+  private ClusterInfo withChecklist(Caller caller) {
+    ClusterInfo info = describe(caller);
+    return info.toBuilder()
+        .setUpgradeChecklist(UpgradeSteps.of(info, replica.state(), caller))
+        .build();
   }
 
   public ClusterInfo drain(Caller caller, DrainRequest request, boolean drained) {

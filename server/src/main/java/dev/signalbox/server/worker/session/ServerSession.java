@@ -55,6 +55,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,9 +90,10 @@ public final class ServerSession implements Reports, AutoCloseable {
       AtomicLong seen,
       Path outputs,
       AtomicLong intervalMs,
-      CapabilityChecks capabilities) {
+      CapabilityChecks capabilities,
+      BooleanSupplier oldSupervisor) {
     public Self(QueueCommand.RegisterWorker worker, AtomicLong seen, Path outputs) {
-      this(worker, seen, outputs, new AtomicLong(), CapabilityChecks.passing());
+      this(worker, seen, outputs, new AtomicLong(), CapabilityChecks.passing(), () -> false);
     }
   }
 
@@ -177,6 +179,7 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setAskedNs(BootClock.nanos())
             .setIndex(self.seen().get())
             .setCapabilitiesHash(self.capabilities().poll().hash())
+            .setOldSupervisor(self.oldSupervisor().getAsBoolean())
             .build();
     pace.asking(request.getAskedNs());
     try {

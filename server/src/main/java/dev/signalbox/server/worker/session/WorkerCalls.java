@@ -286,11 +286,15 @@ public final class WorkerCalls implements AutoCloseable {
   }
 
   private void renew(Session session, GoOnRequest request) {
+    Build build =
+        request.hasOldSupervisor()
+            ? session.build().toBuilder().setOldSupervisor(request.getOldSupervisor()).build()
+            : session.build();
     long askedNs = BootClock.nanos();
     Uncaught.watch(
         cluster
             .leases()
-            .renew(session.worker().worker(), session.build(), request.getIndex())
+            .renew(session.worker().worker(), build, request.getIndex())
             .thenAccept(
                 lease ->
                     lease.ifPresent(

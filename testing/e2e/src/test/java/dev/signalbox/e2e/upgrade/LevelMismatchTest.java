@@ -41,9 +41,13 @@ class LevelMismatchTest {
                       .enroll(EnrollRequest.getDefaultInstance()))
           .hasMessageContaining("SB-UPGRADE-505");
       assertThat(Launcher.run("cluster", "upgrade", "finalize", "--server", server.address()).out())
-          .contains("No upgrade is pending");
+          .contains("No upgrade is pending", "Nothing is left to do.");
 
-      assertThat(finalizeByRest(server, "")).contains("featureLevel");
+      assertThat(finalizeByRest(server, "")).contains("featureLevel", "upgradeChecklist");
+      var status =
+          new ReleaseData.Answer("/v1/cluster?upgradeChecklist=true", "", ReleaseData.json("{}"));
+      assertThat(ReleaseData.field(status.from(server), "upgradeChecklist"))
+          .isEqualTo(status.recorded());
       assertThat(finalizeByRest(server, "{\"dryRun\":true}")).contains("SB-REQUEST-400");
     }
     Files.writeString(data.resolve("raft/VERSION"), "99\n");

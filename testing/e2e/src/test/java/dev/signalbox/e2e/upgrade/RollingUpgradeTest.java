@@ -41,7 +41,7 @@ class RollingUpgradeTest {
 
   /** The release from which the tests upgrade. */
   Release release() {
-    return new Release("0.4.0", 4);
+    return new Release("0.5.0", 5);
   }
 
   @BeforeEach
@@ -76,6 +76,8 @@ class RollingUpgradeTest {
       switchServers(NEW, load, false);
       assertThat(cli("cluster", "upgrade", "finalize").err())
           .contains("SB-UPGRADE-409", worker.id() + " runs " + release().version());
+      assertThat(succeeds("cluster", "upgrade", "status"))
+          .contains("run an older release: " + worker.id());
       worker.switchTo(NEW);
       awaitReadyToFinalize();
       String level3Job =
@@ -209,7 +211,7 @@ class RollingUpgradeTest {
     return servers.getFirst().api().getCluster(GetClusterRequest.getDefaultInstance());
   }
 
-  private Launcher.Result cli(String... words) throws Exception {
+  Launcher.Result cli(String... words) throws Exception {
     List<String> all = new ArrayList<>(List.of(words));
     all.add(
         all.contains("--") ? all.indexOf("--") : all.size(),

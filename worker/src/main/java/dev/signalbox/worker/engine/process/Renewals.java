@@ -18,7 +18,7 @@ final class Renewals {
   private static final long GAIN_NS_MIN = 200_000_000;
 
   private Consumer<Message> supervisor = _ -> {};
-  private int version = Message.VERSION;
+  private volatile int version = Message.VERSION;
 
   /** Null until the first renewal: the supervisor keeps the deadline of the previous server. */
   private @Nullable Long endNs;
@@ -74,8 +74,8 @@ final class Renewals {
     }
   }
 
-  /** That of the supervisor which was connected last. */
-  synchronized int version() {
+  /** That of the supervisor which was connected last. Never waits for a blocked send. */
+  int version() {
     return version;
   }
 }

@@ -113,6 +113,11 @@ public final class Supervisors implements AutoCloseable {
     own.requireSwitch(user);
   }
 
+  /** Whether new attempts go to a supervisor of an earlier version, until that one is idle. */
+  public boolean isOutdated() {
+    return own.renewals.version() < Message.VERSION;
+  }
+
   /** Fails while new attempts go to a supervisor of an earlier release, which ignores limits. */
   void requireResources() throws IOException {
     if (own.renewals.version() < Message.VERSION_WITH_RESOURCES) {
