@@ -85,4 +85,12 @@ elif [ ! -x "$home/bin/mvn" ] && ! install_maven; then
     *) say "mvnw: could not fetch $url, and no Maven 3.9 is installed. Check the network, or set MVNW_REPOURL to a mirror." && exit 2 ;;
   esac
 fi
+if [ -n "${MVNW_CLASS_PATH:-}" ]; then
+  # More jars for the JVM's own class path, which bin/mvn cannot extend.
+  project=$(cd "$(dirname "$0")" && pwd)
+  # shellcheck disable=SC2086 # MAVEN_OPTS has several words.
+  exec "$JAVA_HOME/bin/java" "@$project/.mvn/jvm.config" ${MAVEN_OPTS:-} -cp "$home/boot/*:$MVNW_CLASS_PATH" \
+    "-Dclassworlds.conf=$home/bin/m2.conf" "-Dmaven.home=$home" "-Dmaven.multiModuleProjectDirectory=$project" \
+    org.codehaus.plexus.classworlds.launcher.Launcher "$@"
+fi
 exec "$home/bin/mvn" "$@"

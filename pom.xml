@@ -28,6 +28,7 @@
     <module>testing/sim</module>
     <module>testing/checks</module>
     <module>testing/fuzz</module>
+    <module>testing/smoke</module>
     <module>testing/e2e</module>
     <module>testing/bench</module>
     <module>testing/testrunner</module>
@@ -334,6 +335,14 @@
       <id>lint</id>
       <properties><maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation></properties>
       <build><directory>${project.basedir}/target/lint</directory></build>
+    </profile>
+    <profile>
+      <!-- Only resolves the jars for with_error_prone in build/build.dev.sh. -->
+      <id>error-prone-jars</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>

@@ -120,6 +120,8 @@ install_part_guards() {
   install_history_checker
 }
 
+install_part_exhaustive() { :; }
+
 install_part_long() { :; }
 
 install_part_faults() {

@@ -29,13 +29,22 @@ build_linted() {
   rm -rf target/linted {.,lib,testing}/*/target/{classes,test-classes,lint,dependency-maven-plugin-markers}
   # A module that fails has no classes, so the next lint continues with it.
   # This compile is long enough to repay the optimizing compiler.
-  MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" build_all || status=1
+  MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" with_error_prone build_all || status=1
   for target in {.,lib,testing}/*/target; do
     mkdir "$target/lint" &&
       find "$target" -maxdepth 1 \( -name '*classes' -o -name generated-sources -o -name protobuf-maven-plugin \) -exec cp -a {} "$target/lint" \; || return 1
   done
   touch target/linted
   return $status
+}
+
+# javac loads its plugins anew for each compilation, and the JVM then spends half of the time compiling them again.
+# On Maven's own class path, Error Prone is loaded once.
+with_error_prone() { # COMMAND...
+  local jars=$root/target/error-prone-class-path
+  [[ $jars -nt pom.xml ]] || maven -q -N -Perror-prone-jars dependency:build-classpath \
+    -DincludeScope=runtime -Dmdep.regenerateFile=true "-Dmdep.outputFile=$jars" || return 1
+  MVNW_CLASS_PATH=$(cat "$jars") "$@"
 }
 
 # For bin/signalbox: only the programs, because a user is waiting. Standard output belongs to the user's command.
@@ -102,6 +111,29 @@ build_all() { # [MAVEN ARGS...]
   warn_of_old_servers
 }
 
+# For the default suite: no start-up caches, and none of the modules in TestModule.OUTSIDE_DEFAULT.
+build_for_default_suite() {
+  local log=$root/target/build.log
+  find_jdk || return 2
+  build_lock
+  rm -f target/built-default && touch target/building || return 1
+  if ! (set -o pipefail && build_default_modules 2>&1 | build_progress "$log"); then
+    grep -E '^\[ERROR\]|^SB-|error:' "$log" | head -n 40 >&2 || true
+    say "The build failed; the full output is in $log."
+    return 1
+  fi
+  mv target/building target/built-default
+}
+
+build_default_modules() {
+  local options=(-Pplain -pl '!testing/e2e,!testing/bench' -Dorg.slf4j.simpleLogger.defaultLogLevel=info)
+  if [[ -f $dist/stamp ]] && sources_are_built; then
+    build_with_tests process-test-classes "${options[@]}"
+  else
+    build_begin && build_with_tests package "${options[@]}" && dist_assemble && sources_commit "$root/target/sources.next"
+  fi && echo '[INFO] Building Signalbox class paths: target/dist'
+}
+
 # The sources are recorded before they are compiled, so an edit during the build makes the result stale.
 build_begin() {
   aot_cancel
@@ -120,8 +152,10 @@ build_with_tests() { # PHASE [MAVEN ARGS...]
 }
 
 # target/built has the time at which the last complete build started. Deleting a source file changes the time of its directory.
-build_is_current() {
-  [[ -f target/built && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {lib,testing}/*/{pom.xml,src} python/signalbox/src/signalbox/*.py* python/airflow-provider/src/signalbox_airflow/{,*/}*.py .mvn build -newer target/built -print -quit) ]]
+build_is_current() { is_built_since target/built; }
+
+is_built_since() { # MARKER
+  [[ -f $1 && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {lib,testing}/*/{pom.xml,src} python/signalbox/src/signalbox/*.py* python/airflow-provider/src/signalbox_airflow/{,*/}*.py .mvn build -newer "$1" -print -quit) ]]
 }
 
 project_version() { sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml; }

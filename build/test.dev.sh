@@ -11,8 +11,16 @@ run_tests() { # ARGS...
     "-Dsignalbox.test.driver=$root/sql/target/duckdb/native/signalbox-sql-$(project_version)-driver.jar" "$@"
 }
 
+needs_whole_build() { # ARGS...
+  [[ " $* " =~ \ (e2e|bench|--all|--except|--only)\  && " $* " != *' --only default '* ]]
+}
+
 do_test() { # ARGS...
-  build_is_current || { say "building…" && (do_build); } || return 1
+  if needs_whole_build "$@"; then
+    build_is_current || { say "building…" && (do_build); } || return 1
+  else
+    build_is_current || is_built_since target/built-default || { say "building…" && (build_for_default_suite); } || return 1
+  fi
   run_tests "-Dsignalbox.test.launcher=$root/bin/signalbox" "$@"
 }
 
@@ -22,7 +30,7 @@ do_check() {
   lint_first_build || return 1
   do_lint >target/lint.log 2>&1 &
   lint=$!
-  { build_is_current || (build_lock && build_with_tests process-test-classes -Pplain); } && run_tests --fast || status=1
+  { build_is_current || (build_lock && build_with_tests process-test-classes -Pplain -pl '!testing/e2e,!testing/bench'); } && run_tests --fast || status=1
   wait "$lint" || { cat target/lint.log && say "Lint failed." && status=1; }
   [[ $status -ne 0 ]] || grep '^The web UI was not checked' target/lint.log >&2 || true
   say "checked in $SECONDS s"
@@ -39,8 +47,8 @@ do_lint() {
   done
   maven_warnings spotless:check || { echo "The format check failed. Run ./dev fmt to fix it." && return 1; }
   lint_first_build
-  [[ target/linted -nt target/built ]] && build_is_current || maven_warnings -T1C -Plint test-compile
-  testing/checks/run
+  [[ target/linted -nt target/built ]] && build_is_current || with_error_prone maven_warnings -T1C -Plint test-compile
+  with_error_prone testing/checks/run
   lint_web
 }
 

@@ -68,6 +68,10 @@ jobs:
           init-shell: none
 
       # The step's timeout is below the job's, so that the reports of a hung run are uploaded.
+      - name: Choose new seeds for the generated tests
+        if: github.event_name == 'schedule'
+        run: echo "SIGNALBOX_TEST_SEED=$(shuf -i 1-999999999 -n 1)" | tee -a "$GITHUB_ENV"
+
       - run: .ci/run --full ${{ matrix.part }}
         timeout-minutes: 90
 

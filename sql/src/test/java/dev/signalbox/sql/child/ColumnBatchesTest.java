@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A reader gets the same values from column batches as from rows, which are the reference. */
 @Timeout(180)
+@Tag("slow")
 class ColumnBatchesTest {
   private static final Map<String, String> BATCHES = Map.of(SourceLogin.COLUMN_BATCHES, "true");
 

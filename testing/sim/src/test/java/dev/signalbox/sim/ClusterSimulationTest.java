@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members, three workers, and leases on clocks that run unlike. */
+@Tag("slow")
 class ClusterSimulationTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
 
@@ -29,7 +30,6 @@ class ClusterSimulationTest {
   }
 
   @Test
-  @Tag("slow")
   @Tag("exhaustive")
   void nothingRunsTwiceAndAllEndsWhoeverLeadsDiesOrIsCutOff() throws IOException {
     allPass(SEED, 8);

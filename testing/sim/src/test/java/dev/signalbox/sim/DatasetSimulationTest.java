@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(400)
+@Tag("slow")
 class DatasetSimulationTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
 

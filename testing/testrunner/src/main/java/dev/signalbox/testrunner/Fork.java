@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -13,12 +14,18 @@ import java.util.regex.Pattern;
 /** Starts and supervises one test JVM. */
 record Fork(TestModule module, BatchQueue queue, Options options, boolean strict) {
   static final int SHUTDOWN_SECONDS = 60;
+  static final String SEED_VARIABLE = "SIGNALBOX_TEST_SEED";
 
   /** These would point a test's programs at the developer's own servers, daemons or accounts. */
   private static final Pattern FOREIGN_VARIABLES =
       Pattern.compile(
           "SIGNALBOX_(?!TEST_|JAVA_HOME|JDK_|REBUILD).*|(DOCKER|AWS|GIT|KUBERNETES)_.*|KUBECONFIG|PG[A-Z]+"
               + "|XDG_(DATA|STATE)_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|NO_COLOR|COLUMNS");
+
+  /** Without one, generated tests use their fixed seeds. */
+  static Optional<String> seed() {
+    return Optional.ofNullable(System.getenv(SEED_VARIABLE)).filter(seed -> !seed.isEmpty());
+  }
 
   /** JUnit's timeout cannot end a test that ignores interrupts. */
   private int stallMinutes() {
@@ -124,6 +131,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
                 "-Djunit.jupiter.execution.timeout.threaddump.enabled=true",
                 "-Dsignalbox.test.root=" + module.root(),
                 "-Dsignalbox.test.drivers=" + module.directory().resolve("target/drivers")));
+    seed().ifPresent(seed -> command.add("-Dsignalbox.seed=" + seed));
     command.addAll(options.properties());
     command.addAll(
         List.of(

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,15 +30,14 @@ public final class Main {
   static int run(Path root, List<String> arguments, boolean strict, PrintStream out)
       throws Exception {
     Path reports = Files.createDirectories(root.resolve("target/test-reports"));
-    List<TestCase> leftToAll = new ArrayList<>();
+    List<Suite> leftToAll = List.of();
     if (!arguments.contains("--summary")) {
       Options options = Options.parse(arguments);
+      leftToAll = options.leftToAll();
       Map<TestModule, List<TestCase>> selected = new LinkedHashMap<>();
       List<TestModule> modules = TestModule.below(root);
       for (TestModule module : modules.stream().filter(options::includes).toList()) {
-        List<TestCase> tests = module.discover();
-        selected.put(module, options.select(tests));
-        tests.stream().filter(options::leavesToAll).forEach(leftToAll::add);
+        selected.put(module, options.select(module.discover()));
       }
       if (selected.values().stream().allMatch(List::isEmpty)) {
         throw new IllegalArgumentException(

@@ -25,7 +25,7 @@ record Options(
   private static final int DEFAULT_FORKS_MAX = 6;
 
   static Options parse(List<String> arguments) {
-    EnumSet<Suite> suites = EnumSet.of(Suite.DEFAULT);
+    EnumSet<Suite> suites = null;
     boolean fast = false;
     // One more than there are cores, because tests of real processes often wait.
     int forks = Math.min(Runtime.getRuntime().availableProcessors() + 1, DEFAULT_FORKS_MAX);
@@ -48,6 +48,12 @@ record Options(
     }
     String module = names.isEmpty() ? "" : names.getFirst();
     List<String> patterns = names.size() < 2 ? List.of() : List.of(names.getLast().split(",", -1));
+    if (suites == null) {
+      suites =
+          (module.isEmpty() || fast)
+              ? EnumSet.of(Suite.DEFAULT)
+              : EnumSet.of(Suite.DEFAULT, Suite.INTEGRATION);
+    }
     return new Options(suites, fast, forks, module, patterns, properties);
   }
 
@@ -82,7 +88,9 @@ record Options(
 
   boolean includes(TestModule candidate) {
     return (module.isEmpty() || module.equals(candidate.name()))
-        && !(fast && candidate.name().equals(TestModule.END_TO_END));
+        && !(fast && candidate.name().equals(TestModule.SMOKE))
+        && !(suites.equals(Set.of(Suite.DEFAULT))
+            && TestModule.OUTSIDE_DEFAULT.contains(candidate.name()));
   }
 
   List<TestCase> select(List<TestCase> tests) {
@@ -103,12 +111,14 @@ record Options(
         && !(fast && test.tags().contains("slow"));
   }
 
-  boolean leavesToAll(TestCase test) {
-    return patterns.isEmpty()
-        && !fast
-        && !isBenchmark(test)
-        && !suites.contains(test.suite())
-        && suites.contains(Suite.DEFAULT);
+  /** The other suites, if the default one runs as a whole. */
+  List<Suite> leftToAll() {
+    return Stream.of(Suite.values())
+        .filter(
+            suite ->
+                selectsWholeSuites() && suites.contains(Suite.DEFAULT) && !suites.contains(suite))
+        .toList()
+        .reversed();
   }
 
   /** A benchmark that is written with JUnit runs only when it is named. */

@@ -12,12 +12,16 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Decides which test JVMs run at the same time. */
 final class Scheduler {
+  private static final int PROGRESS_SECONDS = 15;
+
   private final Path reports;
+  private final long startNanos = System.nanoTime();
   private final Options options;
   private final boolean strict;
   private final PrintStream out;
@@ -62,8 +66,17 @@ final class Scheduler {
 
   private void run(List<Fork> forks, int slots) throws Exception {
     List<Future<?>> running = new ArrayList<>();
+    int total = unfinished(forks);
     try (ExecutorService pool = Executors.newFixedThreadPool(slots)) {
       startOrder(forks, slots).forEach(fork -> running.add(submit(pool, fork, running.size())));
+      pool.shutdown();
+      while (!pool.awaitTermination(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
+        out.printf(
+            "  %d of %d classes done (%d s)%n",
+            total - unfinished(forks),
+            total,
+            TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
+      }
     }
     for (Future<?> each : running) {
       each.get();
@@ -91,7 +104,8 @@ final class Scheduler {
       if (fork.module().name().equals(TestModule.END_TO_END)) {
         order.addAll(0, Collections.nCopies(Math.clamp(slots - 1L, 1, classes), fork));
       } else {
-        order.add(fork);
+        // The smoke tests are the longest class of their suite.
+        order.add(fork.module().name().equals(TestModule.SMOKE) ? 0 : order.size(), fork);
       }
     }
     order.addAll(joiners);
@@ -107,5 +121,13 @@ final class Scheduler {
           }
           return null;
         });
+  }
+
+  private static int unfinished(List<Fork> forks) throws IOException {
+    int count = 0;
+    for (Fork fork : forks) {
+      count += fork.queue().unfinished().size();
+    }
+    return count;
   }
 }

@@ -18,7 +18,10 @@ enum Suite {
   S3(Stage.ALONE, 6_000, "needs SeaweedFS, and root for its chaos test"),
   MACHINES(Stage.SHARED, 500, "needs root, to make separate machines of namespaces"),
   CHAOS(Stage.ALONE, 3_000, "needs root, and keeps two cores busy"),
-  PLANTS(Stage.ALONE, 3_000, "needs root, and runs the chaos test once for each planted bug"),
+  PLANTS(
+      Stage.ALONE,
+      6_000,
+      "needs root, and runs the chaos test with all faults, and with each planted bug"),
   PROXY(Stage.BROWSERS, 1_100, "needs HAProxy, nginx and Chromium"),
   DATABASES(Stage.SHARED, 1_500, "needs MySQL 8 and PgBouncer"),
   WAREHOUSES(Stage.SHARED, 5_000, "needs Trino, Spark and ClickHouse's engine"),
@@ -29,8 +32,9 @@ enum Suite {
   BROWSER(Stage.BROWSERS, 6_000, "needs Chromium"),
   ROOT(Stage.SHARED, 1_600, "needs root, to mount disks and trace processes"),
   LONG(Stage.SHARED, 22_000, "takes long"),
-  EXHAUSTIVE(Stage.SHARED, 5_100, "more cases of what the default suite samples"),
-  DEFAULT(Stage.SHARED, 19_500, "needs only a JDK");
+  EXHAUSTIVE(Stage.SHARED, 5_100, "more cases of what the default and integration suites sample"),
+  INTEGRATION(Stage.SHARED, 15_000, "real processes and databases; needs only a JDK"),
+  DEFAULT(Stage.SHARED, 3_000, "the fast tests and the smoke tests");
 
   private final Stage stage;
   private final int budget;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The report at the end of a run. Its last line is "N passed, N failed". */
-record Summary(List<Result> results, List<TestCase> leftToAll) {
+record Summary(List<Result> results, List<Suite> leftToAll) {
   private static final int SLOWEST = 15;
   private static final int FAILURE_LINES_MAX = 40;
 
@@ -30,8 +30,8 @@ record Summary(List<Result> results, List<TestCase> leftToAll) {
     section(out, "Suites and their budgets, in units of a reference workload:", times.suites());
     section(
         out,
-        "Left to ./dev test --all:",
-        leftToAll.stream().map(TestCase::suite).distinct().sorted().map(this::describe));
+        "Other suites, for ./dev test --only SUITE or --all:",
+        leftToAll.stream().map(suite -> suite.tag() + ": " + suite.description()));
     section(
         out,
         "DID NOT RUN:",
@@ -44,7 +44,10 @@ record Summary(List<Result> results, List<TestCase> leftToAll) {
     for (Result failure : of(Result.Kind.FAILED)) {
       section(
           out,
-          "FAILED: ./dev test " + failure.name(),
+          "FAILED: "
+              + Fork.seed().map(seed -> Fork.SEED_VARIABLE + "=" + seed + " ").orElse("")
+              + "./dev test "
+              + failure.name(),
           failure
               .detail()
               .lines()
@@ -57,16 +60,6 @@ record Summary(List<Result> results, List<TestCase> leftToAll) {
     out.println("\nFull output: target/test-reports");
     out.printf(
         "%d passed, %d failed%n", of(Result.Kind.PASSED).size(), of(Result.Kind.FAILED).size());
-  }
-
-  private String describe(Suite suite) {
-    String classes =
-        leftToAll.stream()
-            .filter(test -> test.suite() == suite)
-            .map(TestCase::simpleName)
-            .distinct()
-            .collect(Collectors.joining(", "));
-    return "%s (%s): %s".formatted(suite.tag(), suite.description(), classes);
   }
 
   private List<Result> of(Result.Kind kind) {

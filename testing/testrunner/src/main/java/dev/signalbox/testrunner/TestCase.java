@@ -18,7 +18,9 @@ record TestCase(String module, String className, String method, List<String> tag
   }
 
   Suite suite() {
-    return Suite.of(tags);
+    Suite tagged = Suite.of(tags);
+    boolean slow = tags.contains("slow") || TestModule.OUTSIDE_DEFAULT.contains(module);
+    return tagged == Suite.DEFAULT && slow ? Suite.INTEGRATION : tagged;
   }
 
   String simpleName() {

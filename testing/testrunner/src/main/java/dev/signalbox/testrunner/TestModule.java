@@ -17,6 +17,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /** A Maven module whose tests the build has compiled. */
 record TestModule(Path root, Path directory) {
   static final String END_TO_END = "e2e";
+  static final String SMOKE = "smoke";
+
+  /** The build for the default suite leaves these out; see build/test.dev.sh. */
+  static final List<String> OUTSIDE_DEFAULT = List.of(END_TO_END, "bench");
 
   static List<TestModule> below(Path root) throws IOException {
     try (Stream<Path> directories = Files.walk(root, 2)) {

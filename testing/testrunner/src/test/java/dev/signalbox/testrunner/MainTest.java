@@ -24,8 +24,8 @@ final class MainTest {
 
   private void sample(String name, String body) throws IOException {
     Path source =
-        Files.createDirectories(root.resolve("e2e/src/test/java")).resolve(name + ".java");
-    Path classes = Files.createDirectories(root.resolve("e2e/target/test-classes"));
+        Files.createDirectories(root.resolve("demo/src/test/java")).resolve(name + ".java");
+    Path classes = Files.createDirectories(root.resolve("demo/target/test-classes"));
     Files.writeString(
         classes.resolveSibling("test-class-path"), System.getProperty("java.class.path"));
     Files.writeString(
@@ -59,7 +59,7 @@ final class MainTest {
         "@Nested class N { @RepeatedTest(2) void a() {} } @Test @Tag(\"long\") void b() {}");
     assertThat(run(false, "--forks", "2")).isTrue();
     assertThat(printed())
-        .contains("docker (needs root and Docker): ATest")
+        .contains("docker: needs root and Docker")
         .endsWith("\n3 passed, 0 failed\n");
     assertThat(run(false, "--only", "docker")).isTrue();
     assertThat(run(false, "--except", "default,docker")).isTrue();
@@ -73,7 +73,7 @@ final class MainTest {
     sample("BTest", "@Test void a() {} @AfterAll static void end() { throw new Error(); }");
     assertThat(run(false)).isFalse();
     assertThat(printed())
-        .contains("FAILED: ./dev test e2e ATest#a", "one\n  two")
+        .contains("FAILED: ", "./dev test demo ATest#a", "one\n  two")
         .endsWith("\n1 passed, 2 failed\n");
   }
 
@@ -90,7 +90,7 @@ final class MainTest {
     sample("ATest", "@Test @Tag(\"argo\") void a() { Assumptions.abort(\"no Argo\"); }");
     assertThat(exitCode(false, "--all")).isEqualTo(77);
     assertThat(printed())
-        .contains("DID NOT RUN:\n  argo suite, e2e ATest#a: no Argo")
+        .contains("DID NOT RUN:\n  argo suite, demo ATest#a: no Argo")
         .endsWith("\n0 passed, 0 failed\n");
     assertThat(exitCode(true, "--all")).isEqualTo(1);
     assertThat(printed()).endsWith("\n0 passed, 1 failed\n");
@@ -103,8 +103,8 @@ final class MainTest {
     sample(
         "ATest",
         "@Test @Timeout(1) void hangs() throws Exception { Thread.currentThread().join(); }");
-    assertThat(run(false, "e2e")).isFalse();
-    assertThat(root.resolve("target/test-reports/default/e2e/0.log"))
+    assertThat(run(false, "demo")).isFalse();
+    assertThat(root.resolve("target/test-reports/integration-default/demo/0.log"))
         .content()
         .contains("ATest.hangs(");
   }
@@ -119,7 +119,7 @@ final class MainTest {
     sample("ATest", notes.formatted("browser"));
     sample("BTest", notes.formatted("kubernetes") + notes.formatted("machines"));
     assertThat(run(false, "--all", "--forks", "3")).isTrue();
-    assertThat(root.resolve("e2e/order")).hasContent("machines kubernetes browser ");
+    assertThat(root.resolve("demo/order")).hasContent("machines kubernetes browser ");
   }
 
   @Test
@@ -133,7 +133,7 @@ final class MainTest {
           String spin = "until read -a stat </proc/self/stat; ((stat[13] + stat[14] >= 200)); do :; done";
           new ProcessBuilder("bash", "-c", "(" + spin + " &) | cat").start().waitFor();
         }""");
-    assertThat(run(false, "e2e")).isTrue();
+    assertThat(run(false, "demo")).isTrue();
     assertThat(Result.readAll(root.resolve("target/test-reports")))
         .filteredOn(result -> result.kind() == Result.Kind.CLASS_TIME)
         .singleElement()
@@ -160,14 +160,14 @@ final class MainTest {
             run(
                 false,
                 "--all",
-                "e2e",
+                "demo",
                 parallel + "enabled=true",
                 parallel + "mode.classes.default=concurrent",
                 parallel + "config.strategy=fixed",
                 parallel + "config.fixed.parallelism=2"))
         .isTrue();
-    assertThat(printed()).contains("e2e ATest (docker)", "e2e BTest (kubernetes)");
-    long jvmCpuMs = Long.parseLong(Files.readString(root.resolve("e2e/ATest")));
+    assertThat(printed()).contains("demo ATest (docker)", "demo BTest (kubernetes)");
+    long jvmCpuMs = Long.parseLong(Files.readString(root.resolve("demo/ATest")));
     assertThat(
             Result.readAll(root.resolve("target/test-reports")).stream()
                 .filter(result -> result.kind() == Result.Kind.CLASS_TIME)
@@ -181,8 +181,8 @@ final class MainTest {
     sample(
         "ATest",
         "@TestFactory @Tag(\"python\") DynamicTest a() { return DynamicTest.dynamicTest(\"b\", () -> {}); }");
-    assertThat(run(false, "--only", "python", "e2e")).isTrue();
-    assertThat(printed()).contains("e2e ATest (python)");
+    assertThat(run(false, "--only", "python", "demo")).isTrue();
+    assertThat(printed()).contains("demo ATest (python)");
   }
 
   @Test
@@ -192,7 +192,7 @@ final class MainTest {
     new Result(Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, 160, "").appendTo(file);
     for (Suite suite : List.of(Suite.ROOT, Suite.LONG)) {
       long cpuMs = (suite.budget() + (suite == Suite.LONG ? 1 : 0)) * 100L;
-      new Result(Result.Kind.CLASS_TIME, suite, "e2e ATest", 0, cpuMs, "").appendTo(file);
+      new Result(Result.Kind.CLASS_TIME, suite, "demo ATest", 0, cpuMs, "").appendTo(file);
     }
     assertThat(run(false, "--summary")).isTrue();
     assertThat(printed().lines().filter(line -> line.endsWith("OVER BUDGET")))
@@ -204,11 +204,26 @@ final class MainTest {
   @Test
   void aMistypedSelectionIsAnError() throws Exception {
     sample("ATest", "@Test void a() {}");
-    assertThatThrownBy(() -> run(false, "e2e", "ATest,Nope"))
-        .hasMessage("no test of e2e matches Nope");
+    assertThatThrownBy(() -> run(false, "demo", "ATest,Nope"))
+        .hasMessage("no test of demo matches Nope");
     assertThatThrownBy(() -> run(false, "nope"))
         .hasMessageStartingWith("no test matches")
-        .hasMessageEndingWith("[e2e]");
+        .hasMessageEndingWith("[demo]");
     assertThatThrownBy(() -> run(false, "--only", "nope")).hasMessageStartingWith("no suite");
+  }
+
+  @Test
+  void slowAndEndToEndTestsAreInTheIntegrationSuite() throws Exception {
+    sample("ATest", "@Test void a() {}");
+    Files.move(root.resolve("demo"), root.resolve("e2e"));
+    sample("BTest", "@Test void a() {} @Test @Tag(\"slow\") void b() {}");
+
+    assertThat(run(false, "--only", "integration")).isTrue();
+    assertThat(printed()).endsWith("\n2 passed, 0 failed\n");
+
+    // The default suite does not need that module to be built.
+    Files.delete(root.resolve("e2e/target/test-class-path"));
+    assertThat(run(false)).isTrue();
+    assertThat(printed()).endsWith("\n1 passed, 0 failed\n");
   }
 }

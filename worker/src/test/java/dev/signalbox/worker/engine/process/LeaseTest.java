@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes end with their lease, also when there is nobody to tell. */
 @Timeout(60)
+@Tag("slow")
 final class LeaseTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(1), "task", 1, 1);
 
@@ -228,7 +229,6 @@ final class LeaseTest {
   }
 
   @Test
-  @Tag("slow")
   void aLeaseThatIsRenewedDoesNotEnd() {
     start();
     engine.renew(in(2_000));

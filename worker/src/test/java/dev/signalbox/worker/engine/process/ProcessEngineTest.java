@@ -20,10 +20,12 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class ProcessEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
   private static final long OUTPUT_BYTES_MAX = 4 << 20;

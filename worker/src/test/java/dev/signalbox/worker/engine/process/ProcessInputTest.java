@@ -24,12 +24,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What processes read while they run. */
 @Timeout(120)
+@Tag("slow")
 final class ProcessInputTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(1), "task", 1, 1);
 
