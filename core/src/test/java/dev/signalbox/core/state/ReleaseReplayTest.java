@@ -10,15 +10,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** At a release's feature level, this build decides and stores exactly what that release did. */
 class ReleaseReplayTest {
+  /** A whole release takes up to a minute of CPU, which is too close to the timeout under load. */
+  private static final int PARTS = 4;
+
   static List<Path> releases() throws IOException {
     try (Stream<Path> all = Files.list(Path.of("../testing/compat"))) {
       return all.filter(path -> path.getFileName().toString().matches("\\d+\\.\\d+\\.\\d+"))
@@ -27,19 +33,25 @@ class ReleaseReplayTest {
     }
   }
 
+  static Stream<Arguments> parts() throws IOException {
+    return releases().stream()
+        .flatMap(
+            release -> IntStream.range(0, PARTS).mapToObj(part -> Arguments.of(release, part)));
+  }
+
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("parts")
   @Tag("slow")
-  void recordedCommandsGiveTheRecordedBytes(Path release) throws IOException {
-    replay(release, 1);
+  void recordedCommandsGiveTheRecordedBytes(Path release, int part) throws IOException {
+    replay(release, scenario -> scenario % PARTS == part);
   }
 
   @Test
   void soDoesASampleOfTheLatestRelease() throws IOException {
-    replay(releases().getLast(), 10);
+    replay(releases().getLast(), scenario -> scenario % 10 == 0);
   }
 
-  private static void replay(Path release, int everyNthScenario) throws IOException {
+  private static void replay(Path release, IntPredicate selected) throws IOException {
     List<String> lines;
     try (InputStream in =
         new GZIPInputStream(Files.newInputStream(release.resolve("replay.txt.gz")))) {
@@ -58,7 +70,7 @@ class ReleaseReplayTest {
         state = new State(level);
         continue;
       }
-      if (scenarios % everyNthScenario != 0) {
+      if (!selected.test(scenarios)) {
         continue;
       }
       String[] step = line.split(" ", -1);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -103,7 +104,7 @@ final class Scenarios {
       // Snapshots of level 1 are read, but never written.
       state.runs().values().forEach(run -> digest.update(RunCodec.encode(run)));
     } else {
-      digest.update(StateBytes.of(state));
+      StateBytes.write(state, new CheckedOutputStream(OutputStream.nullOutputStream(), digest));
     }
     return Long.toHexString(digest.getValue());
   }

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /** A state as bytes, and back. */
@@ -11,12 +12,16 @@ final class StateBytes {
 
   static byte[] of(State state) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    write(state, out);
+    return out.toByteArray();
+  }
+
+  static void write(State state, OutputStream out) {
     try {
       StateCodec.copy(state).write(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return out.toByteArray();
   }
 
   static State read(byte[] bytes) {

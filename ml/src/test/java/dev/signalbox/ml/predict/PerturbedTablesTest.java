@@ -62,7 +62,17 @@ class PerturbedTablesTest {
   @TempDir Path dir;
 
   @Test
+  @Tag("exhaustive")
   void predictionsStayOrAMessageNamesTheColumn() throws IOException {
+    perturb(SEEDS);
+  }
+
+  @Test
+  void theSameHoldsInASample() throws IOException {
+    perturb(ODD.size());
+  }
+
+  private void perturb(int seeds) throws IOException {
     try (Prompt sql = new Prompt(SqlChild.Setup.in(dir))) {
       // The new rows have other amounts and dates, which categories could not predict.
       sql.run(
@@ -73,7 +83,7 @@ class PerturbedTablesTest {
       i // 4 % 2 as sku, if(i // 8 % 2 = 1, 'rome', 'oslo') as city, i // 16 % 2 = 1 as active,
       bit_count(i % 32) >= 3 as y
     from range(992) r(i)""");
-      for (int seed = 0; seed < SEEDS; seed++) {
+      for (int seed = 0; seed < seeds; seed++) {
         check(sql, seed);
       }
     }

@@ -33,6 +33,7 @@ class ReadinessSimulationTest {
 
   @Test
   @Tag("slow")
+  @Tag("exhaustive")
   void consumersReadOnlyCompleteDataAndEachReadyWindowRunsOnce() {
     assertThat(run(0, 60))
         .contains(

@@ -66,6 +66,7 @@ class SimulationTest {
   @ParameterizedTest
   @Tag("slow")
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("exhaustive")
   void everyDeliberateBugIsCaught(Bug bug) throws IOException {
     long seed = 0;
     while (run(seed, bug).passed()) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -29,7 +30,17 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
 
   /** JUnit's timeout cannot end a test that ignores interrupts. */
   private int stallMinutes() {
-    return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
+    return hasLongTests() ? 65 : 15;
+  }
+
+  private boolean hasLongTests() {
+    return options.suites().stream().anyMatch(Suite::hasLongTimeouts);
+  }
+
+  /** Only simulations and replays compute long enough to repay the optimizing compiler. */
+  private int compilerTier() {
+    boolean computes = List.of("sim", "core").contains(module.name());
+    return computes && !options.suites().equals(Set.of(Suite.DEFAULT)) ? 4 : 1;
   }
 
   /** Writes NUMBER.log and NUMBER.results into the directory of the queue. */
@@ -47,6 +58,10 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     // Hundreds of servers would each spend seconds of CPU on it. WarmUpTest turns it on.
     builder.environment().put("SIGNALBOX_WARM_UP", "off");
+    if (!hasLongTests()) {
+      // Most SQL processes of tests end before the optimizing compiler has repaid its work.
+      builder.environment().put("SIGNALBOX_SQL_OPTS", "-XX:TieredStopAtLevel=1");
+    }
     Process process =
         builder
             .directory(module.directory().toFile())
@@ -121,8 +136,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
                 "-Xmx2g",
                 "-XX:MetaspaceSize=512m",
                 "-XX:+UseSerialGC",
-                // Only the simulator computes long enough to repay the optimizing compiler.
-                "-XX:TieredStopAtLevel=" + (module.name().equals("sim") ? 4 : 1),
+                "-XX:TieredStopAtLevel=" + compilerTier(),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",

@@ -10,7 +10,7 @@ enum Suite {
   KUBERNETES(Stage.CONTAINERS, 7_200, "needs root and the programs of Kubernetes"),
   DOCKER(Stage.CONTAINERS, 1_600, "needs root and Docker"),
   PACKAGES(Stage.SHARED, 12_000, "needs root, builds the packages and installs them"),
-  LEGACY(Stage.SHARED, 3_400, "builds a release before the previous one from git history"),
+  LEGACY(Stage.SHARED, 3_400, "builds earlier releases from git history"),
   UPGRADE(Stage.SHARED, 1_500, "builds the previous release from git history"),
   AIRFLOW(Stage.ALONE, 7_200, "installs Airflow"),
   IMPORTS(Stage.ALONE, 27_000, "installs Airflow 2 and 3"),

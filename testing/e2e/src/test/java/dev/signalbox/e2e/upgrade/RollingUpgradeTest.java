@@ -116,6 +116,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("legacy")
   void aSingleServerFinalizesByItselfAfterItsLastWorker(@TempDir Path temp) throws Exception {
     try (WorkerProcess worker = startOldCluster(temp, 1)) {
       servers.getFirst().switchTo(NEW);
@@ -133,6 +134,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("legacy")
   void aLostServerBlocksFinalizingOnlyUntilItIsRemoved(@TempDir Path temp) throws Exception {
     try (WorkerProcess worker = startOldCluster(temp, 2)) {
       String lost = ThreeServers.info(servers.getLast()).getNode();
