@@ -164,6 +164,7 @@ export function JobPage({ name }) {
       ['Webhook', job.webhookUrl && html`<code>${job.webhookUrl}</code>`],
       ['Queue', job.queue],
       ['Owner', job.owner && html`<a href=${href('jobs', { owner: job.owner })}>${job.owner}</a>`],
+      ['Rules', job.rules && `Release ${job.rules}`],
       ['Tags', tagLinks(job)],
     ];
     const tabs = Object.entries(TABS).map(([key, [label]]) => [

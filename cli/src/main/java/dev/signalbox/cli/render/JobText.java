@@ -176,6 +176,7 @@ public final class JobText {
         + detail("owner", job.getOwner())
         + detail("tags", String.join(", ", job.getTagsList()))
         + detail("version", Integer.toString(job.getVersion()))
+        + detail("rules", job.getRules())
         + detail("commit", job.getCommit())
         + detail("synced by", job.getSyncedBy())
         + detail(

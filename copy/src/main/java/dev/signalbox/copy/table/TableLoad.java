@@ -312,6 +312,10 @@ public final class TableLoad implements AutoCloseable {
     return choosesTypes;
   }
 
+  public boolean existed() {
+    return existed;
+  }
+
   TableName destination() {
     return destination;
   }

@@ -163,7 +163,7 @@ public final class CopyTask implements Copy {
       if (!tryPipe(source, query.body().text())) {
         // A server may end a connection that is idle during a long query.
         closeTarget();
-        read(source, query.body().text(), withoutOutputs);
+        read(source, query.body().text(), old ? UnaryOperator.identity() : withoutOutputs);
       }
     } catch (QueryRows.SourceFailure e) {
       throw e.error;
@@ -360,11 +360,11 @@ public final class CopyTask implements Copy {
         load.close();
         load = null;
       }
+      context
+          .log()
+          .line(spec.load() + ": " + ErrorCode.COPY_INVALID.textOf(String.valueOf(e.getMessage())));
       target()
-          .warnOfRules(
-              "the file is read as in release 0.4, because 0.5 refuses it ("
-                  + ErrorCode.COPY_INVALID.textOf(String.valueOf(e.getMessage()))
-                  + ")");
+          .warnOfRules("the file is read as in release 0.4, because the current reader refuses it");
       return write(all.withGuessedHeader(), outputs);
     }
   }
@@ -402,7 +402,9 @@ public final class CopyTask implements Copy {
       current.notes().forEach(context.log()::line);
       if (Release04Files.covers(context.order()) && (load == null || load.choosesTypes())) {
         Session session = target();
-        readAsRelease04().ifPresent(before -> Release04Files.warnOfTypes(session, columns, before));
+        boolean created = load == null || !load.existed();
+        readAsRelease04()
+            .ifPresent(before -> Release04Files.warnOfTypes(session, columns, before, created));
       }
     }
     context

@@ -9,6 +9,7 @@ import dev.signalbox.copy.type.SourceColumn;
 import dev.signalbox.core.job.FileFormat;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -68,17 +69,18 @@ final class Release04Files {
                 .anyMatch(column -> !column.doubt().isEmpty()));
   }
 
-  static void warnOfTypes(Session target, List<SourceColumn> now, TypedRows old) {
+  /** Another type of number holds the same values, so it is reported only when it is chosen. */
+  static void warnOfTypes(Session target, List<SourceColumn> now, TypedRows old, boolean created) {
     for (Column before : old.columns()) {
+      TypeId was = before.logicalType().id();
       now.stream()
+          .filter(column -> column.name().equals(before.name()) && column.type().id() != was)
           .filter(
-              column ->
-                  column.name().equals(before.name())
-                      && column.type().id() != before.logicalType().id())
+              column -> created || was == TypeId.VARCHAR || column.type().id() == TypeId.VARCHAR)
           .forEach(
               column ->
                   target.warnOfRules(
-                      "column %s is %s, and was %s in release 0.4"
+                      "column %s is %s, and was %s in release 0.4. A table keeps its types until you drop it"
                           .formatted(
                               Quoting.quote(column.name()), column.type(), before.logical())));
     }

@@ -32,13 +32,13 @@ public final class Conversion {
   private final List<TargetColumn> columns;
   private final TargetType[] types;
   private final Origin[] origins;
-  private final @Nullable FloatKeys[] floatKeys;
+  private final @Nullable KeySpellings[] spellings;
 
   /** It asks the database about its settings, so no rows may be under way on the connection. */
   public Conversion(Session session, List<SourceColumn> sources, List<TargetColumn> columns)
       throws SQLException {
     this.columns = columns;
-    this.floatKeys = new FloatKeys[columns.size()];
+    this.spellings = new KeySpellings[columns.size()];
     this.types = new TargetType[columns.size()];
     this.origins = sources.stream().map(SourceColumn::origin).toArray(Origin[]::new);
     for (int i = 0; i < types.length; i++) {
@@ -52,10 +52,11 @@ public final class Conversion {
       throws SQLException {
     for (int i = 0; i < types.length; i++) {
       String name = columns.get(i).name();
+      TypeId source = SqlTypes.family(sources.get(i).type().id());
       if (types[i].kind == TargetKind.TEXT
-          && SqlTypes.family(sources.get(i).type().id()) == TypeId.DOUBLE
+          && KeySpellings.differFor(source, session.rules())
           && keys.stream().anyMatch(name::equalsIgnoreCase)) {
-        floatKeys[i] = new FloatKeys(session, table, name);
+        spellings[i] = new KeySpellings(session, table, name, source);
       }
     }
   }
@@ -99,11 +100,9 @@ public final class Conversion {
   }
 
   private @Nullable Object cell(Value value, int at) {
-    FloatKeys keys = floatKeys[at];
-    if (keys != null && value instanceof Value.Real(double number)) {
-      return Texts.limited(Value.Text.of(keys.text(number)), types[at]);
-    }
-    Object cell = ConversionTable.convert(value, origins[at], types[at]);
+    KeySpellings keys = spellings[at];
+    Object cell =
+        ConversionTable.convert(keys == null ? value : keys.match(value), origins[at], types[at]);
     if (cell == null && types[at].product == Product.MYSQL) {
       Unfit.unless(
           types[at].kind != TargetKind.INSTANT || !columns.get(at).required(),
@@ -139,8 +138,8 @@ public final class Conversion {
   }
 
   private Optional<String> warning(SourceColumn source, int at) {
-    FloatKeys keys = floatKeys[at];
-    if (keys != null) {
+    KeySpellings keys = spellings[at];
+    if (keys != null && (keys.warning().isPresent() || source.type().id() != TypeId.BLOB)) {
       return keys.warning();
     }
     return Release04Types.difference(source, types[at])

@@ -106,7 +106,7 @@ public final class Release04Types {
       return Optional.empty();
     }
     return switch (SqlTypes.family(source.type().id())) {
-      case DOUBLE -> Optional.of("1.0 instead of 1");
+      case DOUBLE -> Optional.of("whole numbers with \".0\"");
       case BLOB -> Optional.of("Base64");
       case TIMESTAMP -> Optional.of("times with a T").filter(_ -> source.origin() == Origin.SQLITE);
       default -> Optional.empty();

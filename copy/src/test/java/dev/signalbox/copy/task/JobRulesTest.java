@@ -71,7 +71,7 @@ final class JobRulesTest {
     copies.sql(url, "insert into t values ('3', 0), ('4', 0)");
     merge(JobRules.UNKNOWN, "1, 3, 4", 3);
     assertThat(rows()).hasSize(5).contains("[\"1.0\",3]", "[\"3\",3]", "[\"4\",3]");
-    assertThat(copies.log()).contains("both the keys 3 and 3.0");
+    assertThat(copies.log()).contains("both the keys \"3\" and \"3.0\"");
   }
 
   @Test
@@ -125,5 +125,15 @@ final class JobRulesTest {
     copies.sql(url, "create table t (id int not null)");
     load("id,n\n1,2\n", Mode.REPLACE);
     assertThat(rows()).containsExactly("[1,2]");
+  }
+
+  @Test
+  void aMergeFindsBinaryKeysInBase64() throws Exception {
+    copies.sql(
+        url,
+        "create table t (id varchar(20) primary key, n int); insert into t values ('YWJj', 1)");
+    copies.copy(
+        Copies.MEMORY, "select 'abc'::blob id, 2 n", Copies.into(url, "t", Mode.MERGE, "id"));
+    assertThat(rows()).containsExactly("[\"YWJj\",2]");
   }
 }

@@ -12,6 +12,8 @@ import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.Items;
 import dev.signalbox.core.value.TypedValue;
 import java.util.ArrayList;
@@ -82,10 +84,16 @@ public final class RuleWarnings {
         .filter(_ -> readsTypes)
         .flatMap(_ -> results(task, run.resolver(index, FeatureLevel.L4)))
         .filter(old -> !Optional.of(old).equals(results(task, run.resolver(index))))
-        .map(_ -> "a condition, a loop or a reference had another result");
+        .map(old -> describe(task, old.isEmpty(), run.task(index).state() == TaskState.SKIPPED));
   }
 
-  /** Empty if the task fails with this resolver. */
+  private static String describe(TaskSpec task, boolean skippedThen, boolean skippedNow) {
+    return skippedThen == skippedNow || task.when().condition().isEmpty()
+        ? "its loop, its repetition or a reference had another value"
+        : "the condition " + Quoting.quote(task.when().condition()) + " was " + !skippedThen;
+  }
+
+  /** Empty if the task fails with this resolver, and an empty list if its condition is false. */
   private static Optional<List<Object>> results(TaskSpec task, Resolver resolver) {
     List<Object> results = new ArrayList<>();
     try {

@@ -90,6 +90,10 @@ public record RegisteredJob(
     return packed.rules();
   }
 
+  public boolean predatesLevel5() {
+    return packed.predatesLevel5();
+  }
+
   /** Makes the rules of 0.4 the default for this version and all later ones. */
   public RegisteredJob predatingLevel5() {
     PackedSpec marked = new PackedSpec(packed.spec().with(TaskOption.PREDATES_LEVEL_5, true));

@@ -1,5 +1,6 @@
 package dev.signalbox.core.retry;
 
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Basis;
 import dev.signalbox.core.run.Reuse;
@@ -65,7 +66,8 @@ final class ResultChanges {
   static boolean isOutdated(Reuse.Result result, TaskSpec task) {
     return switch (result.kind()) {
       case SKIPPED_ITSELF -> !result.changed().isEmpty();
-      case SKIPPED -> hasOtherBasis(result);
+      case SKIPPED ->
+          hasOtherBasis(result) && !(task.maySkipItself() && JobRules.of(task) == JobRules.V0_4);
       case FAILED -> task.isApproval() && hasOtherBasis(result);
       case SUCCEEDED, DONE, LEFT_OUT -> false;
     };

@@ -12,6 +12,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.SpecCodec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.value.Values;
@@ -300,7 +301,10 @@ public final class RunCodec {
         out.string(submission.origin().note());
       }
     } else {
-      writeSubmission(submission.withRequestId(""), out);
+      // A request that is repeated after an upgrade is still the same.
+      JobSpec job = submission.spec();
+      JobSpec unmarked = job.predatesLevel5() ? job.with(TaskOption.PREDATES_LEVEL_5, false) : job;
+      writeSubmission(submission.withFormOf(unmarked).withRequestId(""), out);
     }
     MessageDigest digest = Hashes.sha256();
     digest.update(out.array(), 0, out.size());

@@ -70,7 +70,9 @@ final class UpgradeSteps {
           REQUIRED,
           "finalize",
           "The upgrade is not finalized",
-          "When you no longer need to roll back, run: signalbox cluster upgrade finalize");
+          cluster.getMembersCount() == 1
+              ? "A single server finalizes by itself when its last worker is upgraded. You cannot roll back after that."
+              : "When you no longer need to roll back, run: signalbox cluster upgrade finalize");
     }
     if (old) {
       if (state.levels().raises().stream().anyMatch(raise -> raise.level() == FeatureLevel.L5)) {
@@ -78,6 +80,11 @@ final class UpgradeSteps {
       } else {
         level5Reminders();
       }
+      add(
+          REMINDER,
+          "other-files",
+          "Job files that are not registered now get the rules of 0.5, with a warning in the run where 0.4 differs",
+          "After the upgrade is finalized, add \"rules: 0.4\" to the old files that you run directly or will register again.");
       oldRules();
       if (!Roles.seesAll(caller)) {
         add(
@@ -198,7 +205,7 @@ final class UpgradeSteps {
         "unknown-rules",
         "These jobs may be written for release 0.4 or 0.5, whose results can differ",
         (state.level().isBelow(FeatureLevel.L6) ? "After you finalize, set" : "Set")
-            + " \"rules: 0.4\" or \"rules: 0.5\" in each job file, and run: signalbox job apply FILE");
+            + " \"rules: 0.4\" or \"rules: 0.5\" in each job file, and push it or run: signalbox job apply FILE");
     addFor(
         backfills(
             backfill ->
@@ -210,7 +217,7 @@ final class UpgradeSteps {
                         .isPresent()),
         REQUIRED,
         "unknown-backfills",
-        "These active backfills follow the rules of 0.5, but may have begun under 0.4",
+        "These active backfills follow the rules of 0.5, even if their job was written for 0.4",
         "Let them finish if that is right. Otherwise set their job's rules, and start them again after: signalbox backfill cancel ID");
   }
 

@@ -40,6 +40,12 @@ record BackfillOutlook(Caller caller, ReplicatedState replica) {
                 tick ->
                     replica.read(locked -> locked.waitOf(job, tick, true, visible, false)).stream())
             .toList();
+    boolean unknown =
+        job.rules() == JobRules.UNSET
+            && state.levels().predatesLevel5()
+            && !job.schedule().isNone();
+    String hint =
+        unknown ? " (with \"rules: 0.4\" in the job file, it does not wait for missing data)" : "";
     return Backfill.newBuilder()
         .addAllTriggeredJobs(triggered.stream().filter(visible).toList())
         .addAllWaitingJobs(
@@ -48,7 +54,7 @@ record BackfillOutlook(Caller caller, ReplicatedState replica) {
                 .filter(visible)
                 .toList())
         .setUnready(unready.size())
-        .setFirstUnready(unready.stream().findFirst().orElse(""))
+        .setFirstUnready(unready.stream().findFirst().map(wait -> wait + hint).orElse(""))
         .build();
   }
 }

@@ -415,6 +415,7 @@ public record JobService(
         .setPaused(job.paused())
         .setDescription(job.metadata().description())
         .setOwner(job.metadata().owner())
+        .setRules(job.rules().toString())
         .addAllTags(job.metadata().tags())
         .setQueue(job.spec().queue())
         .setAuthor(job.latest().author())

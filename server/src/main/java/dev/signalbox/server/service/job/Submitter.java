@@ -6,7 +6,9 @@ import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -65,6 +67,10 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
     JobSpec storable =
         job.withTasks(
             job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
-    return rules.withChains(storable, valuesFor(job.name()));
+    JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
+    // The file of a registered job writes the same tables and state, so it needs the same rules.
+    return state.jobs().get(job.name()).filter(RegisteredJob::predatesLevel5).isPresent()
+        ? whole.with(TaskOption.PREDATES_LEVEL_5, true)
+        : whole;
   }
 }

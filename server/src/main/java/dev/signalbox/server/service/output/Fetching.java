@@ -4,6 +4,7 @@ import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.core.reason.RuleWarnings;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
@@ -17,6 +18,7 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.store.output.OutputSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -159,7 +161,7 @@ public final class Fetching {
     }
     FetchPage.Filled page = fill(run, token, how);
     return FetchResponse.newBuilder()
-        .setJobStatus(status(run, page))
+        .setJobStatus(page.end() ? withWarnings(status(run, page), run) : status(run, page))
         .addAllResponses(page.responses())
         .setToken(tokens.encode(token.at(page.cursor())))
         .setEnd(page.end())
@@ -193,5 +195,14 @@ public final class Fetching {
     }
     int bytesMax = pages.bytesMax(limits.pageBytesMax());
     return request.getPageBytes() == 0 ? bytesMax : Math.min(request.getPageBytes(), bytesMax);
+  }
+
+  /** They are in the message, because the clients of every release show that when a run ends. */
+  private JobStatus withWarnings(JobStatus status, Run run) {
+    List<String> warnings = RuleWarnings.of(run, replica.levels());
+    String before = status.getMessage().isEmpty() ? "" : status.getMessage() + "; ";
+    return warnings.isEmpty()
+        ? status
+        : status.toBuilder().setMessage(before + "warning: " + String.join("; ", warnings)).build();
   }
 }

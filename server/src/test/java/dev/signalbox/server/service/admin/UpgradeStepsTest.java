@@ -100,6 +100,7 @@ class UpgradeStepsTest {
             "freshness-metric[etl/a]",
             "job-files[]",
             "python-client[]",
+            "other-files[]",
             "old-rules[etl/a]",
             "old-backfills[b1]");
     assertThat(steps()).containsAll(lasting).contains("finalize[]");
@@ -115,9 +116,10 @@ class UpgradeStepsTest {
     register("etl/plain", TASK, Schedule.NONE);
     raise(FeatureLevel.L5);
     raise(FeatureLevel.CURRENT);
-    assertThat(steps()).containsExactly("unknown-rules[etl/a]", "unknown-backfills[b1]");
+    assertThat(steps())
+        .containsExactly("unknown-rules[etl/a]", "unknown-backfills[b1]", "other-files[]");
     register("etl/a", TASK.with(TaskOption.RULES, JobRules.V0_5), CONSUMER);
-    assertThat(steps()).containsExactly("unknown-backfills[b1]");
+    assertThat(steps()).containsExactly("unknown-backfills[b1]", "other-files[]");
   }
 
   @Test

@@ -114,6 +114,28 @@ class ReleaseDataTest {
     }
   }
 
+  @Test
+  void aFileHasTheRulesOfItsRegisteredJobOrGetsAWarning(@TempDir Path temp) throws Exception {
+    Path release = Launcher.root().resolve("testing/compat/0.4.0/data.tar.gz");
+    String job =
+        "params: {d: {type: duration, default: 60m}}\ntasks: {t: {if: 'params.d == \"1h\"', workdir: /, script: echo typed}}\nname: ";
+    try (TestServer server = ReleaseData.unpack(release, temp).embedded()) {
+      ClusterClient cli = ClusterClient.of(server);
+      assertThat(cli.succeeds("job", "show", "watermark", "--json")).contains("\"0.4\"");
+
+      var old =
+          cli.run("run", Files.writeString(temp.resolve("a.yaml"), job + "watermark").toString());
+      assertThat(old.out() + old.err())
+          .contains("SUCCEEDED")
+          .doesNotContain("typed", "release 0.4");
+
+      var other =
+          cli.run("run", Files.writeString(temp.resolve("b.yaml"), job + "other").toString());
+      assertThat(other.out() + other.err())
+          .contains("typed", "in release 0.4, the condition", "was false");
+    }
+  }
+
   static List<Path> liveWork() throws IOException {
     return ReleaseData.fixtures("live.tar.gz");
   }

@@ -1,0 +1,125 @@
+package dev.signalbox.copy.type;
+
+import dev.signalbox.copy.db.Session;
+import dev.signalbox.copy.db.TableName;
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.tabular.Doubles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * Spells the values that a merge writes to a text key as the table does. Release 0.4 wrote {@code
+ * 1001.0} and Base64, where 0.5 writes {@code 1001} and UTF-8 text, so a merge would otherwise add
+ * each row again.
+ */
+final class KeySpellings {
+  private final boolean old;
+  private final MessageDigest digest = Hashes.sha256();
+
+  /** Sorted hashes of the table's keys. Empty if none can have the other release's spelling. */
+  private final long[] keys;
+
+  private boolean hasOwnFloats;
+  private boolean hasOtherFloats;
+  private String warning = "";
+
+  KeySpellings(Session session, TableName table, String column, TypeId source) throws SQLException {
+    old = session.rules() == JobRules.V0_4;
+    String query = "select " + session.quote(column) + " from " + session.quote(table);
+    if (source == TypeId.DOUBLE) {
+      scan(session, query, this::noteFloat);
+    }
+    LongStream.Builder hashes = LongStream.builder();
+    if (source != TypeId.DOUBLE || hasOtherFloats) {
+      scan(session, query, key -> hashes.add(hash(key)));
+    }
+    keys = hashes.build().sorted().toArray();
+  }
+
+  /**
+   * A text of one binary value can be the Base64 of another, so only a job of unknown release looks
+   * for both.
+   */
+  static boolean differFor(TypeId source, JobRules rules) {
+    return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules == JobRules.UNKNOWN);
+  }
+
+  private static void scan(Session session, String query, Consumer<String> each)
+      throws SQLException {
+    try {
+      session.query(
+          query,
+          rows -> {
+            while (rows.next()) {
+              each.accept(Texts.of(rows.values().getFirst()).stripTrailing());
+            }
+            return 0;
+          });
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void noteFloat(String key) {
+    if (Numbers.isNumberInSqlite(key)) {
+      double number = Double.parseDouble(key);
+      boolean own = key.equals(text(number, old));
+      boolean other = key.equals(text(number, !old));
+      hasOwnFloats |= own && !other;
+      hasOtherFloats |= other && !own;
+    }
+  }
+
+  private static String text(double number, boolean asRelease04) {
+    return asRelease04 ? Double.toString(number) : Doubles.text(number);
+  }
+
+  /** The other release's text if the table uses it, and otherwise the value itself. */
+  Value match(Value key) {
+    if (keys.length > 0 && key instanceof Value.Real(double number)) {
+      // A new key follows the table, if that has only one spelling.
+      String other = text(number, !old);
+      return (!hasOwnFloats || hasOnly(other, text(number, old))) ? Value.Text.of(other) : key;
+    }
+    if (key instanceof Value.Bytes(byte[] bytes)) {
+      String other = Base64.getEncoder().encodeToString(bytes);
+      return hasOnly(other, new String(bytes, StandardCharsets.UTF_8)) ? Value.Text.of(other) : key;
+    }
+    return key;
+  }
+
+  private boolean hasOnly(String other, String own) {
+    if (other.equals(own) || Arrays.binarySearch(keys, hash(other)) < 0) {
+      return false;
+    }
+    boolean both = Arrays.binarySearch(keys, hash(own)) >= 0;
+    if (both && warning.isEmpty()) {
+      warning =
+          "Warning: the table has both the keys %s and %s. Rows with the spelling %2$s are not updated; delete those that are doubled."
+              .formatted(Quoting.quote(own), Quoting.quote(other));
+    }
+    return !both;
+  }
+
+  private long hash(String key) {
+    return ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8))).getLong();
+  }
+
+  /** For the log, if an earlier merge has doubled a row that this one wrote. */
+  Optional<String> warning() {
+    return Optional.of(warning).filter(text -> !text.isEmpty());
+  }
+}
