@@ -80,7 +80,7 @@ final class Release04Files {
           .forEach(
               column ->
                   target.warnOfRules(
-                      "column %s is %s, and was %s in release 0.4. A table keeps its types until you drop it"
+                      "column %s is %s, and was %s in release 0.4. To get that type back, you must also drop the table"
                           .formatted(
                               Quoting.quote(column.name()), column.type(), before.logical())));
     }

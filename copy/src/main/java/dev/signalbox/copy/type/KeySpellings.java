@@ -50,11 +50,11 @@ final class KeySpellings {
   }
 
   /**
-   * A text of one binary value can be the Base64 of another, so only a job of unknown release looks
-   * for both.
+   * The text of one binary value can be the Base64 of another, so a cluster without old jobs does
+   * not look for both.
    */
   static boolean differFor(TypeId source, JobRules rules) {
-    return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules == JobRules.UNKNOWN);
+    return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules != JobRules.UNSET);
   }
 
   private static void scan(Session session, String query, Consumer<String> each)
@@ -95,8 +95,17 @@ final class KeySpellings {
       return (!hasOwnFloats || hasOnly(other, text(number, old))) ? Value.Text.of(other) : key;
     }
     if (key instanceof Value.Bytes(byte[] bytes)) {
-      String other = Base64.getEncoder().encodeToString(bytes);
-      return hasOnly(other, new String(bytes, StandardCharsets.UTF_8)) ? Value.Text.of(other) : key;
+      String encoded = Base64.getEncoder().encodeToString(bytes);
+      String decoded = new String(bytes, StandardCharsets.UTF_8);
+      String other = old ? decoded : encoded;
+      if (hasOnly(other, old ? encoded : decoded)) {
+        warning =
+            warning.isEmpty()
+                ? "Warning: %s and its Base64 form %s count as one key, because release 0.4 stored Base64."
+                    .formatted(Quoting.quote(decoded), Quoting.quote(encoded))
+                : warning;
+        return Value.Text.of(other);
+      }
     }
     return key;
   }
@@ -118,7 +127,7 @@ final class KeySpellings {
     return ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8))).getLong();
   }
 
-  /** For the log, if an earlier merge has doubled a row that this one wrote. */
+  /** For the log, if an earlier merge has doubled a row, or if a match is not certain. */
   Optional<String> warning() {
     return Optional.of(warning).filter(text -> !text.isEmpty());
   }

@@ -132,8 +132,14 @@ final class JobRulesTest {
     copies.sql(
         url,
         "create table t (id varchar(20) primary key, n int); insert into t values ('YWJj', 1)");
-    copies.copy(
-        Copies.MEMORY, "select 'abc'::blob id, 2 n", Copies.into(url, "t", Mode.MERGE, "id"));
-    assertThat(rows()).containsExactly("[\"YWJj\",2]");
+    for (JobRules rules : List.of(JobRules.UNKNOWN, JobRules.V0_5, JobRules.V0_4)) {
+      copies.rules = rules;
+      copies.copy(
+          Copies.MEMORY,
+          "select unnest(['abc', 'def'])::blob id, 2 n",
+          Copies.into(url, "t", Mode.MERGE, "id"));
+      assertThat(rows()).containsExactlyInAnyOrder("[\"YWJj\",2]", "[\"def\",2]");
+      assertThat(copies.log()).contains("count as one key");
+    }
   }
 }

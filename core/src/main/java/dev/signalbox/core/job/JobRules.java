@@ -2,6 +2,7 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.level.FeatureLevel;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The release whose behaviour a job gets where 0.4 and 0.5 differ. docs/reference/job-rules.md
@@ -18,9 +19,7 @@ public enum JobRules {
    */
   UNKNOWN("unknown");
 
-  /**
-   * Passes {@link #V0_4} or {@link #UNKNOWN} to a worker, which does not know the cluster's levels.
-   */
+  /** Passes a task's rules to a worker, which does not know the cluster's levels. */
   public static final String VARIABLE = "SIGNALBOX_RULES";
 
   private final String text;
@@ -38,7 +37,7 @@ public enum JobRules {
   /** Reads {@link #VARIABLE}. */
   public static JobRules in(Map<String, String> environment) {
     String given = environment.get(VARIABLE);
-    return V0_4.text.equals(given) ? V0_4 : UNKNOWN.text.equals(given) ? UNKNOWN : UNSET;
+    return Stream.of(values()).filter(each -> each.text.equals(given)).findFirst().orElse(UNSET);
   }
 
   /** The level that decides a difference between the two releases. */

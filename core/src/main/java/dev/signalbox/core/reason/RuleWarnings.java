@@ -2,6 +2,7 @@ package dev.signalbox.core.reason;
 
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -13,7 +14,6 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.TaskState;
-import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.Items;
 import dev.signalbox.core.value.TypedValue;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ public final class RuleWarnings {
   private static String describe(TaskSpec task, boolean skippedThen, boolean skippedNow) {
     return skippedThen == skippedNow || task.when().condition().isEmpty()
         ? "its loop, its repetition or a reference had another value"
-        : "the condition " + Quoting.quote(task.when().condition()) + " was " + !skippedThen;
+        : "the condition (" + Bounds.cut(task.when().condition(), 100) + ") was " + !skippedThen;
   }
 
   /** Empty if the task fails with this resolver, and an empty list if its condition is false. */

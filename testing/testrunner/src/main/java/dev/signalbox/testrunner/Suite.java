@@ -10,14 +10,14 @@ enum Suite {
   KUBERNETES(Stage.CONTAINERS, 7_200, "needs root and the programs of Kubernetes"),
   DOCKER(Stage.CONTAINERS, 1_600, "needs root and Docker"),
   PACKAGES(Stage.SHARED, 12_000, "needs root, builds the packages and installs them"),
-  LEGACY(Stage.SHARED, 3_400, "builds earlier releases from git history"),
+  LEGACY(Stage.SHARED, 6_000, "builds earlier releases from git history"),
   UPGRADE(Stage.SHARED, 1_500, "builds the previous release from git history"),
   AIRFLOW(Stage.ALONE, 7_200, "installs Airflow"),
   IMPORTS(Stage.ALONE, 27_000, "installs Airflow 2 and 3"),
   PYTHON(Stage.SHARED, 5_500, "needs Python and installs packages"),
   S3(Stage.ALONE, 6_000, "needs SeaweedFS, and root for its chaos test"),
   MACHINES(Stage.SHARED, 500, "needs root, to make separate machines of namespaces"),
-  CHAOS(Stage.ALONE, 3_000, "needs root, and keeps two cores busy"),
+  CHAOS(Stage.ALONE, 1_000, "needs root, and keeps two cores busy"),
   PLANTS(
       Stage.ALONE,
       6_000,
@@ -32,7 +32,7 @@ enum Suite {
   BROWSER(Stage.BROWSERS, 6_000, "needs Chromium"),
   ROOT(Stage.SHARED, 1_600, "needs root, to mount disks and trace processes"),
   LONG(Stage.SHARED, 22_000, "takes long"),
-  EXHAUSTIVE(Stage.SHARED, 5_100, "more cases of what the default and integration suites sample"),
+  EXHAUSTIVE(Stage.SHARED, 7_500, "more cases of what the default and integration suites sample"),
   INTEGRATION(Stage.SHARED, 15_000, "real processes and databases; needs only a JDK"),
   DEFAULT(Stage.SHARED, 3_000, "the fast tests and the smoke tests");
 

@@ -176,7 +176,7 @@ public final class AttachedWorker {
       environment.put("SIGNALBOX_RUN_URL", ui + "runs/" + run.id());
     }
     JobRules rules = state.levels().rulesOf(spec);
-    if (rules.mayBeOld()) {
+    if (rules != JobRules.UNSET) {
       environment.put(JobRules.VARIABLE, rules.toString());
     }
     return environment;

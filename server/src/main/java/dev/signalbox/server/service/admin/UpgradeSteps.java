@@ -84,7 +84,7 @@ final class UpgradeSteps {
           REMINDER,
           "other-files",
           "Job files that are not registered now get the rules of 0.5, with a warning in the run where 0.4 differs",
-          "After the upgrade is finalized, add \"rules: 0.4\" to the old files that you run directly or will register again.");
+          "From feature level 6, add \"rules: 0.4\" to the old files that you run directly or will register again.");
       oldRules();
       if (!Roles.seesAll(caller)) {
         add(
