@@ -30,11 +30,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
 
   /** JUnit's timeout cannot end a test that ignores interrupts. */
   private int stallMinutes() {
-    return hasLongTests() ? 65 : 15;
-  }
-
-  private boolean hasLongTests() {
-    return options.suites().stream().anyMatch(Suite::hasLongTimeouts);
+    return options.suites().stream().anyMatch(Suite::hasLongTimeouts) ? 65 : 15;
   }
 
   /** Only simulations and replays compute long enough to repay the optimizing compiler. */
@@ -58,10 +54,6 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     // Hundreds of servers would each spend seconds of CPU on it. WarmUpTest turns it on.
     builder.environment().put("SIGNALBOX_WARM_UP", "off");
-    if (!hasLongTests()) {
-      // Most SQL processes of tests end before the optimizing compiler has repaid its work.
-      builder.environment().put("SIGNALBOX_SQL_OPTS", "-XX:TieredStopAtLevel=1");
-    }
     Process process =
         builder
             .directory(module.directory().toFile())
