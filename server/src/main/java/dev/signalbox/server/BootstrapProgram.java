@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code signalbox auth bootstrap}. Exit codes as of a server. */
+/** The {@code signalbox auth bootstrap} command. It has the same exit codes as the server. */
 final class BootstrapProgram {
   private BootstrapProgram() {}
 

@@ -5,10 +5,7 @@ import dev.signalbox.server.rpc.Gate;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/**
- * Ends a local server that nobody needs: nothing is live or will run by itself, and nobody has
- * called for a while.
- */
+/** Stops an idle local server: one with no active or scheduled work and no recent calls. */
 public final class IdleWatch {
   private static final long ROUND_MS = 200;
 

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * {@code signalbox server}. Exit codes: 0 stopped, 1 failed, 2 bad arguments or configuration, 5
- * the directory is taken.
+ * The {@code signalbox server} command. Exit codes: 0 stopped, 1 failed, 2 bad arguments or
+ * configuration, 5 data directory in use.
  */
 public final class Main {
   static final int FAILED = 1;
@@ -50,7 +50,7 @@ public final class Main {
     List<String> notices = new ArrayList<>();
     ConfigResult config = ConfigLoader.load(given, notices::add);
     startLog(config, notices);
-    // No switch: its patterns would be linked anew at each start, which takes some milliseconds.
+    // Avoids a pattern switch, whose bootstrap would add some milliseconds to every start.
     System.exit(config instanceof ConfigResult.Loaded loaded ? serve(loaded) : BAD_USAGE);
   }
 
@@ -78,12 +78,15 @@ public final class Main {
     return service.failed(reason, exitCode);
   }
 
-  /** A restarted container has a new address. The default of 30 s would use up a whole lease. */
+  /**
+   * A restarted container has a new address. The default DNS cache time of 30 s would last a whole
+   * worker lease.
+   */
   private static void shortenDnsCaches() {
     Properties properties = System.getProperties();
     properties.putIfAbsent("sun.net.inetaddr.ttl", "2");
     properties.putIfAbsent("sun.net.inetaddr.negative.ttl", "1");
-    properties.putIfAbsent("networkaddress.cache.ttl", "2"); // As a system property, it is gRPC's.
+    properties.putIfAbsent("networkaddress.cache.ttl", "2"); // gRPC reads this system property.
   }
 
   private static int serve(ConfigResult.Loaded loaded) throws Exception {
@@ -114,8 +117,7 @@ public final class Main {
   }
 
   private static void close(Server server, CountDownLatch ended) {
-    // An end by itself closes the server on the main thread, which calls exit and so comes here
-    // again.
+    // A server that stops by itself is already closed when the main thread's exit runs this hook.
     if (ended.getCount() > 0) {
       server.close();
     }

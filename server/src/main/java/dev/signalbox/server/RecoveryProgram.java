@@ -46,12 +46,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * {@code signalbox restore} and {@code signalbox cluster recover}. Each makes a data directory the
- * only server of a new cluster, while no server runs on it. Exit codes as of a server.
- *
+ * {@code signalbox restore} and {@code signalbox cluster recover}. Each turns an offline data
+ * directory into the only server of a new cluster. Exit codes are the server's.
  * <p>Only this program has the libraries that read a backup, so the CLI runs it too. In place of
- * {@code --data-dir}, it passes {@code --verify-in DIR}, or {@code --extract-to FILE} and perhaps
- * {@code --namespace}.
+ * {@code --data-dir}, it passes {@code --verify-in DIR}, or {@code --extract-to FILE} and
+ * optionally {@code --namespace}.
  */
 final class RecoveryProgram {
   private static final String RESTORE_USAGE =
@@ -173,7 +172,8 @@ final class RecoveryProgram {
       return new Restored(unpacked.summary(), databases, contents, consequences);
     } catch (CodedIOException e) {
       if (e.code() == ErrorCode.BACKUP_INVALID) {
-        // The checksum of a stream comes at its end. The directory was empty before.
+        // Removes the partial restore, because a stream's checksum is verified only at its end. The
+        // directory was empty before.
         for (Path each : entries(path)) {
           Disk.deleteTree(each);
         }

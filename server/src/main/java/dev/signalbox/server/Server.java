@@ -173,7 +173,7 @@ public final class Server implements AutoCloseable {
     archive = history.await();
     worker = opened("worker", workers.create(config, dataDir, stores, context.ticker()));
     if (context.local()) {
-      // A command is waiting for its first run.
+      // Starts the worker early, because a CLI command is waiting for its first run.
       worker.begin();
     }
 
@@ -225,7 +225,10 @@ public final class Server implements AutoCloseable {
             !config.listen().grpc().isLoopback(), config.engines().defaults(), stores.sources()));
   }
 
-  /** From now on other servers can call this one. Users wait at the gate. */
+  /**
+   * Registers the handlers. Other servers can call at once, while user calls wait until the {@code
+   * Gate} opens.
+   */
   private void connectHandlers() throws IOException {
     MembersService members = cluster.handlers();
     CredentialBroker credentials = security.credentials(rules);
@@ -251,7 +254,8 @@ public final class Server implements AutoCloseable {
           return new Api(services, table);
         },
         security::authenticator);
-    // Closed before the layers below. The first registration is for a start that fails earlier.
+    // Registered again so that the ports close before the lower layers. The first registration
+    // covers an earlier startup failure.
     context.closing().add("ports", listeners);
     context.closing().add("streams of other servers", members);
     context.closing().add("sessions of workers", workers);
@@ -272,7 +276,7 @@ public final class Server implements AutoCloseable {
     raft.replica().start();
     cluster.start();
     awaitReplay();
-    // The first request must already see a raised level, unless a full disk delays it.
+    // The first request must already see the raised feature level, unless a full disk delays it.
     while (raft.replica().leads()
         && raft.applier().raisesLevelAtOnce()
         && raft.log().refusal().isEmpty()
@@ -332,7 +336,8 @@ public final class Server implements AutoCloseable {
     // Removed early in a shutdown, so that commands do not find a server that is stopping.
     closing.add("addresses", dataDir::forgetAddresses);
     if (!context.local()) {
-      // Only now, because the supervisor's JVM would compete with this one's start for the CPU.
+      // Starts the worker late, because the task supervisor's JVM would compete with server startup
+      // for CPU.
       worker.begin();
       context.ticker().later(CompilerPriority::lowerOrWarn, 0);
     }
@@ -395,7 +400,10 @@ public final class Server implements AutoCloseable {
     return end.join().isEmpty();
   }
 
-  /** For a cluster that ends as a whole, in which a sign-off would wait for the other servers. */
+  /**
+   * Closes without notifying the leader. Used when the whole cluster stops, where that call would
+   * wait for stopped servers.
+   */
   public void closeWithoutSignOff() {
     context.closing().remove(SIGN_OFF);
     close();

@@ -24,16 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the code of a run compiled before the first real run needs it. It starts a throwaway leader
- * and follower in this JVM, submits runs to them, and deletes them. They share only the compiled
- * code and the task supervisor with the real server.
+ * Warms up the JIT compiler before the first real run. It starts a throwaway leader and follower in
+ * this JVM, submits runs to them, and deletes them. They share only the compiled code and the task
+ * supervisor with the real server.
  */
 final class WarmUp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
   private static final String DIRECTORY = "warm-up.tmp";
   private static final String COMPLETE = "complete";
 
-  /** The other servers of a cluster, or the first client, may be starting too. */
+  /** Delays the warm-up, because other servers or the first client may be starting too. */
   private static final long DELAY_MS = 500;
 
   private static final long COMPILER_POLL_MS = 10;
@@ -42,13 +42,19 @@ final class WarmUp implements AutoCloseable {
   /** Each path must pass the compile threshold of the launcher, which is 64 calls. */
   private static final int ROUNDS = 72;
 
-  /** Beyond this many, real runs are warming the server up and need its CPU. */
+  /**
+   * The warm-up stops after this many real runs, which warm up the server themselves and need the
+   * CPU.
+   */
   private static final long REAL_RUNS_MAX = 10;
 
-  /** Its few megabytes must not be the ones that make the real server reject submissions. */
+  /**
+   * The free disk space required, so that the warm-up's files never make the real server reject
+   * submissions.
+   */
   private static final long FREE_BYTES_MIN = 128L << 20;
 
-  /** Collecting a larger heap could pause a leader for long enough to replace it. */
+  /** Garbage-collecting a larger heap could pause a leader long enough to cause an election. */
   private static final long COLLECTED_BYTES_MAX = 96L << 20;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
@@ -75,10 +81,13 @@ final class WarmUp implements AutoCloseable {
     this.firstRealRun = nextRealRun.getAsLong();
   }
 
-  /** A local server is too short-lived for it, unless it is recording the AOT cache. */
+  /**
+   * Starts the warm-up. A short-lived local server skips it, unless it is recording the AOT cache.
+   */
   WarmUp start(boolean local) throws IOException {
     if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
-      // The caller's thread has started the server, so its statistics show how that went.
+      // This thread started the server, so its CPU wait time shows whether the machine is
+      // overloaded.
       noteOverload();
       thread.start();
     } else if (Files.exists(directory)) {
@@ -137,7 +146,7 @@ final class WarmUp implements AutoCloseable {
     return stop.getCount() > 0 && nextRealRun.getAsLong() - firstRealRun <= REAL_RUNS_MAX;
   }
 
-  /** With {@code --local}, it rejects the other users of this machine. */
+  /** Starts a throwaway server with {@code --local}, so that it rejects other OS users. */
   private Server startServer(String name, List<String> more) throws Exception {
     List<String> arguments = new ArrayList<>(more);
     arguments.addAll(List.of("--local", "--data-dir", directory.resolve(name).toString()));
@@ -180,7 +189,7 @@ final class WarmUp implements AutoCloseable {
     }
   }
 
-  /** If it does not end in time, the next start deletes its directory. */
+  /** Stops the warm-up. If that times out, the next server start deletes its directory. */
   @Override
   public void close() {
     stop.countDown();

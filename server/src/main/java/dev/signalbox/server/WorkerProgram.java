@@ -34,8 +34,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code signalbox worker}: a worker without a server. It works for one server after the other, as
- * long as each lets it, until it is ended. Exit codes as of a server.
+ * {@code signalbox worker}: a standalone worker. It connects to one server at a time, and moves to
+ * the next when a session ends. Exit codes are the server's.
  */
 final class WorkerProgram {
   private static final long PAUSE_MS_MIN = 50;
@@ -57,7 +57,7 @@ final class WorkerProgram {
     this.credentials = new WorkerCredentials(config, dataDir, blocking);
   }
 
-  /** Runs until the process is ended, or cannot begin. */
+  /** Runs until the process is terminated or startup fails. */
   static int run(List<String> arguments) throws Exception {
     LogProvider.use();
     List<String> notices = new ArrayList<>();
@@ -128,7 +128,9 @@ final class WorkerProgram {
     }
   }
 
-  /** What runs the attempts of one session; there is nothing before its first lease. */
+  /**
+   * Runs the attempts of one server session. The worker is created when the first lease arrives.
+   */
   private final class Attempts implements AutoCloseable {
     private final String server;
     private @Nullable SessionWorker worker;

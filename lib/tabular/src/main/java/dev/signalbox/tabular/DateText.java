@@ -78,7 +78,7 @@ final class DateText {
     }
   }
 
-  /** The value in ISO 8601; null if the text is no date. */
+  /** Converts the text to ISO 8601. Returns null if it is not a date. */
   Value.@Nullable Text read(String text) {
     Value.Text found = null;
     for (DateTimeFormatter format : formats) {
@@ -99,7 +99,7 @@ final class DateText {
   }
 
   private static Value.@Nullable Text parse(String text, DateTimeFormatter format) {
-    // The first call fails without the cost of an exception.
+    // parseUnresolved detects a mismatch without the cost of an exception.
     if (format.parseUnresolved(text, new ParsePosition(0)) == null) {
       return null;
     }
@@ -134,7 +134,7 @@ final class DateText {
     return !time.matches() ? null : time.group(1) == null ? Kind.TIMESTAMP : Kind.TIMESTAMP_TZ;
   }
 
-  /** Spares most timestamps the regular expression. */
+  /** A fast path that avoids the regular expression for most timestamps. */
   private static boolean isCommonTime(String text) {
     char separator = text.charAt(DATE_CHARS);
     return text.length() == DATE_CHARS + 9

@@ -73,14 +73,17 @@ record Delimiter(char character, boolean quotes, int skip) {
     if (!regular.isEmpty()) {
       return best(regular, format);
     }
-    // A TSV file of one column has no widths that show whether its quotes are text.
+    // In a one-column TSV file, field counts cannot show whether quotes are literal characters.
     boolean quotes =
         usual != '\t'
             || fits.stream().anyMatch(fit -> fit.delimiter.character == usual && fit.parsed);
     return closest(fits, file).orElse(new Delimiter(usual, quotes, skip));
   }
 
-  /** Text and numbers often have commas, so the wider reading is not always the right one. */
+  /**
+   * Chooses among delimiters that all fit. The one that yields the most columns may be wrong,
+   * because text and numbers often contain commas.
+   */
   private static Delimiter best(List<Fit> regular, FileFormat format) {
     Fit first = regular.getFirst();
     List<Delimiter> tied =
@@ -97,7 +100,10 @@ record Delimiter(char character, boolean quotes, int skip) {
                     format.withDelimiter(String.valueOf(first.delimiter.character))));
   }
 
-  /** An irregular file is not one text column: its delimiter will show the line that is wrong. */
+  /**
+   * Finds the likeliest delimiter of a file with uneven field counts, so that the bad line is
+   * reported instead of the file being read as one text column.
+   */
   private static Optional<Delimiter> closest(List<Fit> fits, TextFile file) {
     long lines = file.sample().lines().filter(line -> !line.isBlank()).count();
     return fits.stream()
@@ -129,7 +135,7 @@ record Delimiter(char character, boolean quotes, int skip) {
     }
     int width = header < lines.size() ? lines.get(header).width() : 0;
     if (width == 0 && !lines.isEmpty() && lines.stream().allMatch(line -> line.size() > 1)) {
-      // One column, and an empty one after it.
+      // The file has one column with a trailing delimiter.
       return new Fit(this, parsed, lines.getFirst().number(), 1, lines.size(), true, parsed);
     }
     boolean regular =

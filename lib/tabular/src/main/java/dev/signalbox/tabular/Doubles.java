@@ -3,7 +3,7 @@ package dev.signalbox.tabular;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Doubles as decimal numbers. */
+/** Converts between doubles and decimal numbers. */
 public final class Doubles {
   private Doubles() {}
 
@@ -23,7 +23,7 @@ public final class Doubles {
                     == 0));
   }
 
-  /** The shortest digits that mean this double, with an exponent only for extreme values. */
+  /** The shortest text that parses to this double, with an exponent only for extreme values. */
   public static String text(double number) {
     double size = Math.abs(number);
     return (size == 0 || (size >= 1e-20 && size < 1e21))

@@ -19,16 +19,16 @@ public final class FileColumn {
 
   /** What quotes mean in a delimited file. */
   enum Quotes {
-    /** All text has them, so a number in quotes is text, unless it needs them. */
+    /** All text is quoted, so a quoted number is text, unless it contains the delimiter. */
     MARK_TEXT,
-    /** Only fields that need them have them, such as a number with the delimiter in it. */
+    /** Fields are quoted only where necessary, such as a number that contains the delimiter. */
     WHERE_NEEDED,
     EVERYWHERE
   }
 
-  /** What the columns of one file share. */
+  /** Formatting conventions that all columns of a file share. */
   record Style(char delimiter, Quotes quotes, DateText dates, boolean decimalIsGiven) {
-    /** Whether nothing in the file says that this field is text. */
+    /** Whether the field's quoting allows it to be a number. */
     boolean mayBeNumber(String text, Form form) {
       return form == Form.PLAIN
           || (form == Form.QUOTED && (quotes == Quotes.EVERYWHERE || text.indexOf(delimiter) >= 0));
@@ -61,7 +61,7 @@ public final class FileColumn {
     return name;
   }
 
-  /** Whether the job names its type. */
+  /** Whether the job declares this column's type. */
   public boolean isDeclared() {
     return declared != null;
   }
@@ -75,7 +75,10 @@ public final class FileColumn {
     return declared == null ? guess.type(grows) : declared;
   }
 
-  /** Why {@link #type} must not decide a new column, if the values have two readings. */
+  /**
+   * Returns an error if the values are ambiguous, so that {@link #type} is unsafe for creating a
+   * column.
+   */
   public Optional<TableFileException> doubt() {
     return (doubt.isEmpty() || declared != null || guess.isText())
         ? Optional.empty()
@@ -85,7 +88,8 @@ public final class FileColumn {
   }
 
   /**
-   * Whether it was read as numbers, of which only some have a zero at the end of their fraction.
+   * Whether the numbers may be codes such as 1.10, because only some have a trailing zero in their
+   * fraction.
    */
   boolean mayBeCodes() {
     return readAsNumber && declared == null && guess.isUnevenlyPadded();
@@ -102,7 +106,7 @@ public final class FileColumn {
                     && guess.type(false).id() == TypeId.BIGINT);
   }
 
-  /** Records a field's type, and returns what it stands for. Null stands for text. */
+  /** Records a field's type and returns its parsed value, or null if the field is text. */
   @Nullable Value observe(String text, Form form) {
     if (text.isEmpty() && (form == Form.NULL || style.quotes == Quotes.EVERYWHERE)) {
       return Value.Null.NULL;
@@ -176,13 +180,13 @@ public final class FileColumn {
       return word(text);
     }
     if (!style.decimalIsGiven && separator < 0 && NumberText.mayBeCode(text)) {
-      // With a decimal separator elsewhere in the column, it is a number after all.
+      // A decimal separator elsewhere in the column shows that this field is a number, not a code.
       return decimalWasSeen() ? number(number) : null;
     }
     if (doubt.isEmpty() && isAmbiguous(text)) {
       doubt = ambiguity(text);
     } else if (doubt.isEmpty() && !style.decimalIsGiven && text.indexOf(style.delimiter) >= 0) {
-      // It has quotes because of its comma, or because it is text such as a list.
+      // The field may be a number that is quoted because of its comma, or text such as a list.
       boolean unclear = style.quotes == Quotes.MARK_TEXT || separator >= 0;
       doubt = unclear ? Quoting.quote(text) + " can be a number or text" : "";
       firstGrouped = firstGrouped.isEmpty() ? text : firstGrouped;
@@ -201,7 +205,7 @@ public final class FileColumn {
         : NumberText.notFinite(text).map(Value.Real::new).orElse(null);
   }
 
-  /** The first number that has only one reading settles the decimal separator. */
+  /** Normalizes a number's text. The first unambiguous number determines the decimal separator. */
   private @Nullable String digits(String text) {
     if (decimal != NumberText.UNKNOWN) {
       return NumberText.read(text, decimal);
@@ -239,7 +243,7 @@ public final class FileColumn {
     return whole ? new Value.Int(Long.parseLong(digits)) : new Value.Text(Kind.DECIMAL, digits);
   }
 
-  /** A column of numbers also takes those that could have been codes, such as +5 or 2E5. */
+  /** Parses a field for a numeric column, which also accepts code-like forms such as +5 or 2E5. */
   private Value asNumber(String text, Form form, @Nullable Value known) {
     if (form == Form.NUMBER) {
       return number(text);

@@ -15,12 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How to get the records of a file.
- *
+ * How to read a file's records.
  * @param delimiter 0 if the format has none
  * @param keys the column names, if they are not in a header
- * @param undecodable the error for bytes after the sample that are not text
- * @param notes what a user should know about how the records are read
+ * @param undecodable the error for undecodable bytes after the sample
+ * @param notes messages for the user about how the records are read
  */
 public record FileLayout(
     Lines.Opener lines,
@@ -29,7 +28,9 @@ public record FileLayout(
     TableFileException undecodable,
     List<String> notes) {
 
-  /** Decides the encoding and the delimiter. JSON lines are read to their end, for all keys. */
+  /**
+   * Detects the encoding and the delimiter. A JSON lines file is read in full to collect all keys.
+   */
   public static FileLayout ofText(FileKind kind, TextFile.Bytes bytes, FileFormat format)
       throws IOException {
     TextFile text = new TextFile(bytes, format);
@@ -95,7 +96,7 @@ public record FileLayout(
     if (keys.isEmpty()) {
       return Header.find(sample, format, isSpreadsheet());
     }
-    // A file without lines can have the columns of its table.
+    // An empty file uses the column names of its target table.
     List<String> names = sample.isEmpty() ? format.names() : keys.get();
     if (names.isEmpty()) {
       throw new TableFileException("the file has no object with a key, so its columns are unknown");

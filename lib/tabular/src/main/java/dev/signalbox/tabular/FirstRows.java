@@ -19,8 +19,8 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * The first rows of a file, for display. They are found as a load finds them, but where a load
- * would refuse the file, a preview takes the most likely reading and says so.
+ * Previews the first rows of a file. It parses like a load task, but instead of rejecting an
+ * ambiguous file, it uses the most likely settings and adds a note.
  */
 public final class FirstRows {
   /** The part of a text file that is read, after decompression. */

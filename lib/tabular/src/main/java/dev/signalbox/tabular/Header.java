@@ -13,11 +13,10 @@ import java.util.stream.Stream;
 
 /**
  * The names of a file's columns.
- *
- * @param line the number of the header's line; the rows come after it
+ * @param line the header's line number; the rows come after it
  * @param first the position of the first column, which is 0 except in a spreadsheet
  * @param titles the number of lines with text before the header
- * @param guessed whether nothing shows that these are names, and not a title or a row
+ * @param guessed whether the line could also be a title or a data row
  */
 record Header(List<String> names, long line, int first, int titles, boolean guessed) {
   private static final Pattern YEAR = Pattern.compile("(19|20)\\d\\d");
@@ -26,7 +25,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
       Pattern.compile("(?i)\\s*(#?n/?a|nan|null|none|\\\\N|[-?])?\\s*");
   private static final Pattern LOCAL_DATE = Pattern.compile("\\d\\d?[./-]\\d\\d?[./-]\\d{4}( .*)?");
 
-  /** What a field looks like, as far as that tells a header from a row. */
+  /** A field's apparent type, used to distinguish a header from a data row. */
   private enum Shape {
     EMPTY,
     TEXT,
@@ -79,7 +78,10 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
         !given && !isConfirmed(header, rows));
   }
 
-  /** A title can have as many fields as the header below it. */
+  /**
+   * Rejects a file whose next line looks more like the header. A title line can have as many fields
+   * as the header below it.
+   */
   private static void refuseSecondHeader(Line header, List<Line> rows, FileFormat format) {
     if (rows.size() > 2
         && !isConfirmed(header, rows)
@@ -104,7 +106,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
     return Stream.of(line.texts()).filter(text -> !text.isBlank()).count();
   }
 
-  /** The lines with one field before the first that has several. */
+  /** Counts the title lines: leading lines with only one field. */
   private static int titles(List<Line> lines, int first) {
     int count = 0;
     while (count < lines.size() && lines.get(count).width() <= first + 1) {
@@ -164,7 +166,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
             .noneMatch(row -> at < row.size() && YEAR.matcher(row.texts()[at]).matches());
   }
 
-  /** TEXT unless all of the column's values have one shape. */
+  /** The shape that all values of a column share, or TEXT if they differ. */
   private static Shape shape(List<Line> rows, int at) {
     Shape common = Shape.EMPTY;
     for (int row = 0; row < rows.size() && common != Shape.TEXT; row++) {

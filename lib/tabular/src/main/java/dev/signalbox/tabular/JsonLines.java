@@ -23,9 +23,7 @@ final class JsonLines implements Lines {
   private final Lines lines;
   private final Map<String, Integer> positions;
 
-  /**
-   * @param positions of the keys that are known. Further keys are added to it.
-   */
+  /** @param positions the column index of each known key; new keys are added to this map */
   JsonLines(Reader in, Map<String, Integer> positions) throws IOException {
     // JSON has no NUL outside of escapes, so each line is one field.
     this.lines = new DelimitedLines(in, '\0', false, 0);

@@ -6,16 +6,16 @@ package dev.signalbox.tabular;
  * @param number the line or spreadsheet row at which it starts, from 1
  */
 public record Line(long number, String[] texts, Form[] forms) {
-  /** What the file itself says about a field. */
+  /** How a field is represented in the file. */
   public enum Form {
-    /** Its text is empty. */
+    /** A missing value, whose text is empty. */
     NULL,
     /** Delimited text without quotes. */
     PLAIN,
     QUOTED,
-    /** A string of a format that has types. */
+    /** A string in a typed format, such as JSON. */
     STRING,
-    /** With a decimal point, and without grouping. */
+    /** A number with a point as its decimal separator and no digit grouping. */
     NUMBER,
     BOOLEAN,
     /** A date or a timestamp in ISO 8601. */
@@ -39,7 +39,7 @@ public record Line(long number, String[] texts, Form[] forms) {
     return width;
   }
 
-  /** Whether it has neither text nor a delimiter. */
+  /** Whether the line has neither text nor a delimiter. */
   boolean isBlank() {
     return texts.length <= 1 && width() == 0;
   }

@@ -9,7 +9,7 @@ public interface Lines extends Closeable {
   /** Null after the last record. */
   @Nullable Line next() throws IOException;
 
-  /** Opens the same file again and again. */
+  /** Opens the file from its start. May be called repeatedly. */
   @FunctionalInterface
   interface Opener {
     Lines open() throws IOException;

@@ -11,19 +11,22 @@ final class NumberText {
   /** The decimal separator is not known. */
   static final char UNKNOWN = 0;
 
-  /** With a sign, or after a fraction. Otherwise it may be a code, such as 2E5. */
+  /** An exponent needs a sign or a preceding fraction, because 2E5 may be a code. */
   private static final String EXPONENT = "((?<=[.,]\\d{1,20})[eE]\\d{1,3}|[eE][-+]\\d{1,3})?";
 
   private static final Pattern WITH_POINT = pattern(",", "\\.");
   private static final Pattern WITH_COMMA = pattern(".", ",");
   private static final Pattern NOT_FINITE = Pattern.compile("-?(inf|Infinity)|NaN|nan");
 
-  /** Phone numbers and IP addresses. */
+  /** Matches phone numbers and IP addresses, which resemble grouped numbers. */
   private static final Pattern GROUPED_CODE = Pattern.compile("\\d+( \\d+)+|(\\d{3}\\.){3}\\d{3}");
 
   private NumberText() {}
 
-  /** Without leading zeros or a plus sign, which codes and phone numbers would lose. */
+  /**
+   * Builds the number pattern. It excludes leading zeros and plus signs, so that codes and phone
+   * numbers stay text.
+   */
   private static Pattern pattern(String group, String decimal) {
     String grouped = "[1-9]\\d{0,2}([" + group + " '\u2019\u00a0\u202f])\\d{3}(?:\\3\\d{3}){0,99}";
     String indian = group.equals(",") ? "|[1-9]\\d?(?:,\\d\\d){1,9},\\d{3}" : "";
@@ -32,7 +35,10 @@ final class NumberText {
             + ("(?:" + decimal + "(\\d{1,999}))?" + EXPONENT));
   }
 
-  /** The number with a point and without grouping; null if it is none with this separator. */
+  /**
+   * Normalizes a number to a decimal point and no grouping. Returns null if the text is not a
+   * number with this separator.
+   */
   static @Nullable String read(String text, char decimal) {
     int separator = simpleSeparator(text, decimal);
     if (separator >= 0) {
@@ -111,7 +117,7 @@ final class NumberText {
       }
     }
 
-    /** {@link #UNKNOWN} if no field shows it, or if they disagree. */
+    /** The decimal separator; {@link #UNKNOWN} if no field shows it or the fields disagree. */
     char separator() {
       return point == comma ? UNKNOWN : point ? '.' : ',';
     }
@@ -124,7 +130,10 @@ final class NumberText {
       return !text;
     }
 
-    /** A program that writes twelve as 12.000 would not write 950 beside it. */
+    /**
+     * Whether points probably group thousands: next to 950, the value 12.000 is unlikely to mean
+     * twelve.
+     */
     boolean doubtsPoint() {
       return whole && roundThousands;
     }

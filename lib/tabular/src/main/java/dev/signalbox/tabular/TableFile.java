@@ -87,7 +87,9 @@ public final class TableFile {
     return all ? Quotes.EVERYWHERE : needless ? Quotes.MARK_TEXT : Quotes.WHERE_NEEDED;
   }
 
-  /** A column's own numbers decide its separator. If they cannot, those of the other columns do. */
+  /**
+   * Infers each column's decimal separator from its own numbers, or else from the other columns.
+   */
   private void addColumns(List<Line> rows, FileColumn.Style style, FileFormat format) {
     List<NumberText.Evidence> all = new ArrayList<>();
     Set<Character> shown = new HashSet<>();
@@ -114,7 +116,8 @@ public final class TableFile {
       }
       all.add(evidence);
     }
-    // Without semicolons, 1,2 may be a list, and must not make 1.250 a thousand times larger.
+    // Unless the delimiter is a semicolon, 1,2 may be a list. It must not cause 1.250 in another
+    // column to be read as 1250.
     boolean agree = shown.size() == 1 && (layout.delimiter() == ';' || shown.contains('.'));
     char common = agree ? shown.iterator().next() : NumberText.UNKNOWN;
     for (String name : header.names()) {
@@ -181,7 +184,7 @@ public final class TableFile {
     return line;
   }
 
-  /** Of the fields that have been read. */
+  /** The total number of characters in the fields read so far. */
   public long characters() {
     return characters;
   }

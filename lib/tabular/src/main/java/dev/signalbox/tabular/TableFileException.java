@@ -16,7 +16,7 @@ public final class TableFileException extends RuntimeException {
   }
 
   /**
-   * @param remedy a sentence that names the key of {@code load} that settles it
+   * @param remedy a sentence that names the {@code load} option that fixes the problem
    * @param guess the most likely settings, which are good enough for a preview
    */
   public TableFileException(String problem, String remedy, @Nullable FileFormat guess) {
@@ -25,12 +25,12 @@ public final class TableFileException extends RuntimeException {
     this.guess = guess;
   }
 
-  /** The message with the remedy, for a task that has the keys of {@code load}. */
+  /** The message followed by the remedy, for tasks that support the {@code load} options. */
   public String withRemedy() {
     return getMessage() + (remedy.isEmpty() ? "" : ". " + remedy);
   }
 
-  /** The same problem, after the place at which it occurs. */
+  /** Returns a copy whose message is prefixed with the location. */
   public TableFileException at(String place) {
     return new TableFileException(place + ": " + getMessage(), remedy, guess);
   }

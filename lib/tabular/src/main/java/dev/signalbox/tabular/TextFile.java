@@ -54,7 +54,9 @@ public final class TextFile {
     }
   }
 
-  /** By content, because browsers and servers unpack files without renaming them. */
+  /**
+   * Detects gzip by content, because browsers and servers decompress files without renaming them.
+   */
   static InputStream uncompressed(InputStream raw) throws IOException {
     InputStream in = new BufferedInputStream(raw, 1 << 16);
     try {
@@ -79,7 +81,7 @@ public final class TextFile {
     if (startsWith(start, "fffe") || startsWith(start, "feff")) {
       return StandardCharsets.UTF_16;
     }
-    // The first character of a header is nearly always ASCII.
+    // Detects UTF-16 by a zero byte, because a header's first character is nearly always ASCII.
     if (start.length > 1 && (start[0] == 0) != (start[1] == 0)) {
       return start[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }
@@ -91,7 +93,8 @@ public final class TextFile {
           "the encoding " + Quoting.quote(format.encoding()) + " is unknown");
     }
     Charset named = Charset.forName(format.encoding());
-    // Other text with accents is almost never valid UTF-8 by chance.
+    // Accented text in a single-byte encoding is almost never valid UTF-8, so the declared encoding
+    // is wrong.
     if (named.canEncode()
         && named.newEncoder().maxBytesPerChar() == 1
         && decode(start, StandardCharsets.UTF_8)
@@ -128,7 +131,7 @@ public final class TextFile {
     return complete;
   }
 
-  /** It throws {@link CharacterCodingException} for bytes that are not text. */
+  /** Opens a reader that throws {@link CharacterCodingException} for undecodable bytes. */
   Reader open() throws IOException {
     return new InputStreamReader(uncompressed(bytes.open()), charset.newDecoder());
   }

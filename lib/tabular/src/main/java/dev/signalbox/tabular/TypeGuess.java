@@ -23,7 +23,7 @@ final class TypeGuess {
 
   private final Set<TypeId> seen = EnumSet.noneOf(TypeId.class);
 
-  /** The scale with which each of the first numbers was written. */
+  /** The scale of each of the first decimals, keyed by its text without trailing zeros. */
   private final Map<String, Integer> spellings = new HashMap<>();
 
   private int fractions;
@@ -81,7 +81,10 @@ final class TypeGuess {
         : TypeId.DECIMAL;
   }
 
-  /** Codes such as 1.1 and 1.10 would become one number. */
+  /**
+   * Whether the number also occurred with another scale. Codes such as 1.1 and 1.10 must stay
+   * distinct.
+   */
   private boolean isSpelledTwice(String number, int scale) {
     boolean remembers = fractions < SPELLINGS_MAX;
     if (!remembers && (!padded || scaleMin == scaleMax)) {
@@ -98,10 +101,9 @@ final class TypeGuess {
   }
 
   /**
-   * ANY if all values are NULL.
-   *
-   * @param grows whether later files will be added to the column, so that a constant scale must not
-   *     be chance
+   * Returns the inferred type, or ANY if all values are NULL.
+   * @param grows whether later files will be appended, so that a fixed scale needs stronger
+   * evidence
    */
   ColumnType type(boolean grows) {
     if (seen.isEmpty()) {

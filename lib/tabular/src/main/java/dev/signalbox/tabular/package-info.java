@@ -1,6 +1,6 @@
 /**
- * Reads tables from files as people save them. Loads, previews and TO RUN share it. It knows no
- * database, and does not know where a file comes from.
+ * Reads tables from user-supplied files, for load tasks, previews and TO RUN. Must not know any
+ * database, or where a file comes from.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.tabular;

@@ -26,7 +26,7 @@ class FirstRowsTest {
   }
 
   @Test
-  void fileThatALoadWouldRefuseIsShownWithItsLikelyReading() throws IOException {
+  void ambiguousFileIsPreviewedWithItsLikeliestSettings() throws IOException {
     TableSample sample =
         preview(";price\nKöln;1,5\nBonn;2;extra\n", StandardCharsets.ISO_8859_1, true);
     assertThat(names(sample)).containsExactly("", "price", "");
@@ -46,7 +46,7 @@ class FirstRowsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void rowThatTheLimitCutsIsLeftOut(String charset) throws IOException {
+  void rowTruncatedByTheLimitIsOmitted(String charset) throws IOException {
     TableSample sample = preview("item,n\nbolt,3\nnut,12", Charset.forName(charset), false);
     assertThat(sample.rows()).hasSize(1);
     assertThat(sample.rowCount()).isEqualTo(TableSample.UNCOUNTED);

@@ -153,7 +153,7 @@ final class Spelling {
     return packed.toByteArray();
   }
 
-  /** The settings with the true value of one more key of {@code load}. */
+  /** Returns the settings with one more {@code load} option set to its correct value. */
   FileFormat with(FileFormat format, String key) {
     return switch (key) {
       case "delimiter" -> format.withDelimiter(String.valueOf(delimiter));
@@ -178,7 +178,7 @@ final class Spelling {
     return delimiter == ',' && group.equals(".");
   }
 
-  /** A column in another format stays text in a new table. */
+  /** Whether the dates are in ISO 8601. Dates in other formats stay text in a new table. */
   boolean hasIsoDates() {
     return datePattern.startsWith("u");
   }

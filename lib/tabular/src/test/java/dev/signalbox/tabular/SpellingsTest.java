@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Saves random tables in many spellings. Each must load to the same rows, or be refused with the
- * key that then makes it load.
+ * Saves random tables in many file formats. Each file must load to the same rows, or be rejected
+ * with an error that names the option that makes it load.
  */
 class SpellingsTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
@@ -34,18 +34,18 @@ class SpellingsTest {
   @ValueSource(booleans = {true, false})
   @Tag("slow")
   @Tag("exhaustive")
-  void eachSpellingGivesTheSameRowsOrNamesItsKey(boolean tableExists) throws IOException {
+  void everyFormatLoadsTheSameRowsOrNamesTheMissingOption(boolean tableExists) throws IOException {
     int unaided = checkSpellings(SEEDS, tableExists);
     assertThat(unaided).as("files that need no key").isGreaterThan(SEEDS / 2);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void eachSpellingGivesTheSameRowsOrNamesItsKeyInASample(boolean tableExists) throws IOException {
+  void everyFormatLoadsTheSameRowsOrNamesTheMissingOptionInASample(boolean tableExists) throws IOException {
     checkSpellings(150, tableExists);
   }
 
-  /** Returns the number of files that need no key. */
+  /** Returns the number of files that load without any option. */
   private int checkSpellings(int seeds, boolean tableExists) throws IOException {
     int unaided = 0;
     List<String> wrong = new ArrayList<>();

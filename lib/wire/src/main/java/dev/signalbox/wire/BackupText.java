@@ -2,15 +2,15 @@ package dev.signalbox.wire;
 
 import dev.signalbox.api.v1.BackupSummary;
 
-/** What a backup has and lacks, in the same words when it is written, verified and restored. */
+/** Describes what a backup includes and omits. Backup, verification and restore share this text. */
 public final class BackupText {
-  /** For a backup without a summary. */
+  /** The description of a backup that has no summary. */
   public static final String EARLIER_RELEASE =
       "Not included: the databases of namespaces with their own OS user, because an earlier release wrote the backup\n";
 
   private BackupText() {}
 
-  /** Whole lines; may be empty. */
+  /** Describes the backup's contents in newline-terminated lines. The result may be empty. */
   public static String contents(BackupSummary summary) {
     StringBuilder text = new StringBuilder();
     if (summary.getDatabasesCount() > 0) {

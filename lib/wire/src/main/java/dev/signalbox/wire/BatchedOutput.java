@@ -8,12 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Gathers what is written into large pieces. A long value goes through in slices. */
+/** Buffers output into large writes. Long values are written in slices. */
 public final class BatchedOutput {
   private static final int HELD_BYTES_MAX = 1024 * 1024;
   private static final int SLICE_BYTES = 3 * 64 * 1024;
 
-  /** Small enough to stay in the CPU's cache until it is written. */
+  /** The flush threshold, small enough for the buffer to stay in the CPU cache. */
   private static final int PIECE_BYTES = 64 * 1024;
 
   private static final int NUMBER_BYTES_MAX = 12;
@@ -32,7 +32,7 @@ public final class BatchedOutput {
     void write(int offset, int count, ByteWriter into);
   }
 
-  /** Writes a value slice by slice; a slice has a number of bytes that can be divided by three. */
+  /** Writes a value in slices. The slice size is a multiple of three bytes, as Base64 requires. */
   public void slices(int offset, int count, Slice slice) {
     for (int from = 0; from < count; from += SLICE_BYTES) {
       sliced.clear();

@@ -25,7 +25,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
    */
   public static final String SERVER_NAME = "cluster.signalbox.internal";
 
-  /** In a data directory: the token of whoever owns the directory. */
+  /** The path of the owner's API token, relative to the data directory. */
   public static final String OWNER_TOKEN = "tls/owner.token";
 
   /** The name that marks a link: a certificate in which a replaced CA signs its successor's key. */
@@ -70,7 +70,10 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
     return hasName(certificate, SERVER_NAME);
   }
 
-  /** See {@link #LINK_NAME}. An ordinary subordinate CA is no successor. */
+  /**
+   * Whether the certificate is a {@link #LINK_NAME link} to a successor CA, and not an ordinary
+   * subordinate CA.
+   */
   public static boolean isLink(X509Certificate certificate) throws CertificateException {
     return certificate.getBasicConstraints() >= 0 && hasName(certificate, LINK_NAME);
   }
@@ -82,9 +85,8 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
   }
 
   /**
-   * Whether one of these CAs has signed the first certificate, directly or through links.
-   *
-   * @throws CertificateException if the chain only claims so
+   * Whether one of these CAs has signed the first certificate, directly or through successor CAs.
+   * @throws CertificateException if the chain names such a CA but fails verification
    */
   public static boolean isIssuedBy(Set<String> clusters, List<X509Certificate> chain)
       throws CertificateException {

@@ -128,7 +128,7 @@ public final class CsvRows implements RowVisitor {
     String text = new String(utf8, offset, count, StandardCharsets.UTF_8);
     boolean number = kind == Kind.DECIMAL && Formulas.isNumber(text);
     byte[] safe = (number ? text : Formulas.disarm(text)).getBytes(StandardCharsets.UTF_8);
-    // Text is always quoted, so that an import that splits at blanks too leaves it whole.
+    // Text is always quoted, so that an import that also splits at spaces keeps it in one cell.
     field(safe, 0, safe.length, number);
   }
 

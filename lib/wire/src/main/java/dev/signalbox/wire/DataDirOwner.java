@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Root can write to any data directory, and would leave files there that its owner cannot use. */
+/**
+ * Detects a data directory of another user. Root could write to it, and would leave files there
+ * that the owner cannot use.
+ */
 public final class DataDirOwner {
   private static final Path SELF = Path.of("/proc/self");
   private static final Path ACCOUNTS = Path.of("/etc/passwd");

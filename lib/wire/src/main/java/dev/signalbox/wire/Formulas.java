@@ -2,9 +2,9 @@ package dev.signalbox.wire;
 
 import java.util.regex.Pattern;
 
-/** Keeps a spreadsheet from taking text for a formula. */
+/** Prevents spreadsheets from interpreting text as a formula (CSV injection). */
 public final class Formulas {
-  /** With their full-width forms, which spreadsheets in East Asian locales accept too. */
+  /** The characters that start a formula, including the full-width forms of East Asian locales. */
   private static final String STARTS = "=+-@＝＋－＠";
 
   /**
@@ -24,7 +24,7 @@ public final class Formulas {
   /** The text with an apostrophe wherever a cell could begin with a formula. */
   public static String disarm(String text) {
     StringBuilder safe = new StringBuilder(text.length() + 1);
-    // Where in the result a cell may begin that has had only blanks and quotes so far, or -1.
+    // The index in the result of a possible cell start followed only by blanks and quotes, or -1.
     int cell = 0;
     if (!text.isEmpty() && Character.isISOControl(text.charAt(0))) {
       safe.append('\'');

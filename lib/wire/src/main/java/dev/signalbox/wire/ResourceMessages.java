@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public final class ResourceMessages {
   private ResourceMessages() {}
 
-  /** One message for each resource that either has. */
+  /** Returns one message for each resource in {@code used} or {@code max}. */
   public static List<ResourceUsage> usage(Resources used, Resources max) {
     return used.or(max).amounts().keySet().stream()
         .map(
@@ -24,7 +24,7 @@ public final class ResourceMessages {
         .toList();
   }
 
-  /** As users write them. */
+  /** Formats each amount as users write it. */
   public static Map<String, String> texts(Resources resources) {
     Map<String, String> texts = new TreeMap<>();
     resources.amounts().keySet().forEach(name -> texts.put(name, resources.exact(name)));

@@ -17,7 +17,7 @@ import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.token.SecretSeal;
 
-/** The part of a job that the typed API can express. A job document has all of it. */
+/** Converts a job to API messages. They express only part of it; the job document is complete. */
 public final class SpecMessages {
   private SpecMessages() {}
 
@@ -34,7 +34,7 @@ public final class SpecMessages {
     return message.build();
   }
 
-  /** Without its default, which the job or the approval holds. */
+  /** Converts a parameter without its default, which is stored in the job or the approval. */
   public static Parameter.Builder parameter(dev.signalbox.core.job.Parameter declared) {
     return Parameter.newBuilder()
         .setName(declared.name())
@@ -98,7 +98,7 @@ public final class SpecMessages {
               .setUrl(probe.url())
               .setContains(probe.contains())
               .setEvery(duration(probe.everyMs()));
-      // Any further kind is only in the run's definition.
+      // Other task kinds have no message, and appear only in the run's definition.
       default ->
           ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class BatchedOutputTest {
   @Test
-  void numbersHaveTheTextThatJavaGivesThem() {
+  void numbersAreFormattedLikeTheJdk() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BatchedOutput out = new BatchedOutput(bytes);
     double[] edges = {

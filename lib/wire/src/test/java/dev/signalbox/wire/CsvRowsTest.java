@@ -134,7 +134,7 @@ class CsvRowsTest {
     };
   }
 
-  /** A signed number of at most so many bits. Every magnitude is equally likely. */
+  /** A signed number of at most {@code bits} bits. Every magnitude is equally likely. */
   private long number(int bits) {
     return random.nextLong() >> random.nextInt(Long.SIZE - bits, Long.SIZE);
   }

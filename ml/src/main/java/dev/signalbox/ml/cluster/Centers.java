@@ -20,7 +20,9 @@ public final class Centers implements Predictor {
     this.centers = centers;
   }
 
-  /** The scaling of the training rows, with one center at their mean. */
+  /**
+   * Computes the scaling of the training rows, and returns a model with one center at their mean.
+   */
   static Centers around(List<Matrix> batches, boolean standardize) {
     int width = batches.getFirst().columns();
     double[] means = new double[width];
@@ -38,14 +40,14 @@ public final class Centers implements Predictor {
         }
       }
       means[column] = moments.mean();
-      // Scaling would give each rare category a cluster of its own.
+      // Indicator columns are not scaled, because each rare category would get its own cluster.
       scales[column] =
           (standardize && !indicator && moments.variance() > 0) ? Math.sqrt(moments.variance()) : 1;
     }
     return new Centers(means, scales, new double[1][width]);
   }
 
-  /** The same scaling with other centers, which are scaled already. */
+  /** Returns a model with the same scaling and other centers, which must already be scaled. */
   Centers with(double[][] others) {
     return new Centers(means, scales, others);
   }

@@ -56,7 +56,7 @@ public final class ClusterTotals {
     return metrics;
   }
 
-  /** The largest cluster first, so that the same clusters get the same numbers with any seed. */
+  /** Sorts the clusters largest first, so that their numbers do not depend on the seed. */
   Centers sorted() {
     return centers.with(
         IntStream.range(0, sizes.length)

@@ -30,10 +30,13 @@ import org.tribuo.provenance.SimpleDataSourceProvenance;
 
 /** Tribuo's k-means++, with several starts, a tolerance and cancellation. */
 public final class KMeans extends KMeansTrainer {
-  /** Of the centers' squared movement, relative to the mean variance, as in scikit-learn. */
+  /**
+   * The convergence threshold for the centers' squared movement, relative to the mean variance, as
+   * in scikit-learn.
+   */
   private static final double TOLERANCE = 1e-4;
 
-  /** Tribuo logs each iteration to standard error. The reference keeps the level in effect. */
+  /** Used to silence Tribuo's per-iteration log. The strong reference keeps the level in effect. */
   private static final Logger LIBRARY_LOG = Logger.getLogger("org.tribuo");
 
   private final BooleanSupplier cancelled;
@@ -41,7 +44,7 @@ public final class KMeans extends KMeansTrainer {
   private boolean converged;
 
   private KMeans(Attributes attributes, double movementMin, BooleanSupplier cancelled) {
-    // With more threads, the order of the sums would vary.
+    // Uses one thread, so that the order of floating-point sums is deterministic.
     super(
         attributes.integer("center_count"),
         attributes.integer("max_iter"),
@@ -53,7 +56,7 @@ public final class KMeans extends KMeansTrainer {
     this.cancelled = cancelled;
   }
 
-  /** The heap for the matrices, and for Tribuo's examples and vectors. */
+  /** Estimates the heap needed for the matrices and for Tribuo's examples and vectors. */
   public static long heapBytes(long rows, int width) {
     return rows * (24L * width + 220);
   }
@@ -129,7 +132,9 @@ public final class KMeans extends KMeansTrainer {
     return Arrays.stream(vectors).map(DenseVector::toArray).toArray(double[][]::new);
   }
 
-  /** Tribuo stops when no row changes its cluster, so leaving the centers in place ends a start. */
+  /**
+   * Tribuo stops when no row changes its cluster, so skipping this step ends the iteration early.
+   */
   @Override
   protected void mStep(
       @Nullable ForkJoinPool pool,

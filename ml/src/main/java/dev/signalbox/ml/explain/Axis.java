@@ -22,12 +22,12 @@ record Axis(double step, long firstTick, long lastTick) {
     return new Axis(step, (long) Math.floor(min / step), (long) Math.ceil(max / step));
   }
 
-  /** From 0 at the first tick to 1 at the last. */
+  /** The value's position on the axis, from 0 at the first tick to 1 at the last. */
   double fraction(double value) {
     return (value / step - firstTick) / (lastTick - firstTick);
   }
 
-  /** Three significant digits. */
+  /** Formats a tick label with three significant digits. */
   static String label(double value) {
     BigDecimal rounded = new BigDecimal(value, new MathContext(3)).stripTrailingZeros();
     boolean plain = value == 0 || (Math.abs(value) >= 1e-4 && Math.abs(value) < 1e7);

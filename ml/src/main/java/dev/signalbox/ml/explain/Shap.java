@@ -13,12 +13,12 @@ final class Shap {
   private static final int SAMPLE_ROWS = 400;
   private static final int BATCH_FLOATS = 1 << 20;
 
-  /** Limits rows times trees, because a batch cannot be cancelled. */
+  /** Limits rows times trees per batch, because XGBoost cannot cancel a running batch. */
   private static final int BATCH_TREES = 200_000;
 
   private static final int BATCH_ROWS_MIN = 32;
 
-  /** Takes the values of one row and class: one for each source, and then the bias. */
+  /** Receives the SHAP values of one row and class: one for each source column, then the bias. */
   @FunctionalInterface
   interface Sink {
     void add(float[] values) throws SQLException;

@@ -8,7 +8,10 @@ import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table that INTO writes: SQLFlow's column for each feature, and what identifies a row. */
+/**
+ * The INTO table of SHAP values: one column for each feature, as in SQLFlow, plus columns that
+ * identify the row.
+ */
 final class ShapTable {
   private final List<String> classes;
   private final TypedRows rows;
@@ -41,7 +44,7 @@ final class ShapTable {
     keys.add(position);
   }
 
-  /** Takes the values of a batch. The columns cannot change after the first call. */
+  /** Returns a sink for a batch's SHAP values. The columns cannot change after the first call. */
   Shap.Sink sink(Batch batch) {
     long first = rows.count();
     if (first == 0) {

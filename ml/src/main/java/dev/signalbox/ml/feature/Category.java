@@ -104,7 +104,7 @@ sealed interface Category {
     }
   }
 
-  /** The values are the numbers of the categories. */
+  /** Uses each integer value directly as its category index. */
   record Identity(Tokens tokens, int size) implements Category {
     @Override
     public List<String> sources() {
@@ -152,7 +152,7 @@ sealed interface Category {
     }
   }
 
-  /** Ranges of each number of a feature. A boundary belongs to the range above it. */
+  /** Assigns each number of a feature to a range. A boundary belongs to the range above it. */
   record Buckets(Feature numbers, List<Double> boundaries) implements Category {
     @Override
     public List<String> sources() {

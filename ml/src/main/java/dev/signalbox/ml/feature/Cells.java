@@ -28,7 +28,7 @@ final class Cells {
 
   private Cells() {}
 
-  /** NULL, NaN, and the text that imports use for a missing number. */
+  /** Whether the value is NULL, NaN, or text that imported files use for a missing number. */
   static boolean isMissing(Value value) {
     return switch (value) {
       case Value.Null _ -> true;

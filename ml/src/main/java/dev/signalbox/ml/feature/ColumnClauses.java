@@ -46,7 +46,9 @@ public final class ColumnClauses {
     }
   }
 
-  /** The clauses in a form that does not depend on spacing, quotes or the case of functions. */
+  /**
+   * Normalizes the clauses' text, so that spacing, quotes and the case of functions do not matter.
+   */
   public static String normalForm(List<ColumnClause> clauses) {
     return normalList(clauses.stream().flatMap(clause -> clause.columns().stream()).toList());
   }
@@ -72,7 +74,7 @@ public final class ColumnClauses {
     return categories;
   }
 
-  /** Each column in them is a {@link Name} that is spelled as in the query. */
+  /** The expanded expressions, in which each column is a {@link Name} spelled as in the query. */
   List<Expression> expressions() {
     return expressions;
   }
@@ -80,7 +82,7 @@ public final class ColumnClauses {
   /** A pattern repeats the expression around it for each column that it matches. */
   private List<Expression> expand(Expression expression, boolean inCategory) {
     return switch (expression) {
-      // The parser gives a name for a string that stands alone, and for *.
+      // The parser returns a Name for a standalone string and for *, so names may be patterns too.
       case Name(String text, int offset) ->
           expand(new Text(text.equals("*") ? ".*" : text, offset), inCategory);
       case Text text ->

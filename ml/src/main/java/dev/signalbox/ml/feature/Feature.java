@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
   @JsonSubTypes.Type(value = Feature.Indicator.class, name = "indicator")
 })
 sealed interface Feature {
-  /** The columns of the query that it reads. */
+  /** The query columns that this feature reads. */
   List<String> sources();
 
   int width();
@@ -28,10 +28,10 @@ sealed interface Feature {
   /** The encoding in words, for the log. */
   String describe();
 
-  /** The name of one of its matrix columns. */
+  /** The name of one of this feature's matrix columns. */
   String name(int index);
 
-  /** Fills its columns of a zeroed matrix, from {@code offset} on. */
+  /** Fills this feature's columns of a zeroed matrix, starting at {@code offset}. */
   void write(Input input, Matrix matrix, int offset);
 
   enum Unit {
@@ -79,7 +79,7 @@ sealed interface Feature {
     SQRTN
   }
 
-  /** One number. */
+  /** A feature that is a single number. */
   record Numeric(String column, Unit unit) implements Feature {
     @Override
     public String describe() {

@@ -39,10 +39,9 @@ public final class FeatureDerivation {
   }
 
   /**
-   * As in SQLFlow, the columns that the clauses do not mention are features too.
-   *
+   * Derives the mapping. As in SQLFlow, columns that the clauses do not mention are features too.
    * @param label the position of the label's column
-   * @param normalForm of the clauses
+   * @param normalForm the normalized text of the clauses
    */
   public FeatureMapping derive(ColumnClauses clauses, String normalForm, int label) {
     return derive(clauses, normalForm, Set.of(label));
@@ -299,7 +298,7 @@ public final class FeatureDerivation {
     if (!boundaries.equals(boundaries.stream().distinct().sorted().toList())) {
       throw arguments.wrong(1, "a list of increasing numbers");
     }
-    // The boundaries are counted from 0.
+    // Bucket boundaries are absolute, so the numbers must not be shifted to another origin.
     Feature numbers =
         switch (arguments.get(0)) {
           case Name name ->

@@ -54,7 +54,7 @@ public final class FeatureMapping {
       return matrix;
     }
 
-    /** What the user should know about the batches so far. */
+    /** Warnings about values in the batches so far that were not seen in training. */
     public List<String> notices() {
       return unseen.notices();
     }

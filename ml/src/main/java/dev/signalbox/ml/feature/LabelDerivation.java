@@ -55,8 +55,8 @@ public final class LabelDerivation {
   }
 
   /**
-   * Whether nearly all different values are numbers, some with fractions. An odd value does not
-   * make those classes.
+   * Whether nearly all distinct values are numbers, some with fractions. A stray non-numeric value
+   * does not turn such labels into classes.
    */
   private boolean hasFractions() {
     Set<String> values = distinct(CLASSES_MAX);
@@ -113,7 +113,7 @@ public final class LabelDerivation {
     return new Label(column.name(), typeName, type, classes);
   }
 
-  /** At most {@code limit + 1} of the values. */
+  /** Returns at most {@code limit + 1} distinct label values. */
   private Set<String> distinct(int limit) {
     Set<String> keys = new HashSet<>();
     Optional<Value> _ =

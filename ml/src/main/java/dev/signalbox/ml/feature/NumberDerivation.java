@@ -16,13 +16,16 @@ import java.util.regex.Pattern;
 
 /** Decides whether a column has one number in each row, and how that number becomes a float. */
 final class NumberDerivation {
-  /** How many distinct values a guess is based on. */
+  /** The number of distinct values sampled to infer a column's type. */
   private static final int SAMPLE_VALUES = 10_000;
 
-  /** A model stores this many values that stand for a missing number. Any other is an error. */
+  /**
+   * The maximum number of missing-value markers, such as n/a, that a model stores. Other
+   * non-numeric values are errors.
+   */
   private static final int ODD_VALUES_MAX = 100;
 
-  /** Text is a quantity if this share of its distinct values is. */
+  /** A text column counts as numeric if at least this share of its distinct values parses. */
   private static final double TEXT_SHARE_MIN = 0.9;
 
   private static final Pattern DIGITS = Pattern.compile("\\s*+\\d++\\s*+");
@@ -31,7 +34,9 @@ final class NumberDerivation {
   private final Profile column;
   private final Consumer<String> notices;
 
-  /** Empty for a column of small numbers, which needs no guess. */
+  /**
+   * A sample of the distinct values. Empty for a column of small numbers, which needs no inference.
+   */
   private final List<Value> sample;
 
   NumberDerivation(Profile column, Consumer<String> notices) {
@@ -42,8 +47,8 @@ final class NumberDerivation {
   }
 
   /**
-   * The number of distinct values, if all numbers are text of digits, and one is long or starts
-   * with 0. Else 0.
+   * Counts the distinct values if they look like codes: all numbers are digit strings, and one is
+   * long or starts with 0. Otherwise returns 0.
    */
   int codes() {
     boolean codes =
@@ -120,19 +125,25 @@ final class NumberDerivation {
                 column.name(), unit, origin, odd.stream().map(Cells::key).sorted().toList()));
   }
 
-  /** The value that is nearest to 0, so that no value loses precision. */
+  /**
+   * Chooses the offset to subtract before rounding to a float: the value nearest to 0, so that none
+   * loses precision.
+   */
   private long origin(Unit unit) {
     DoubleSummaryStatistics range = column.range(unit);
     double nearest = Math.clamp(0.0, range.getMin(), range.getMax());
     if (range.getMax() - range.getMin() > Math.abs(nearest)) {
-      // It would gain less than one bit.
+      // Shifting would gain less than one bit of precision.
       return 0;
     }
-    // The spool has rounded smaller numbers already.
+    // Numbers below Spool.LARGE were already rounded to floats, so shifting gains nothing.
     return (unit == Unit.NUMBER && Math.abs(nearest) < Spool.LARGE) ? 0 : (long) nearest;
   }
 
-  /** Two values that become the same float, if large integers do, or most of the values. */
+  /**
+   * Describes two values that round to the same float, if that affects large integers or most
+   * values.
+   */
   private Optional<String> merged(Unit unit, long origin) {
     Map<Float, Value> seen = new HashMap<>();
     int lost = 0;

@@ -30,7 +30,7 @@ public record RowProperty(String column, int position) {
     return weight;
   }
 
-  /** A number that grows with the time. */
+  /** The row's time as a sortable number. */
   public double time(Batch batch, int row) {
     Value value = batch.value(row, position);
     double days = Cells.days(value);

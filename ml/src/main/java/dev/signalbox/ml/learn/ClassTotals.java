@@ -20,7 +20,10 @@ final class ClassTotals implements Metrics.Totals {
   private final double[] predicted;
   private final double[] correct;
 
-  /** By class, from the first one that counts as positive. Empty if no metric ranks the rows. */
+  /**
+   * A score histogram for each class from {@code firstPositive} on. Empty if no metric ranks the
+   * rows.
+   */
   private final List<Histogram> rankings = new ArrayList<>();
 
   private final Scoring scoring;

@@ -116,7 +116,10 @@ public final class Metrics {
     return rows;
   }
 
-  /** By name, in the given order. NaN where the rows do not define one, as for AUC of one class. */
+  /**
+   * The metrics by name, in the requested order. An undefined metric, such as AUC with one class,
+   * is NaN.
+   */
   public Map<String, Double> values() {
     Map<String, Double> values = new LinkedHashMap<>();
     metrics.forEach(

@@ -24,7 +24,7 @@ public final class Moments {
     return count;
   }
 
-  /** 0 without values. */
+  /** The mean, or 0 if there are no values. */
   public double mean() {
     return mean;
   }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param baseline the training rows' mean label, or share of each class; empty if unknown
  */
 public record Scoring(int positive, double threshold, List<Double> baseline) {
-  /** For a model that stores none. */
+  /** The scoring of models that were stored without one. */
   public static final Scoring DEFAULT = new Scoring(1, 0.5, List.of());
 
   public Scoring {
@@ -30,7 +30,7 @@ public record Scoring(int positive, double threshold, List<Double> baseline) {
     return number == positive ? this : new Scoring(number, 1 - threshold, baseline);
   }
 
-  /** Whether it can predict a class other than the most probable one. */
+  /** Whether a custom threshold can select a class other than the most probable one. */
   public boolean hasThreshold() {
     return threshold != 0.5;
   }

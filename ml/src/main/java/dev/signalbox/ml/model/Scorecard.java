@@ -111,7 +111,7 @@ public final class Scorecard {
     }
   }
 
-  /** Each metric, after a space. */
+  /** Formats the metrics as name=value pairs, each preceded by a space. */
   public static String format(Map<String, Double> metrics) {
     StringBuilder text = new StringBuilder();
     metrics.forEach(

@@ -14,12 +14,14 @@ import java.util.SplittableRandom;
  * output is a regression, and several are a softmax over the classes.
  */
 public final class Net implements Predictor {
-  /** Training needs 16 bytes for each. */
+  /** Limits memory, because training needs 16 bytes for each weight. */
   static final long MAX_WEIGHTS = 10_000_000;
 
   final Scaling scaling;
 
-  /** By layer, input and output. The last input of a layer is the constant 1, for the biases. */
+  /**
+   * The weights by layer, input and output. A layer's last input is the constant 1, for the biases.
+   */
   final float[][][] weights;
 
   Net(Scaling scaling, float[][][] weights) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Trains a DNNClassifier, DNNRegressor, LinearClassifier or LinearRegressor, once. */
 public final class NetTrainer {
   /** Features with a label for each row: a finite value, or a class number from 0. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals is never called.
   public record Rows(Matrix features, float[] labels, float @Nullable [] weights) {
     public Rows(Matrix features, float[] labels) {
       this(features, labels, null);
@@ -45,7 +45,7 @@ public final class NetTrainer {
   private static final long REPORT_INTERVAL_NANOS = 5_000_000_000L;
   private static final int ROWS_PER_CANCELLATION_CHECK = 32;
 
-  /** Guessing gives about 1, and only runaway weights give a hundred times as much. */
+  /** The loss above which training has diverged. Random guessing gives a loss of about 1. */
   private static final double DIVERGED_LOSS = 100;
 
   private final boolean linear;
@@ -85,7 +85,7 @@ public final class NetTrainer {
    */
   public Result train(Rows training, @Nullable Rows validation, int outputs, @Nullable Net start)
       throws SQLException {
-    // Refuses an unsuitable metric before the work.
+    // Rejects an unsuitable metric before training starts.
     Metrics _ = new Metrics(metrics, outputs);
     List<Integer> hidden = linear ? List.of() : attributes.integers("model.hidden_units");
     Net net =
@@ -96,7 +96,8 @@ public final class NetTrainer {
     Map<String, Double> fitted = evaluate(net, training);
     double loss = Objects.requireNonNull(fitted.get("loss"));
     double unit = Math.pow(net.scaling.labelDeviation(), 2);
-    // An earlier model's scaling may not suit these labels, so a large loss proves nothing.
+    // Skips the loss limit when continuing an earlier model, whose scaling may not suit these
+    // labels.
     if (!Double.isFinite(loss) || (start == null && loss > DIVERGED_LOSS * unit)) {
       throw diverged();
     }
@@ -128,7 +129,7 @@ public final class NetTrainer {
     Optimizer.Rule rule = rule();
     Schedule schedule = Schedule.of(attributes, rows, rule.defaultRate * (linear ? 3 : 1));
     announce(schedule);
-    // A regression network with less than this overfits a few hundred noisy rows.
+    // With a smaller L2 penalty, a regression network overfits a few hundred noisy rows.
     double defaultL2 = linear ? 1 : net.outputs() == 1 ? 10 : 3;
     double penalty = attributes.number("model.l2", defaultL2) / rows;
     Optimizer optimizer =

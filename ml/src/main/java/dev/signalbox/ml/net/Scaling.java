@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * Standardizes features and regression labels. A missing or infinite feature becomes 0 after
  * scaling. A column that had missing values in training has a second input that marks them.
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // equals is never called.
 record Scaling(
     float[] means, float[] deviations, int[] marked, float labelMean, float labelDeviation) {
   static Scaling fit(NetTrainer.Rows rows, boolean regression) {

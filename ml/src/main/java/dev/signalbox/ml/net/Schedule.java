@@ -4,7 +4,7 @@ import dev.signalbox.sql.extended.Attributes;
 
 /** How long training runs, in what batches, and at what learning rate. */
 record Schedule(int batchRows, int stepsPerEpoch, long steps, double rate) {
-  /** Where the statement is silent, the values depend on the number of rows. */
+  /** Settings that the statement omits get defaults based on the number of rows. */
   static Schedule of(Attributes attributes, int rows, double defaultRate) {
     int batchRows =
         Math.min(rows, attributes.integer("train.batch_size", Math.clamp(rows / 100, 4, 256)));
@@ -25,7 +25,9 @@ record Schedule(int batchRows, int stepsPerEpoch, long steps, double rate) {
     return Math.ceilDiv(steps, stepsPerEpoch);
   }
 
-  /** Constant for the first half, and then falling to 0, so that the weights settle. */
+  /**
+   * The learning rate is constant for the first half, then falls to 0 so that the weights settle.
+   */
   double rateAt(long step) {
     return rate * Math.min(1, 2.0 * (steps - step) / steps);
   }

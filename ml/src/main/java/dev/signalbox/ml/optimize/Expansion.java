@@ -22,7 +22,7 @@ import java.util.TreeMap;
 
 /** Expands the checked formulas of a statement over its rows into a {@link Problem}. */
 final class Expansion {
-  /** Instead of a row, for the part of a formula that applies to a group as a whole. */
+  /** A sentinel row index for the part of a formula that applies to the whole group. */
   private static final int WHOLE_GROUP = -1;
 
   /** SCIP treats larger numbers as too large to compute with. */
@@ -173,7 +173,10 @@ final class Expansion {
     return divisor;
   }
 
-  /** SQLFlow takes the group's first value, which makes the result depend on the rows' order. */
+  /**
+   * Requires the same value in all rows of the group. SQLFlow takes the first, which makes the
+   * result depend on row order.
+   */
   private double commonValue(Name column) {
     double value = rows.number(column, group[0]);
     for (int member : group) {

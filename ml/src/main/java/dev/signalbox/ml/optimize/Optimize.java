@@ -112,7 +112,7 @@ public final class Optimize {
         wanted, true, batches -> new SelectedRows(batches, positions, declared.keys()));
   }
 
-  /** The keys come first. */
+  /** The columns that the statement uses, with the key columns first. */
   private List<Name> usedNames() {
     List<Name> names = new ArrayList<>();
     declared.keys().forEach(key -> names.add(new Name(key, attributes.offset("variables"))));

@@ -18,11 +18,14 @@ record Problem(
   static final int VARIABLES_MAX = 250_000;
   static final int TERMS_MAX = 2_000_000;
 
-  /** Relative to the largest term. The solvers' own tolerances are at most this large. */
+  /**
+   * The tolerance for constraints, relative to their largest term. The solvers' own tolerances are
+   * no larger.
+   */
   private static final double TOLERANCE = 1e-6;
 
   /** A constant plus multiples of distinct variables. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals is never called.
   record Linear(int[] variables, double[] coefficients, double constant) {
     double valueAt(double[] solution) {
       return constant + terms(solution).sum();

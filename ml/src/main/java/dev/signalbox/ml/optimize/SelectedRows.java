@@ -68,7 +68,7 @@ final class SelectedRows {
     return numbers.size();
   }
 
-  /** The number by which the database knows a row. */
+  /** The row's number in the database. */
   long rowNumber(int row) {
     return numbers.get(row);
   }

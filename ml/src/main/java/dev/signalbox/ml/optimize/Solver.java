@@ -28,7 +28,7 @@ final class Solver {
   /** A solver can stop slightly before its time limit. */
   private static final double TIME_LIMIT_SHARE = 0.9;
 
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals is never called.
   private record Outcome(ResultStatus status, double[] values, double bound) {}
 
   private final double timeLimitSeconds;
@@ -58,7 +58,10 @@ final class Solver {
     };
   }
 
-  /** Presolve reports "infeasible or unbounded" as either. Only the second has a solution. */
+  /**
+   * Distinguishes infeasible from unbounded, which presolve confuses. Only an unbounded problem is
+   * solvable without its objective.
+   */
   private ExtendedException withoutOptimum(Problem problem) throws SQLException {
     Outcome any = attempt(problem.withoutObjective());
     return switch (any.status()) {
@@ -129,7 +132,7 @@ final class Solver {
       MPVariable[] variables = define(solver, problem);
       if (integer) {
         parameters.setDoubleParam(MPSolverParameters.DoubleParam.RELATIVE_MIP_GAP, relativeGap);
-        // Signals belong to the JVM.
+        // SCIP must not replace the JVM's signal handler.
         solver.setSolverSpecificParametersAsString("misc/catchctrlc = FALSE");
       }
       solver.setTimeLimit((long) Math.clamp(1000 * (timeLimitSeconds - spentSeconds), 1, 1e12));
@@ -169,7 +172,7 @@ final class Solver {
     return variables;
   }
 
-  /** The solvers take tiny coefficients for 0, so an objective with only such is scaled up. */
+  /** The solvers treat tiny coefficients as 0, so an objective with only tiny ones is scaled up. */
   private static double objectiveUnit(Problem problem) {
     return Math.min(
         1, Arrays.stream(problem.objective().coefficients()).map(Math::abs).max().orElse(1));
@@ -201,7 +204,7 @@ final class Solver {
     return status;
   }
 
-  /** Twelve digits, which hides the rounding errors of a sum. */
+  /** Formats twelve significant digits, which hides the rounding errors of a sum. */
   static String format(double number) {
     return Double.isFinite(number)
         ? new BigDecimal(number, new MathContext(12)).stripTrailingZeros().toPlainString()

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * TO EVALUATE: writes one row of metrics, of which the first is the loss, as in SQLFlow. The
- * baseline's follow.
+ * TO EVALUATE: writes one row of metrics. The loss comes first, as in SQLFlow, and the baseline's
+ * metrics last.
  */
 public final class Evaluation {
   private static final String BASELINE = "validation.baseline";
@@ -95,7 +95,8 @@ public final class Evaluation {
   private long writeMetrics(Destination destination, boolean returned)
       throws SQLException, IOException {
     Map<String, Double> values = new LinkedHashMap<>(scorecard.model().values());
-    // Existing programs depend on the columns of the table.
+    // A table gets baseline columns only on request, because existing programs depend on its
+    // columns.
     if (attributes.has(BASELINE) ? attributes.bool(BASELINE) : returned) {
       scorecard.baseline().values().forEach((name, value) -> values.put("baseline_" + name, value));
     }

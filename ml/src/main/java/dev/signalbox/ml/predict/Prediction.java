@@ -144,7 +144,7 @@ public final class Prediction {
     return batches.count();
   }
 
-  /** By way of its text, so that 0.1 does not become 0.10000000149. */
+  /** Widens through decimal text, so that 0.1 does not become 0.10000000149. */
   private static Double widen(float score) {
     return Double.valueOf(Float.toString(score));
   }

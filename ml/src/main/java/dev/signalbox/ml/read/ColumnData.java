@@ -28,7 +28,7 @@ public sealed interface ColumnData {
   record Floats(float[] values, boolean[] nulls) implements ColumnData {
     @Override
     public Value value(int row) {
-      // By way of its text, as in all other results: 0.1 stays 0.1.
+      // Widens through decimal text, as other results do, so that 0.1 stays 0.1.
       return nulls[row]
           ? Value.Null.NULL
           : new Value.Real(Double.parseDouble(Float.toString(values[row])));

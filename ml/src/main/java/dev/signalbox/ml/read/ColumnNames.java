@@ -48,7 +48,7 @@ public final class ColumnNames {
                             name, purpose, list(columns.stream().map(Column::name).toList()))));
   }
 
-  /** Names for a message: the first 30. */
+  /** Formats the first 30 names for a message. */
   public static String list(List<String> names) {
     String first = String.join(", ", names.subList(0, Math.min(30, names.size())));
     return names.size() > 30 ? first + " and " + (names.size() - 30) + " more" : first;

@@ -17,7 +17,7 @@ import java.util.List;
 public final class Select {
   private Select() {}
 
-  /** Reads a result. The connection may be busy until it returns, so it must not use it. */
+  /** Reads a result. The reader must not use the connection, which may be busy until it returns. */
   @FunctionalInterface
   public interface Reader<T> {
     T read(Batches batches) throws SQLException, IOException;
@@ -96,7 +96,7 @@ public final class Select {
       return error;
     } catch (SQLException reason) {
       String message = String.valueOf(reason.getMessage());
-      // The excerpt would show the prefix, and a wrong line number.
+      // Removes the query excerpt, which would show the added prefix and a wrong line number.
       return new SQLException(message.replaceFirst("(?s)\\s*LINE \\d+:.*", ""), reason);
     } finally {
       database.failed();

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * once.
  */
 public final class Spool implements AutoCloseable {
-  /** From here on, different integers can be the same float. */
+  /** From this magnitude on, different integers can round to the same float. */
   public static final float LARGE = 0x1p24f;
 
-  /** From here on, different integers can be the same double. */
+  /** From this magnitude on, different integers can round to the same double. */
   private static final float HUGE = 0x1p53f;
 
   private static final int DICTIONARY_MAX = 20_000;

@@ -60,7 +60,7 @@ final class CsvImport {
     return count;
   }
 
-  /** What has two readings, or is too wide for an integer, stays text. */
+  /** Ambiguous values, and integers that are too wide, stay text. */
   private static TableColumn.Type type(SourceColumn column) {
     ColumnType type = column.type();
     return switch (column.doubt().isEmpty() ? type.id() : TypeId.VARCHAR) {

@@ -70,9 +70,8 @@ public final class ModelStore {
   }
 
   /**
-   * Some parts of a model.
-   *
-   * @param checksums of all its parts
+   * The requested parts of a stored model.
+   * @param checksums the checksums of all parts, including those not loaded
    */
   record Parts(Map<String, byte[]> loaded, Map<String, String> checksums) {}
 

@@ -45,7 +45,7 @@ public final class Models {
   private static final Parts NO_PARTS = new Parts(Map.of(), Map.of());
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** One training. The run and the time are empty if they are unknown. */
+  /** One trained version of a model. The run and the time are empty if unknown. */
   public record Version(int number, String run, String time, Model model) {}
 
   private Models() {}
@@ -110,7 +110,10 @@ public final class Models {
     }
   }
 
-  /** Training is how a damaged model is repaired, so damage only ends the history. */
+  /**
+   * Loads the previous versions. Damage only discards them, because retraining is how users repair
+   * a model.
+   */
   private static Parts previous(Extension.Context context, Name name, StagingTable staging)
       throws SQLException, IOException {
     if (new Tables(context).columns(staging.target()).isEmpty()) {
@@ -159,7 +162,7 @@ public final class Models {
       throws SQLException, IOException {
     List<String> wanted = new ArrayList<>(List.of(VERSION, METADATA, PARAMETERS, FEATURES));
     Name model = withoutVersion(name).orElse(null);
-    // Tables could have such names before there were versions.
+    // A table literally named like churn@3 takes precedence, because it may predate model versions.
     if (model == null || new Tables(context).find(name).isPresent()) {
       return decode(name, new ModelStore(context).load(name, wanted), "");
     }

@@ -205,7 +205,7 @@ public final class ComputedColumns {
     columns.addFirst(new TableColumn(ROW, TableColumn.Type.BIGINT));
     List<String> definitions = Tables.definitions(session, columns);
     if (session.product() == Product.SQLITE || session.product() == Product.MYSQL) {
-      // They have no join that works without an index in bounded memory.
+      // These databases need an index to join in bounded memory.
       definitions.set(
           0, ROW + (session.product() == Product.MYSQL ? " bigint" : " integer") + " primary key");
     }
@@ -259,7 +259,8 @@ public final class ComputedColumns {
     String sameRow = "s." + ROW + " = c." + ROW;
     if (session.product() == Product.DUCKDB
         && session.string("select current_setting('preserve_insertion_order')").equals("true")) {
-      // Both tables are in the same order, so this streams, where a hash join and a sort spill.
+      // Both tables have the same order, so a positional join streams. A hash join and a sort would
+      // spill to disk.
       return (left + "positional " + right)
           + ("where case when " + sameRow + " then true else error('rows are out of order') end");
     }

@@ -43,7 +43,10 @@ final class ReplacementGuard {
     this.target = target;
   }
 
-  /** It depends on the name, so a result that somebody has renamed or copied is theirs. */
+  /**
+   * The comment that marks a result table. It depends on the table's name, so a renamed or copied
+   * result counts as a user's table.
+   */
   static String mark(TableName target) {
     return "Signalbox result "
         + Hashes.sha256Hex(target.table().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8))
@@ -78,13 +81,12 @@ final class ReplacementGuard {
   }
 
   /**
-   * Refuses to replace a table that people created, and marks the result.
-   *
+   * Rejects replacing a user's table, and marks the new result.
    * @param training the statement that trained the model; empty if it does not matter
    */
   void admit(TableName staging, String training) throws SQLException {
     if (context.statement().overwrite()) {
-      return; // It may be a user's table, which later statements must still protect.
+      return; // No mark: later statements must still protect a user's table.
     }
     if (!catalog.columns(target).isEmpty() && !isMarked()) {
       adopt(staging, training);
@@ -107,7 +109,10 @@ final class ReplacementGuard {
     }
   }
 
-  /** An unmarked result can only be recognized by its form, so its rows are kept in a copy. */
+  /**
+   * Accepts an unmarked table that looks like an earlier result. That is a guess, so its rows are
+   * backed up in a copy.
+   */
   private void adopt(TableName staging, String training) throws SQLException {
     if (!mayBeUnmarkedResult()) {
       throw notAResult();
@@ -205,7 +210,7 @@ final class ReplacementGuard {
           catalog.resolveForReading(
               name, parts.subList(Math.max(0, parts.size() - catalog.partsMax()), parts.size()));
     } catch (ExtendedException e) {
-      return List.of(); // Without a default schema, it can only be a function.
+      return List.of(); // Without a default schema, the name can only be a function.
     }
     boolean searches =
         parts.size() == 1

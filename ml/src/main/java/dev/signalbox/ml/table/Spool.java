@@ -32,7 +32,7 @@ public final class Spool implements RowWriter, RowWriter.Source, AutoCloseable {
         out = new DataOutputStream(new BufferedOutputStream(new FileOutputStream(file.toFile())));
         in = new DataInputStream(new BufferedInputStream(new FileInputStream(file.toFile())));
       } finally {
-        // Now, so that a kill leaves no file.
+        // Unlinks the open file now, so that a killed process leaves nothing behind.
         Files.delete(file);
       }
     } catch (IOException e) {

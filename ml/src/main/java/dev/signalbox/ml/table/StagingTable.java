@@ -14,8 +14,8 @@ import java.util.List;
 /** A table that is yet to be created, and will then replace the target. */
 public record StagingTable(Session session, TableName name, TableName target, boolean marked) {
   /**
-   * Creates it with these rows, and returns their number. The first {@code keyColumns} identify a
-   * row.
+   * Creates the table with these rows, and returns their number. The first {@code keyColumns}
+   * columns identify a row.
    */
   public long write(List<TableColumn> columns, int keyColumns, RowWriter.Source source)
       throws SQLException, IOException {
@@ -35,7 +35,7 @@ public record StagingTable(Session session, TableName name, TableName target, bo
     return TableColumn.insert(session, name, columns, source);
   }
 
-  /** The same for rows of any types, which are converted as in a copy. */
+  /** Creates the table from rows of any types, which are converted as in a copy task. */
   public long write(TypedRows rows) throws SQLException, IOException {
     if (session.product() == Product.OTHER) {
       DriverLoad.write(session, String.join(".", name.parts()), CopySpec.Mode.REPLACE, rows);

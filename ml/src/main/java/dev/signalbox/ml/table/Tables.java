@@ -47,7 +47,10 @@ public final class Tables {
     this.catalog = new Catalog(session);
   }
 
-  /** Tables that this statement read have true labels, even if they look like predictions. */
+  /**
+   * Protects the tables that the TRAIN statement read: they hold true labels, even if they look
+   * like predictions.
+   */
   public void protectSourcesOf(String trainStatement) {
     training = trainStatement;
   }
@@ -56,7 +59,7 @@ public final class Tables {
     return context;
   }
 
-  /** The connection to where the tables are. */
+  /** The connection to the database that stores the tables. */
   public Session session() {
     return session;
   }
@@ -76,7 +79,7 @@ public final class Tables {
     probe(name, content);
   }
 
-  /** Fails if no table can be written in this one's schema. */
+  /** Fails if no table can be created in the named table's schema. */
   public void checkSchema(Name name) throws IOException {
     try {
       probe(name, null);
@@ -116,7 +119,10 @@ public final class Tables {
     return replace(name, Content.RESULT, staging -> staging.write(columns, 0, rows));
   }
 
-  /** While a model is filled, no other writer changes the previous one. */
+  /**
+   * Replaces a table. For a model, other writers cannot change the old table while the new one is
+   * filled.
+   */
   public long replace(Name name, Content content, Filling filling)
       throws SQLException, IOException {
     TableName target = catalog.resolve(name);

@@ -32,7 +32,10 @@ final class ColumnParameters {
   private final List<String> sources;
   private final Consumer<String> log;
 
-  /** For each position, whether a COLUMN clause has put another column there than the query. */
+  /**
+   * For each position, whether a COLUMN clause made its column differ from the query's column
+   * order.
+   */
   private final List<Boolean> moved = new ArrayList<>();
 
   ColumnParameters(Attributes attributes, Trainer.Plan plan, Consumer<String> log) {
@@ -126,7 +129,8 @@ final class ColumnParameters {
       }
       groups.add(group);
     }
-    // A position beyond the number of columns shows that the statement counts features.
+    // A position beyond the number of columns can only refer to an encoded feature, so it is
+    // unambiguous.
     if (numbered <= features.columns().size() && !arePlainColumns(numbered)) {
       throw unclearPositions(INTERACTION, "[[age, income]]");
     }

@@ -92,7 +92,7 @@ final class EncodedRows implements AutoCloseable {
     return copy;
   }
 
-  /** Removes the other rows in place. */
+  /** Keeps only the given rows, in place. */
   EncodedRows retain(BitSet rows) {
     count = 0;
     rows.stream().forEach(row -> add(features, row, labels[row], weight(row)));

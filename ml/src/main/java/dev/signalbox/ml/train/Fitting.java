@@ -113,7 +113,7 @@ record Fitting(
     return result.withMetrics(metrics);
   }
 
-  /** Refuses an unsuitable metric, so it comes before the work. */
+  /** Creates the scorecard. Call it before training, because it rejects unsuitable metrics. */
   private Scorecard scorecard(EncodedRows training) {
     return new Scorecard(
         attributes.texts("validation.metrics"), plan.target().label(), scoring(training));

@@ -26,7 +26,7 @@ record MemoryBudget(
     long limitBytes, long heapLimitBytes, long totalBytes, LongSupplier residentBytes) {
   private static final long MEBIBYTE = 1 << 20;
 
-  /** For the libraries, the model, and other processes of a container. */
+  /** Memory reserved for the libraries, the model, and the container's other processes. */
   private static final long RESERVE_BYTES = 64 * MEBIBYTE;
 
   private static final Pattern SIZE = Pattern.compile("(\\d+)(MiB|B)");

@@ -36,7 +36,7 @@ final class NetworkTrainer implements Trainer {
         : values.regression();
   }
 
-  /** The matrix, the labels, and the shuffled order of the rows. */
+  /** Estimates memory for the matrix, the labels, and the shuffled row order. */
   @Override
   public MemoryBudget.Need need(long rows, int width, int outputs) {
     long bytes = rows * (4L * width + 12);
@@ -70,7 +70,9 @@ final class NetworkTrainer implements Trainer {
     return new Result("", 0, metrics, result.net().toBytes());
   }
 
-  /** With a mean of 1, the unit of the weights affects neither the steps nor the penalty. */
+  /**
+   * Scales the weights to a mean of 1, so that their unit affects neither step size nor penalty.
+   */
   private static float @Nullable [] normalize(float @Nullable [] weights) {
     if (weights != null) {
       double sum = 0;

@@ -19,7 +19,7 @@ record Progress(Consumer<String> log, int rounds) {
     }
   }
 
-  /** Each metric, after a space. */
+  /** Formats the metrics as name=value pairs, each preceded by a space. */
   static String format(Map<String, Double> metrics) {
     return Scorecard.format(metrics);
   }

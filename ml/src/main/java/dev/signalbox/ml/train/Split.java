@@ -42,7 +42,9 @@ final class Split {
     keys = new long[Math.toIntExact(examples.rows().rows())];
   }
 
-  /** The case of a column does not count, but that of a category after "=" does. */
+  /**
+   * Hashes a feature name. The column name is case-insensitive, but a category after "=" is not.
+   */
   private static long multiplier(String feature) {
     int category = feature.indexOf('=');
     long salt = category < 0 ? 0 : mix(feature.substring(category).hashCode());
@@ -132,7 +134,7 @@ final class Split {
   }
 
   /**
-   * Each copy of a repeated row draws anew. Otherwise a table with few distinct rows would lose
+   * Samples each duplicate row independently. Otherwise a table with few distinct rows would lose
    * whole categories.
    */
   private BitSet random() {

@@ -78,7 +78,10 @@ record Target(Label label, Scoring scoring, Map<Integer, Double> classWeights) {
     return attributes.has(SCALE) && attributes.has(POSITIVE) && scoring.positive() == 0;
   }
 
-  /** The order of text means nothing, and the event of interest is usually the rarer one. */
+  /**
+   * Guesses the positive class. The sort order of text labels is meaningless, and the class of
+   * interest is usually the rarer one.
+   */
   private static int guessPositive(Label label, int[] counts) {
     if (counts.length != 2 || label.type() != Label.Type.TEXT) {
       return 1;

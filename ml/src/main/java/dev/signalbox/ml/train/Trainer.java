@@ -23,8 +23,7 @@ interface Trainer {
   }
 
   /**
-   * What to learn, from whichever rows.
-   *
+   * The features and target to train on, independent of the rows.
    * @param selected the names of the query's columns
    * @param earlier the model to continue from
    */

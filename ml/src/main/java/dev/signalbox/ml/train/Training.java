@@ -143,7 +143,9 @@ public final class Training implements AutoCloseable {
     return split == null ? fitting.unvalidated(rows) : fitting.split(rows, split);
   }
 
-  /** Null if no rows are held out. The default split gives way where it would mislead or fail. */
+  /**
+   * Returns null if no rows are held out. The default split is skipped if it would mislead or fail.
+   */
   private @Nullable Split split(Examples training, @Nullable Model earlier) {
     if (Split.isOff(attributes)) {
       return null;
@@ -299,7 +301,7 @@ public final class Training implements AutoCloseable {
       if (e instanceof ReadOnlyException || context.cancellation().cancelled()) {
         throw e;
       }
-      // The database's position would refer to the wrong text.
+      // The database's error position is relative to the validation query, not to the statement.
       throw new ExtendedException(
           ErrorCode.MODEL_INVALID_ROWS,
           "validation.select failed: " + context.database().failure(e, sql).message(),
@@ -338,7 +340,10 @@ public final class Training implements AutoCloseable {
     return rows;
   }
 
-  /** The format describes the data, given its rows and width. */
+  /**
+   * Checks the memory budget. {@code format} describes the data for the error, given its row count
+   * and width.
+   */
   private void checkMemory(int width, int outputs, String format) {
     checkMemory(width, outputs, new Need(0, 0), format);
   }

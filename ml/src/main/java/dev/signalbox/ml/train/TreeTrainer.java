@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TreeTrainer implements Trainer {
   static final String EARLY_STOPPING = "train.early_stopping_rounds";
 
-  /** Attributes that {@link #configure} does not pass on as they are. */
+  /** Attributes that {@link #configure} translates instead of passing them to XGBoost unchanged. */
   private static final Set<String> DERIVED =
       Set.of(
           "objective",

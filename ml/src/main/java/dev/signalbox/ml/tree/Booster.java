@@ -65,7 +65,7 @@ public final class Booster implements Predictor {
     check(XGBoostJNI.XGBoosterSetParam(handle, parameter, value));
   }
 
-  /** How many rounds it has been trained for. */
+  /** The number of boosting rounds trained so far. */
   public int rounds() {
     int[] rounds = new int[1];
     check(XGBoostJNI.XGBoosterGetNumBoostedRound(handle, rounds));

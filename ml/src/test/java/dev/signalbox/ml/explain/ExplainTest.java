@@ -158,7 +158,7 @@ class ExplainTest {
   }
 
   @Test
-  void whatCannotBeExplainedLeavesTheTable() throws Exception {
+  void failedExplanationLeavesTheTableUnchanged() throws Exception {
     ask(FEATURES + "chill from t TO TRAIN LinearRegressor LABEL chill INTO m");
     ask("create or replace table s as select 7::double as x");
     assertThat(session.ask("select * from t TO EXPLAIN m USING TreeExplainer INTO s").stderr())
@@ -173,7 +173,7 @@ class ExplainTest {
 
   @ParameterizedTest
   @EnumSource
-  void itWorksOnEveryDatabase(TestDatabase database, @TempDir Path dir) throws Exception {
+  void explainWorksOnEveryDatabase(TestDatabase database, @TempDir Path dir) throws Exception {
     SqlChild.Result result =
         database
             .create(dir)

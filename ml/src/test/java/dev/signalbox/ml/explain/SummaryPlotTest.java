@@ -51,7 +51,7 @@ final class SummaryPlotTest {
   }
 
   @Test
-  void namesStayText() throws Exception {
+  void featureNamesAreEscaped() throws Exception {
     String svg = draw(true, 9, entry("<script>&'\"%s\0雨😀", 1));
     assertThat(elements(svg, "script")).isEmpty();
     assertThat(elements(svg, "text"))

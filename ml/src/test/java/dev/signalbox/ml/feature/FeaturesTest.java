@@ -161,7 +161,7 @@ class FeaturesTest {
   }
 
   @Test
-  void theDeclaredTypeOutweighsOddValues() {
+  void declaredTypeOverridesStrayValues() {
     Table days = table("a:DATE", "infinity", "1970-01-03", "0000-00-00");
     FeatureMapping mapping = derive("", days);
     assertThat(encode(mapping, days)).containsExactly(NaN, 2, NaN);

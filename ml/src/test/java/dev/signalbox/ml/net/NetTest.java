@@ -251,7 +251,7 @@ class NetTest {
     assertThatThrownBy(() -> Net.fromBytes(withField(bytes, 1, 2)))
         .hasMessageContaining("format 2");
     for (int field = 2; field < bytes.length / 4 - 1; field++) {
-      // Too large for a count, and NaN as a float.
+      // This value is invalid in any field: too large as a count, and NaN as a float.
       byte[] forged = withField(bytes, field, Integer.MAX_VALUE);
       assertThatThrownBy(() -> Net.fromBytes(forged)).hasMessageStartingWith("SB-MODEL-433");
     }

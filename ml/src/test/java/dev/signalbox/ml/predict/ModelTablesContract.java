@@ -280,7 +280,7 @@ abstract class ModelTablesContract {
   }
 
   @Test
-  void noStatementReplacesATableThatPeopleCreated() {
+  void noStatementReplacesAUserTable() {
     sql.run("create table customers as select i as id, i as x from n");
     for (String clause :
         List.of(
@@ -339,7 +339,7 @@ abstract class ModelTablesContract {
             "TO MINIMIZE sum(v) WITH variables=\"v(x)\", var_type=\"NonNegativeReals\" INTO %s");
     for (String clause : clauses) {
       String statement = "select * from points " + clause;
-      // A mark is valid for one name only.
+      // Renaming invalidates the comment that marks the table as a result.
       sql.run(statement.formatted("fresh"), "alter table fresh rename to unmarked");
       List<String> before = sql.rows("select * from unmarked");
       assertThat(sql.result(statement.formatted("unmarked")).stderr()).contains("earlier release");

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PerturbedTablesTest {
   private static final int SEEDS = Integer.getInteger("signalbox.test.seeds", 40);
 
-  /** Each column with forms that mean the same. */
+  /** For each column, equivalent expressions of different SQL types. */
   private static final List<List<String>> FORMS =
       List.of(
           List.of("amount", "amount::DECIMAL(12,2)", "amount::FLOAT", "amount::TEXT"),
@@ -40,7 +40,7 @@ class PerturbedTablesTest {
           List.of("city", "upper(city)", "city::ENUM('rome', 'oslo')"),
           List.of("active", "active::INT", "active::TEXT"));
 
-  /** The column, its type, and a value that it gets in one row. */
+  /** Anomalies to inject: a column, its type, and the value that it gets in one row. */
   private static final List<List<String>> ODD =
       List.of(
           List.of("born", "DATE", "infinity"),
@@ -63,12 +63,12 @@ class PerturbedTablesTest {
 
   @Test
   @Tag("exhaustive")
-  void predictionsStayOrAMessageNamesTheColumn() throws IOException {
+  void perturbationKeepsPredictionsOrReportsTheColumn() throws IOException {
     perturb(SEEDS);
   }
 
   @Test
-  void theSameHoldsInASample() throws IOException {
+  void perturbationKeepsPredictionsOrReportsTheColumnInASample() throws IOException {
     perturb(ODD.size());
   }
 
@@ -89,7 +89,7 @@ class PerturbedTablesTest {
     }
   }
 
-  /** Seed 0 keeps the columns clean. Odd seeds add an odd value. */
+  /** Seed 0 keeps the columns clean. Odd seeds add one anomalous value. */
   private static void check(Prompt sql, int seed) {
     SplittableRandom random = new SplittableRandom(Long.getLong("signalbox.seed", 0) + seed);
     List<String> odd = seed % 2 == 1 ? ODD.get(seed / 2 % ODD.size()) : List.of("");
@@ -114,7 +114,7 @@ class PerturbedTablesTest {
     SqlChild.Result trained = sql.ask(train);
     String error = trained.ends().getLast().error();
     if (seed % 2 == 1) {
-      // The line that every feature gets does not count.
+      // Requires a warning or error, not the routine log line that describes each feature.
       assertThat(trained.stderr() + error)
           .as(description)
           .containsIgnoringCase("column \"" + odd.getFirst() + "\"");
@@ -143,7 +143,7 @@ class PerturbedTablesTest {
     SQLITE   | decimal(10,2) | 1.5          2            | 'n/a'        | a number
     SQLITE   | ""            | '1'          'b'          | null         | 2 categories
     """)
-  void theDeclaredTypeDecides(
+  void declaredTypeDeterminesTheEncoding(
       TestDatabase database, String type, String pair, String odd, String encoding)
       throws Exception {
     String[] values = pair.split(" +", -1);

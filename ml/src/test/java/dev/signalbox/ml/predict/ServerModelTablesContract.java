@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What only a database server allows: other sessions that read and write at the same time. */
+/** Tests of concurrent sessions, which only database servers support. */
 abstract class ServerModelTablesContract extends ModelTablesContract {
   /** A query that has a row while a session of this database waits for a table's lock. */
   abstract String waitingForTable();
@@ -41,7 +41,7 @@ abstract class ServerModelTablesContract extends ModelTablesContract {
     }
 
     assertThat(sql.rows("select * from contested")).containsExactly("1 small");
-    // It waits for the killed session's lock, then removes what that session has left.
+    // The statement waits for the killed session's lock, then removes its leftover tables.
     sql.run("select 2 as x TO PREDICT contested.size" + USING);
     assertNoWorkTables();
   }

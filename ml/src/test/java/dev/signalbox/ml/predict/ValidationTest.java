@@ -28,7 +28,7 @@ class ValidationTest {
   @BeforeAll
   void open(@TempDir Path dir) throws Exception {
     sql = new Prompt(SqlChild.Setup.in(dir));
-    // Of 10 values of x, 0 is always a fraud, and 1 to 3 are in a fifth of the rows.
+    // x has 10 values. Rows with 0 are always fraud, and so are a fifth of those with 1 to 3.
     sql.run(
         "create table payments as select i % 10 as x, if(x = 0 or (x < 4 and i // 10 % 5 = 0), 'fraud', 'ok') as y from range(1000) r(i)",
         "create table incomes as select ['a', 'b', 'c'][1 + i % 3] as city, i as income, -1.0 * i * (1 + i % 3) as y from range(300) r(i)");
@@ -111,7 +111,7 @@ class ValidationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"xgboost.gbtree", "LinearRegressor", "BoostedTreesRegressor"})
-  void rowWeightsMoveTheMeanAndAreNoFeature(String estimator) {
+  void rowWeightsShiftTheMeanAndAreNotAFeature(String estimator) {
     sql.run(
         "select 1 as x, [0, 10.0, 999][1 + i % 3] as y, [100, 900, 0][1 + i % 3] as w from range(300) r(i) TO TRAIN "
             + estimator
@@ -174,7 +174,7 @@ class ValidationTest {
         "monotone_constraints = [0, 0, 0, 1]",
         "colsample_bytree = 0.5, feature_weights = [income = 0]"
       })
-  void anAttributeReachesTheColumnAfterACategory(String attributes) {
+  void attributeBindsToTheRightColumnAfterACategoricalOne(String attributes) {
     train(INCOMES, attributes);
     assertThat(rise("a")).isGreaterThanOrEqualTo(0);
   }
@@ -244,7 +244,7 @@ class ValidationTest {
   }
 
   @Test
-  void aSplitAfterUsingAndAChangedPositiveClassWarn() {
+  void warnsAboutASplitOrChangedPositiveClassWhenContinuingAModel() {
     train(PAYMENTS, "seed = 0");
     assertThat(
             log(
@@ -266,7 +266,7 @@ class ValidationTest {
   }
 
   @Test
-  void anOddValueDoesNotTurnAQuantityIntoClasses() {
+  void strayValueDoesNotTurnRegressionIntoClassification() {
     assertThat(
             sql.error(
                 "select city, if(income = 5, 'n/a', y::text) as y from incomes TO TRAIN xgboost.gbtree WITH nthread = 1, train.num_boost_round = 1 LABEL y INTO odd"))

@@ -30,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out what operators ask of the cluster, and forwards what only the leader can do. */
+/** Performs operators' cluster commands, and forwards those that only the leader can perform. */
 record Administration(Cluster cluster, Replica replica, OtherServers others, Conditions conditions)
     implements ClusterAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
@@ -143,7 +143,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
     awaitLeader();
   }
 
-  /** So that the response shows the new leader. */
+  /** Waits for the new leader, so that the response shows it. */
   private void awaitLeader() {
     long startNs = System.nanoTime();
     while (describe().getFeatureLevel() == 0

@@ -11,7 +11,10 @@ import java.util.Optional;
 public final class Builds {
   public static final Build OWN = of(BuildVersion.TEXT, FeatureLevel.L1, FeatureLevel.CURRENT);
 
-  /** Release 0.2.0, the only one with clusters that advertises nothing. */
+  /**
+   * The build assumed for a peer that advertises none. Among releases with clusters, only 0.2.0
+   * does that.
+   */
   static final Build UNADVERTISED = of("0.2.0", FeatureLevel.L2, FeatureLevel.L2);
 
   private Builds() {}

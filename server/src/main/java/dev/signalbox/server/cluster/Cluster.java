@@ -26,12 +26,11 @@ public final class Cluster {
   private static final long LEASE_ROUND_MS = 500;
 
   /**
-   * This server as the others see it.
-   *
-   * @param worker its own, which has the server's id
+   * What this server advertises to the other servers.
+   * @param worker its embedded worker, which has the server's id
    * @param address host:port, where other servers reach it
-   * @param seeds addresses to ask while it knows no member
-   * @param settings those that should be the same on all servers
+   * @param seeds addresses to contact while no member is known
+   * @param settings the settings that should be equal on all servers
    */
   record Self(
       QueueCommand.RegisterWorker worker,
@@ -65,9 +64,8 @@ public final class Cluster {
   private volatile boolean wanted;
 
   /**
-   * What higher layers know about this server.
-   *
-   * @param grpc the address that it listens at
+   * Information about this server that higher layers supply.
+   * @param grpc its gRPC listen address
    */
   public record Local(
       Supplier<Address> grpc, Supplier<String> uiUrl, BooleanSupplier oldSupervisor) {}
@@ -107,7 +105,10 @@ public final class Cluster {
         .orElse(configured.toString());
   }
 
-  /** The leader warns of differences. Data sources are only named, because values may be secret. */
+  /**
+   * The settings that should match on all servers; the leader warns of differences. Data sources
+   * are listed by name only, because their values may be secret.
+   */
   private static Map<String, String> sharedSettings(ServerConfig config) {
     return Map.of(
         "lease", Spans.text(config.cluster().lease().toMillis()),

@@ -3,7 +3,7 @@ package dev.signalbox.server.cluster;
 import dev.signalbox.api.v1.ClusterInfo;
 
 /**
- * What operators ask of a cluster. Each call may block on another server. A change that is rejected
+ * Administrative operations on a cluster. Each call may block on another server. A rejected change
  * throws a {@code ServiceException}.
  */
 public interface ClusterAdmin {

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** How the members keep up, and what the loss of one more would do, for people. */
+/** Describes the members' replication progress and the cluster's fault tolerance for operators. */
 public final class ClusterDescription {
-  /** A member is asked many times a second. */
+  /** A member counts as unreachable after this time. The leader contacts it many times a second. */
   private static final long SILENT_MS_MAX = 3_000;
 
   private ClusterDescription() {}
@@ -27,10 +27,9 @@ public final class ClusterDescription {
   }
 
   /**
-   * As the leader sees it.
-   *
-   * @param progress of each member that it has heard of
-   * @param conditions as the members have told them
+   * Describes the cluster from the leader's view.
+   * @param progress the replication progress of each known member
+   * @param conditions the health that the members have reported
    */
   static ClusterInfo ofLeader(
       Members members, String leader, List<Progress> progress, Conditions conditions) {
@@ -82,7 +81,7 @@ public final class ClusterDescription {
         : String.join(", ", members) + (members.size() == 1 ? one : several);
   }
 
-  /** As any other sees it that cannot ask the leader. */
+  /** Describes the cluster from the view of a follower that cannot reach the leader. */
   static ClusterInfo ofFollower(Members members, Optional<Member> leader) {
     String why =
         leader
@@ -93,7 +92,7 @@ public final class ClusterDescription {
     return list(members, leader.map(Member::id)).setOutlook(why + ".").build();
   }
 
-  /** With the workers. */
+  /** Adds the workers to a description of the servers. */
   static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues lines) {
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {

@@ -26,9 +26,8 @@ public final class ClusterWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
   /**
-   * The numbers for metrics. Only the leader knows of unreachable servers, and counts losses.
-   *
-   * @param leaderChanges like the losses, since this server started
+   * The values for metrics. Only the leader tracks unreachable servers and counts losses.
+   * @param leaderChanges counted since this server started, as are lost workers and attempts
    */
   public record Counts(
       boolean hasLeader,
@@ -142,7 +141,8 @@ public final class ClusterWatch {
       if (each.silentMs() > alertAfter.toMillis() && !down.contains(id)) {
         report(id, true, "it has not responded for " + Spans.text(alertAfter.toMillis()));
       } else if (down.contains(id) && cluster.conditions().renewedLately(id)) {
-        // Raft's own timer starts anew with each leader, so it does not show that a server is up.
+        // Only a lease renewal proves that the server is back, because Raft's idle timer restarts
+        // with each new leader.
         report(id, false, "it is responding again");
       }
     }

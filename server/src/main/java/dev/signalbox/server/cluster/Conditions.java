@@ -13,18 +13,17 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** What members tell the one that leads about themselves. Thread-safe. */
+/** The health reports that members send to the leader. Thread-safe. */
 final class Conditions {
   private static final Condition GOOD = new Condition("", false, false, Map.of(), "", 0);
   private static final long LATELY_NS = 3_000_000_000L;
 
   /**
-   * How a member is.
-   *
-   * @param refusal why it can write nothing new; empty if it can
-   * @param lacksRuns whether it has yet to fetch runs that ended before it came
+   * A member's latest health report.
+   * @param refusal why it rejects new writes; empty if it accepts them
+   * @param lacksRuns whether it has yet to fetch runs that ended before it joined
    * @param settings empty from a worker, or from a release that does not report them
-   * @param toldNs monotonic time
+   * @param toldNs the monotonic time of the report
    */
   record Condition(
       String refusal,
@@ -76,7 +75,7 @@ final class Conditions {
     return told.getOrDefault(member, GOOD);
   }
 
-  /** Of the eligible voters that are fit to lead, the one that is furthest in the log. */
+  /** Returns the eligible, healthy voter with the most up-to-date log. */
   Optional<Member> successor(Members members, Predicate<String> eligible, List<Progress> progress) {
     return members.voters().stream()
         .filter(member -> eligible.test(member.id()) && !of(member.id()).stopping())

@@ -27,7 +27,7 @@ import java.util.UUID;
 public final class Founding implements AutoCloseable {
   private static final String NEW = ErrorCode.CLUSTER_UNAVAILABLE.message(FrozenText.NEW_SERVER);
 
-  /** The random part tells a server which address of the list is its own. */
+  /** This server's reply. The random suffix lets it recognize its own address in the join list. */
   private final String ownAnswer = NEW + UUID.randomUUID();
 
   private final Server listener;

@@ -100,7 +100,10 @@ public final class HandOver {
 
   /** Detects a slow disk on the leader, which delays every commit. */
   static final class SlowDisk {
-    /** Any disk stalls briefly at times, and a transfer would take as long. */
+    /**
+     * Consecutive slow checks required, because any disk stalls briefly and a leader transfer would
+     * take as long.
+     */
     private static final int ROUNDS = 2;
 
     private long writtenByOthers;

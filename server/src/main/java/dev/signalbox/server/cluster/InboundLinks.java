@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The answering ends of the Link streams that other servers have opened. */
+/** The server side of the Link streams that other servers have opened. */
 final class InboundLinks implements AutoCloseable {
   /** How long the callers get to end their streams when this server stops. */
   private static final long DRAIN_MS = 1_000;

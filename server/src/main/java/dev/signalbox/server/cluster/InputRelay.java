@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
  * Passes input to an attached worker, or to the server that the attempt's worker is connected to.
  */
 record InputRelay(OtherServers others, Replica replica, Executor blocking) implements TaskInput {
-  /** A process may be slow to read. */
+  /** Generous, because a process may be slow to read its input. */
   private static final long TIMEOUT_MS = 30_000;
 
   @Override

@@ -36,7 +36,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server, or a worker, that has an empty directory and wants to become a part of a cluster. */
+/** Joins a server or worker with an empty data directory to a cluster. */
 public final class JoiningServer {
   private static final Logger LOG = LoggerFactory.getLogger(JoiningServer.class);
   private static final String LETTERS = "abcdefghjkmnpqrstuvwxyz23456789";
@@ -52,10 +52,9 @@ public final class JoiningServer {
   private boolean endless;
 
   /**
-   * Prepares to ask a cluster.
-   *
-   * @param members addresses of which one must answer
-   * @param token with a join token, all calls use TLS
+   * Prepares to join a cluster.
+   * @param members addresses, of which at least one must respond
+   * @param token the join token; if present, all calls use TLS
    */
   public JoiningServer(List<String> members, Optional<Credential> token, Executor blocking)
       throws IOException {
@@ -75,9 +74,8 @@ public final class JoiningServer {
   }
 
   /**
-   * An id that no other has; it stays in the directory for good.
-   *
-   * @param kind its first letter
+   * Generates a unique id, which the data directory keeps permanently.
+   * @param kind the id's first letter
    */
   public static String newId(String kind) {
     SecureRandom random = new SecureRandom();
@@ -89,12 +87,11 @@ public final class JoiningServer {
   }
 
   /**
-   * Asks for the cluster's key. The members may be starting themselves, so it asks for a while.
-   *
+   * Requests the cluster's key. It retries for a while, because the members may still be starting.
    * @param publicKey in Base64; empty without a join token
    * @param founds decides from the failure at each address whether to found a cluster instead
-   * @return empty if so
-   * @throws IOException if none answers
+   * @return empty if this server founds the cluster
+   * @throws IOException if no member responds
    */
   public Optional<JoinResponse> join(
       String id, String publicKey, Predicate<Map<String, StatusRuntimeException>> founds)

@@ -39,15 +39,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections to other members, two for each address (Raft has its own), made when they are needed.
- * Remembers who did not answer, so that one that is asleep or cut off holds up nothing that others
- * can do.
+ * Lazily opened connections to other members: for each address, one for Raft and one for other
+ * calls. Tracks members that timed out, so that callers can prefer responsive ones.
  */
 public final class MemberChannels implements MemberCalls, AutoCloseable {
-  /** The log's messages hold an entry, or several small ones, and some fields. */
+  /** A Raft message holds one large entry or several small ones, plus some metadata. */
   public static final int MESSAGE_BYTES_MAX = Log.ENTRY_BYTES_MAX + 256 * 1024;
 
-  /** Members that do not answer for so long are asked again; a slow disk may need it. */
+  /** The timeout after which a Raft call is retried. It allows for a slow disk. */
   private static final long RAFT_MS_MAX = 5_000;
 
   /**
@@ -74,8 +73,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   private volatile Optional<ClientTls> tls = Optional.empty();
 
   /**
-   * @param clusterKey what members know and others do not
-   * @param blocking runs what may block
+   * @param clusterKey the secret that the members share
+   * @param blocking the executor for blocking work
    */
   public MemberChannels(byte[] clusterKey, Executor blocking) {
     this.clusterKey = clusterKey.clone();
@@ -96,8 +95,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   /**
-   * The same for a new certificate, but each connection is used until its successor is ready. All
-   * servers follow a new CA at once, and slow handshakes must not cause an election.
+   * Reconnects with a new certificate, using each old connection until its replacement is ready.
+   * All servers switch to a new CA at once, and slow handshakes must not cause an election.
    */
   public synchronized void reconnect(ClientTls identity) {
     tls = Optional.of(identity);
@@ -137,7 +136,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   private void retire(ManagedChannel channel) {
-    // A caller may have just got the channel.
+    // Delays the shutdown, because a caller may have just obtained the channel.
     CompletableFuture.delayedExecutor(RETIRE_S, TimeUnit.SECONDS).execute(channel::shutdown);
     MemberLink link = links.remove(channel);
     if (link != null) {
@@ -145,7 +144,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     }
   }
 
-  /** To a member, for calls of its own. */
+  /** The channel to a member for calls other than Raft's. */
   public Channel channel(String address) {
     return open(channels, address);
   }
@@ -160,12 +159,12 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     }
   }
 
-  /** To call a member; throws {@link StatusRuntimeException} if there is no answer in time. */
+  /** Returns a stub for a member. Its calls throw {@link StatusRuntimeException} on a timeout. */
   public MembersBlockingStub member(String address, long msMax) {
     return stub(awake(address), msMax);
   }
 
-  /** The same connection, for another service. */
+  /** Returns the channel to a member for any service, skipping its reconnect backoff. */
   public ManagedChannel awake(String address) {
     if (address.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription("its address is not known yet").asRuntimeException();
@@ -180,13 +179,13 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   private static ManagedChannel awake(ManagedChannel channel) {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // Left alone, gRPC would let a member that is back wait for up to two minutes.
+      // Otherwise gRPC would wait up to two minutes before reconnecting to a restarted member.
       channel.resetConnectBackoff();
     }
     return channel;
   }
 
-  /** Whether its last call ran out of time. */
+  /** Whether the last call to the member timed out. */
   public boolean isSilent(Member member) {
     return silent.contains(member.address());
   }
@@ -222,7 +221,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         .orElseGet(() -> member(address, msMax).renew(request));
   }
 
-  /** A connection of its own, whose calls prove that they come from the cluster. */
+  /** Opens a dedicated connection whose calls carry proof of the cluster key. */
   public static ManagedChannel connect(String address, String proof, Executor blocking) {
     return builder(address, Optional.empty(), blocking).intercept(proving(proof)).build();
   }
@@ -233,7 +232,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** Hears how the calls to an address end. */
+  /** Records the outcome of each call to an address. */
   private final class Listening implements ClientInterceptor {
     private final String address;
 
@@ -271,7 +270,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     }
   }
 
-  /** A connection of its own, which sends no shared key. */
+  /** Opens a dedicated connection that sends no shared key. */
   public static ManagedChannel connect(String address, Optional<ClientTls> tls, Executor blocking) {
     return builder(address, tls, blocking).build();
   }
@@ -312,7 +311,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         links.remove(channel);
         channel.shutdownNow();
       }
-      // Without its causes: the log's own threads print what they get, for each try.
+      // Omits the cause, because the Raft threads log the exception on every retry.
       throw new IOException(address + " is not responding: " + e.getMessage());
     }
   }

@@ -7,8 +7,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Proves that a call comes from a member, for who knows the cluster's key can make it; or from a
- * worker, which a member has given it.
+ * A credential derived from the cluster key. It authenticates a member, or a worker that received
+ * it from a member.
  */
 public final class MemberKey {
   public static final Metadata.Key<String> HEADER =
@@ -26,7 +26,7 @@ public final class MemberKey {
             .formatHex(Hashes.hmac(clusterKey).doFinal(use.getBytes(StandardCharsets.US_ASCII)));
   }
 
-  /** Good for what workers call, and for nothing else. */
+  /** Returns the credential that authorizes only worker calls. */
   public static MemberKey ofWorkers(byte[] clusterKey) {
     return new MemberKey(clusterKey, "signalbox worker");
   }

@@ -25,16 +25,13 @@ import org.jspecify.annotations.Nullable;
  * stream is not open, or the other server is too old to have it, callers make ordinary calls.
  */
 final class MemberLink {
-  /** A larger message would delay those behind it. */
+  /** Larger messages bypass the stream, because they would delay those behind them. */
   static final int MESSAGE_BYTES_MAX = 60_000;
 
   private static final long REOPEN_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long UNSUPPORTED_NS = TimeUnit.SECONDS.toNanos(30);
 
-  /**
-   * One timer serves all calls that nobody waits for, so they can exceed their timeout by this
-   * much.
-   */
+  /** One timer expires all asynchronous calls, so they can exceed their timeout by this much. */
   private static final long EXPIRY_ROUND_MS = 500;
 
   private record Pending(
@@ -68,7 +65,7 @@ final class MemberLink {
     return sent.map(Pending::response);
   }
 
-  /** The same, but waits for the response, and fails as a blocking stub does. */
+  /** Like {@link #send}, but waits for the response, and fails as a blocking stub does. */
   Optional<LinkResponse> call(LinkRequest.Builder call, long timeoutMs) {
     return trySend(call, timeoutMs).map(MemberLink::await);
   }
@@ -113,7 +110,10 @@ final class MemberLink {
     }
   }
 
-  /** Its fields are guarded by the link's lock. Responses are completed outside of it. */
+  /**
+   * One open stream. The link's lock guards its fields, and responses are completed outside the
+   * lock.
+   */
   private final class OpenCall extends ClientCall.Listener<LinkResponse> {
     private final ClientCall<LinkRequest, LinkResponse> call =
         channel.newCall(

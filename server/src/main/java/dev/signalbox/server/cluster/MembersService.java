@@ -131,7 +131,7 @@ public final class MembersService implements AutoCloseable {
     void apply() throws IOException, InterruptedException;
   }
 
-  /** Applies a change. Returns its error as these responses carry it, or empty text. */
+  /** Applies a change. Returns the coded error message, or an empty string on success. */
   private static String refusal(Change change) throws IOException, InterruptedException {
     try {
       change.apply();

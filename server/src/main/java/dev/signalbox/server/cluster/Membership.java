@@ -32,7 +32,7 @@ public final class Membership {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final long CALL_MS_MAX = 2_000;
 
-  /** A newcomer has read the whole log before it is in. */
+  /** Long enough for a joining server to replicate the whole log before it becomes a member. */
   private static final long CHANGE_MS_MAX = 60_000;
 
   private final Cluster.Self self;
@@ -48,7 +48,7 @@ public final class Membership {
     this.channels = others.channels();
   }
 
-  /** Called every second: asks to be admitted, or tells the others a new address. May block. */
+  /** Called every second: requests admission, or announces a changed address. May block. */
   public void round() {
     Members stored = group.stored();
     boolean member = stored.find(self.id()).isPresent();
@@ -58,7 +58,7 @@ public final class Membership {
     }
     List<String> reachable = exchangeAddresses();
     if (settled || group.leader().filter(leader -> leader.id().equals(self.id())).isPresent()) {
-      // A leader that has moved steps down first, see HandOver.
+      // A leader whose address changed steps down first; see HandOver.
       return;
     }
     AdmitRequest request =
@@ -92,7 +92,10 @@ public final class Membership {
         .isPresent();
   }
 
-  /** Finds the others even if all have moved. Returns the addresses where a server is up. */
+  /**
+   * Exchanges addresses with the other servers, even if all have changed. Returns the reachable
+   * addresses.
+   */
   private List<String> exchangeAddresses() {
     Set<String> addresses = new LinkedHashSet<>(self.seeds());
     members().all().map(Member::address).forEach(addresses::add);
@@ -115,7 +118,7 @@ public final class Membership {
     return reachable;
   }
 
-  /** Notes where another member is, and returns where this one is. */
+  /** Records another member's address, and returns this server's identity. */
   Identity identify(Identity other) {
     Member now = new Member(other.getId(), other.getAddress());
     if (!now.id().equals(self.id())
@@ -150,7 +153,7 @@ public final class Membership {
       return;
     }
     if (known.isPresent()) {
-      // Ratis keeps the address with which a member came, so it goes and comes again.
+      // Ratis cannot change a member's address, so the member is removed and added again.
       change(Voters.without(now, known.get()));
     }
     Optional<Member> before =
@@ -160,7 +163,7 @@ public final class Membership {
           "the address belongs to the leader, " + self.id() + "; set another with --advertise");
     }
     if (before.isPresent()) {
-      // Its directory is lost, or it would be there itself.
+      // A new id at the same address means that the old member's data directory was lost.
       now = Voters.without(now, before.get());
       LOG.info("event=replaced id={} by={}", before.get().id(), id);
     }
@@ -229,7 +232,10 @@ public final class Membership {
     }
   }
 
-  /** A server that was alone had no need of an address. */
+  /**
+   * The members, with this server's current address filled in. A single server may have none
+   * stored.
+   */
   Members members() {
     Members members = group.members();
     Member me = new Member(self.id(), self.address().get());

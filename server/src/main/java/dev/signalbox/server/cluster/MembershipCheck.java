@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Whether this server is a member of the cluster that its people think it belongs to. */
+/** Checks that this server is a member of the cluster that its operators intend. */
 public final class MembershipCheck {
-  /** So soon the servers of a cluster call the one that they miss. */
+  /** Within this time, an existing cluster would have called its missing member at this address. */
   private static final long FOUNDING_MS = 60_000;
 
   private final Cluster cluster;
@@ -22,12 +22,14 @@ public final class MembershipCheck {
     this.startMs = startMs;
   }
 
-  /** Why the server must not go on, if it must not. May block. */
+  /** The reason why the server must stop, if there is one. May block. */
   public Optional<Throwable> problem() throws IOException {
     return misplaced().or(this::removed).map(IllegalStateException::new);
   }
 
-  /** A server whose directory was lost would begin anew, and clients would find two clusters. */
+  /**
+   * Detects a member that lost its data directory and founded a second cluster at its old address.
+   */
   private Optional<String> misplaced() throws IOException {
     if (!dataDir.founding()) {
       return Optional.empty();
@@ -56,7 +58,10 @@ public final class MembershipCheck {
         : Optional.empty();
   }
 
-  /** On demand it would move to a random port, which the cluster's clients do not know. */
+  /**
+   * Rejects starting a cluster member on demand, because it would listen on a random port that
+   * clients do not know.
+   */
   public static void refuseLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)
       throws IOException {
     if (onDemand && !cluster.alone()) {
@@ -68,7 +73,10 @@ public final class MembershipCheck {
     }
   }
 
-  /** Only a new directory can join: what another has would be lost. */
+  /**
+   * Rejects joining with a data directory that founded its own cluster, because its data would be
+   * lost.
+   */
   public static void refuseFounder(Cluster cluster, DataDir dataDir) throws IOException {
     if (dataDir.founded()
         && cluster.alone()

@@ -30,12 +30,13 @@ public record OtherServers(String self, Group group, MemberChannels channels) {
 
   /**
    * The outcome of asking servers in turn.
-   *
-   * @param failures of the servers that were asked before the one with the result
+   * @param failures the errors of the servers that were asked before the one with the result
    */
   public record Replies<T>(Optional<T> result, SequencedMap<Member, Exception> failures) {}
 
-  /** Servers whose last call timed out come last, so that they delay nothing that others can do. */
+  /**
+   * Lists the other servers. Those whose last call timed out come last, to avoid needless delays.
+   */
   public List<Member> all() {
     return preferring("");
   }

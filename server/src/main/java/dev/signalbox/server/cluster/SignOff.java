@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * seconds, and they would be lost without ever starting.
  */
 public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable {
-  /** The other servers may be stopping too. */
+  /** Bounds the sign-off, because the other servers may be stopping too. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  /** For short tasks to end. Longer ones continue under the keeper. */
+  /** How long to wait for short tasks to end. Longer ones continue under the task supervisor. */
   private static final Duration TASKS_TIMEOUT = Duration.ofSeconds(2);
 
   private static final long POLL_MS = 20;
@@ -37,7 +37,7 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
     try {
       cluster.leases().stopTakingWork();
       handOver();
-      // An entry that changes nothing, behind every entry that could still assign a task here.
+      // Commits a no-op entry, which follows every entry that could still assign a task here.
       var _ =
           replica
               .commands()

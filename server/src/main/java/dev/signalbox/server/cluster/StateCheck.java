@@ -13,24 +13,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this member's state with that of the others. One that differs from most of them has a
- * fault that no retry mends, and could decide otherwise than they do: it must stop.
+ * Compares this member's state hashes with those of the other members. A member that differs from
+ * the majority must stop, because it cannot recover and could make different decisions.
  */
 public final class StateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StateCheck.class);
   private static final long CALL_MS_MAX = 2_000;
 
-  /** Release 0.2.0 reports this as its version, and answers requests with no other. */
+  /** Release 0.2.0 reports this as its version, and only answers requests that carry it. */
   private static final String REQUEST_VERSION = "0.1.0";
 
-  /** How many hashes are compared in a round: the newest may not be there yet with all. */
+  /**
+   * The number of recent hashes compared per round, because some members may not have the newest
+   * yet.
+   */
   private static final int COMPARED_MAX = 8;
 
   /** What a comparison has shown. */
   enum Verdict {
     AGREES,
     DIFFERS,
-    /** Too few have told theirs. */
+    /** Undecided, because too few members have reported their hashes. */
     OPEN
   }
 
@@ -40,8 +43,8 @@ public final class StateCheck {
   private long agreed;
 
   /**
-   * @param hashes of the state after some entries
-   * @param differs is told the entry after which this member's state is wrong
+   * @param hashes the state's hashes by log index
+   * @param differs receives the log index at which this member's state has diverged
    */
   public StateCheck(OtherServers servers, NavigableMap<Long, Long> hashes, LongConsumer differs) {
     this.servers = servers;
@@ -82,7 +85,7 @@ public final class StateCheck {
     }
   }
 
-  /** Its hashes after these entries, 0 for each that it lacks. */
+  /** Requests a member's state hashes for the given log entries. A missing hash is 0. */
   private List<Long> ask(Member member, StateHashesRequest request) {
     try {
       List<Long> answer = servers.stub(member, CALL_MS_MAX).stateHashes(request).getHashesList();
@@ -95,9 +98,7 @@ public final class StateCheck {
     return Collections.nCopies(request.getEntriesCount(), 0L);
   }
 
-  /**
-   * @param others one for each other member, 0 if it is not known
-   */
+  /** @param others the hash of each other member, or 0 if it is unknown */
   static Verdict verdict(long own, List<Long> others) {
     List<Long> all = new ArrayList<>(others);
     all.add(own);
@@ -109,9 +110,10 @@ public final class StateCheck {
     return Verdict.OPEN;
   }
 
-  /** This member's answer to the others. */
+  /** Returns this member's state hashes for another member's request. */
   List<Long> hashes(StateHashesRequest request) {
-    // The feature level determines the bytes, so hashes compare across releases.
+    // The state's encoding depends only on the feature level, so hashes are comparable across
+    // releases.
 
     return request.getEntriesList().stream().map(entry -> hashes.getOrDefault(entry, 0L)).toList();
   }

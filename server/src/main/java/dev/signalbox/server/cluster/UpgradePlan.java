@@ -8,8 +8,7 @@ import java.util.SortedMap;
 
 /**
  * Whether a cluster can raise its feature level.
- *
- * @param builds of every server and worker by id; empty for one that has not reported
+ * @param builds the build of every server and worker by id; empty if it has not reported
  */
 record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {
   private static final int BLOCKERS_SHOWN = 10;
@@ -44,7 +43,7 @@ record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {
     return blockers;
   }
 
-  /** The next step, for people; empty if no upgrade is pending. */
+  /** The operator's next step; empty if no upgrade is pending. */
   String advice() {
     if (!pending()) {
       return "";

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Upgrades {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
 
-  /** With the shortest interval between lease renewals. */
+  /** How long to wait for build reports when leases are renewed at the shortest interval. */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Who votes. Voters are one, three or five: with two, the loss of either would stop the cluster, so
- * a second member only follows until there is a third.
+ * Chooses the Raft voters: one, three or five. With two, losing either would stop the cluster, so a
+ * second member is a non-voter until a third joins.
  */
 final class Voters {
   private Voters() {}
@@ -16,7 +16,7 @@ final class Voters {
   /** The group with the newcomer, or with the new address of a member that it has. */
   static Members with(Members now, Member newcomer) {
     List<Member> all = new ArrayList<>();
-    // Who votes goes on to vote.
+    // Keeps the order, so that current voters remain voters.
     now.all().forEach(each -> all.add(each.id().equals(newcomer.id()) ? newcomer : each));
     if (!all.contains(newcomer)) {
       all.add(newcomer);
@@ -24,13 +24,13 @@ final class Voters {
     return of(all);
   }
 
-  /** The first of them vote. */
+  /** Makes the first one, three or five members voters. */
   private static Members of(List<Member> all) {
     int voters = all.size() < 3 ? 1 : all.size() < 5 ? 3 : 5;
     return new Members(all.subList(0, voters), all.subList(voters, all.size()));
   }
 
-  /** The group without one that is gone for good; the leader goes on to vote. */
+  /** The group without a permanently lost member. The leader remains a voter. */
   static Members after(Members now, Member gone, String leader) {
     return of(
         without(now, gone)

@@ -88,9 +88,8 @@ public final class WorkerCredentials {
   }
 
   /**
-   * Gets a certificate if one is due. A failure is logged, and the next round tries again.
-   *
-   * @param said what the server has said about the cluster's CA
+   * Renews the certificate if it is due, based on the CA information in the server's response. A
+   * failure is logged and retried in the next round.
    * @return whether the channel must be replaced, because it does not use TLS
    */
   public boolean refresh(Channel channel, GoOnResponse said) {

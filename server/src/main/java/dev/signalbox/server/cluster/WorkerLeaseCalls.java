@@ -70,7 +70,10 @@ public final class WorkerLeaseCalls {
         .build();
   }
 
-  /** Returns when the leader knows. Synchronized, so that no earlier renewal arrives after it. */
+  /**
+   * Notifies the leader that this server takes no more tasks. Synchronized, so that no earlier
+   * lease renewal arrives afterwards.
+   */
   synchronized void stopTakingWork() {
     stopping = true;
     replica.leases().signOff(self.worker().worker());

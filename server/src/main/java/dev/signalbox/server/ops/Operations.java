@@ -36,7 +36,9 @@ import java.util.concurrent.TimeUnit;
 public final class Operations {
   private static final long ALERT_ROUND_MS = 400;
 
-  /** A full disk must not keep the server from starting. */
+  /**
+   * Bounds the wait for alert channels to be recorded, so that a full disk cannot block startup.
+   */
   private static final long CHANNELS_WAIT_MS = 5_000;
 
   private static final long CAPABILITIES_ROUND_MS = 400;
@@ -108,7 +110,7 @@ public final class Operations {
     context.newTicker("output-expiry").every(expiry.roundMs(), expiry::round);
   }
 
-  /** The log must have been replayed. */
+  /** Starts alert delivery. The Raft log must have been replayed. */
   public void startAlerts(Receivers receivers) {
     var alerts =
         new AlertSender(
@@ -123,14 +125,14 @@ public final class Operations {
     context.metrics().add(scrape -> AlertMetrics.collect(alerts.counts(), scrape));
   }
 
-  /** The log must have been replayed. */
+  /** Starts scheduled backups. The Raft log must have been replayed. */
   public void startBackups() {
     BackupSchedule schedule = backups.schedule();
     context.ticker().every(ServerContext.ROUND_MS, () -> schedule.round(context.blocking()));
     context.metrics().add(scrape -> schedule.times().metrics(scrape));
   }
 
-  /** The log must have been replayed. */
+  /** Starts sending OpenLineage events. The Raft log must have been replayed. */
   public void startOpenLineage(Receivers receivers) {
     var sender =
         new LineageSender(
@@ -139,7 +141,7 @@ public final class Operations {
             new AlertReplica(cluster.replica()),
             cluster.replica(),
             System::nanoTime);
-    // At once, so that the first run is not missed.
+    // Runs one round immediately, so that the first run is not missed.
     sender.round(context.blocking());
     context.ticker().every(ALERT_ROUND_MS, () -> sender.round(context.blocking()));
     context.metrics().add(sender::metrics);

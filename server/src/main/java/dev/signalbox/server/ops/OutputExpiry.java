@@ -20,7 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Lets the leader take the runs that retention has deleted out of their namespaces' stored bytes.
+ * On the leader, subtracts the output of runs deleted by retention from each namespace's stored
+ * bytes.
  */
 final class OutputExpiry {
   private static final long ROUND_MS_MAX = 20_000;

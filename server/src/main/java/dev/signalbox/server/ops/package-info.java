@@ -1,6 +1,6 @@
 /**
- * What operators use to watch and save a cluster: metrics, alerts, the doctor and backups. Must not
- * know the transports.
+ * Monitoring and recovery for operators: metrics, alerts, the doctor and backups. Must not know the
+ * transports.
  */
 @NullMarked
 package dev.signalbox.server.ops;

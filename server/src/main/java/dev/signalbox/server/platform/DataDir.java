@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of one server: for its eyes only (0700), and for one server at a time. What
- * lies in it is named here.
+ * A server's data directory, which is private (0700) and locked by one server at a time. This class
+ * defines its file names.
  */
 public final class DataDir implements AutoCloseable {
   /** Marks that the history lacks earlier runs. */
@@ -51,7 +51,7 @@ public final class DataDir implements AutoCloseable {
   private final FileChannel lockFile;
   private final FileLock lock;
 
-  /** Another server holds it. */
+  /** Another server holds the directory's lock. */
   public static final class TakenException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -69,7 +69,10 @@ public final class DataDir implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Makes it if needed, and takes it. The lock goes with the process, however that ends. */
+  /**
+   * Creates the directory if needed, and locks it. The lock is released when the process ends for
+   * any reason.
+   */
   public static DataDir take(Path path) throws IOException, TakenException, StartException {
     Path root = open(path);
     FileChannel file =
@@ -81,7 +84,7 @@ public final class DataDir implements AutoCloseable {
         return new DataDir(root, file, lock);
       }
     } catch (OverlappingFileLockException e) {
-      // Held by this very process, which comes to the same.
+      // This process already holds the lock, which also counts as in use.
     }
     file.close();
     Path pid = root.resolve("server.pid");
@@ -94,7 +97,7 @@ public final class DataDir implements AutoCloseable {
           path, "its path contains a ?, which database drivers read as the start of options", null);
     }
     try {
-      // Others never get in, not even before it is ours: they could leave a key behind.
+      // Private from its creation, so that no other user can plant a key file.
       Files.createDirectories(path, OWNERS_ONLY);
       Path root = path.toRealPath();
       if (isShared(root)) {
@@ -127,7 +130,7 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  /** To take {@code /tmp} from everybody else would be a slip with consequences. */
+  /** Detects a shared directory such as {@code /tmp}, which the server must not make private. */
   private static boolean isShared(Path root) throws IOException {
     if (!Files.getPosixFilePermissions(root).contains(PosixFilePermission.OTHERS_WRITE)
         || Files.exists(root.resolve("server.lock"))) {
@@ -149,7 +152,7 @@ public final class DataDir implements AutoCloseable {
     return root;
   }
 
-  /** Whether so little space is left that a start may have failed for it. */
+  /** Whether the disk is full enough to explain a failed start. */
   public boolean isFull() {
     return root.toFile().getUsableSpace() < START_BYTES_MIN;
   }
@@ -171,20 +174,18 @@ public final class DataDir implements AutoCloseable {
   /** Completes a restore or a recovery: the directory is now that of a cluster's first server. */
   public void becomeFounder() throws IOException {
     Files.deleteIfExists(root.resolve(ConfigLoader.MEMBER));
-    // Its configuration may still name the old servers.
+    // The configuration's join list may still name the old servers.
     mark(FOUNDED_WITH_JOIN);
     Files.deleteIfExists(root.resolve(CONDEMNED));
   }
 
-  /** Says who runs here; a server that was killed may have left its addresses. */
+  /** Writes the pid file, and removes the address file that a killed server may have left. */
   public void writePid() throws IOException {
     forgetAddresses();
     replace("server.pid", ProcessHandle.current().pid() + "\n");
   }
 
-  /**
-   * Says where to find the server, once it is ready: its gRPC and its HTTP address, a line each.
-   */
+  /** Publishes the ready server's gRPC and HTTP addresses, one per line. */
   public void writeAddresses(String grpc, String http) throws IOException {
     replace("server.address", grpc + "\n" + http + "\n");
     replace(ConfigLoader.LAST_ADDRESSES, grpc + "\n" + http + "\n");
@@ -194,29 +195,29 @@ public final class DataDir implements AutoCloseable {
     Files.deleteIfExists(root.resolve("server.address"));
   }
 
-  /** The id of this member, from its first start on; the founder of a cluster has a fixed one. */
+  /** This member's permanent id. A cluster's founder has a fixed one. */
   public String member() throws IOException {
     Path file = root.resolve(ConfigLoader.MEMBER);
     return Files.exists(file) ? Files.readString(file).strip() : ConfigLoader.FOUNDER;
   }
 
-  /** The id of the worker that this directory belongs to, if it is one's. */
+  /** The worker's id, if this is a worker's directory. */
   public Optional<String> worker() throws IOException {
     return Files.exists(root.resolve(WORKER_KEY)) ? Optional.of(member()) : Optional.empty();
   }
 
-  /** Makes the directory a worker's. */
+  /** Stores a new worker's id and key. */
   public void enroll(String worker, String key) throws IOException {
     write(ConfigLoader.MEMBER, (worker + "\n").getBytes(StandardCharsets.UTF_8), true);
     write(WORKER_KEY, key.getBytes(StandardCharsets.US_ASCII), true);
   }
 
-  /** With what the worker proves that it belongs to its cluster. */
+  /** The key with which the worker authenticates to its cluster. */
   public String workerKey() throws IOException {
     return Files.readString(root.resolve(WORKER_KEY));
   }
 
-  /** Notes that a cluster has just begun here, or that this is settled. It outlives a restart. */
+  /** Sets or clears the durable marker of a newly founded cluster. */
   public void founding(boolean now) throws IOException {
     if (now) {
       write(FOUNDING, new byte[0], true);
@@ -231,17 +232,17 @@ public final class DataDir implements AutoCloseable {
     Disk.sync(root);
   }
 
-  /** Whether a cluster has just begun here. */
+  /** Whether the cluster was founded here recently. */
   public boolean founding() {
     return Files.exists(root.resolve(FOUNDING));
   }
 
-  /** No server may run here again, for the reason given. */
+  /** Marks the directory so that no server starts on it again, and records the reason. */
   public void condemn(String reason) throws IOException {
     write(CONDEMNED, reason.getBytes(StandardCharsets.UTF_8), true);
   }
 
-  /** Why no server may run here, if none may. */
+  /** The reason why no server may start on this directory, if there is one. */
   public Optional<String> condemned() throws IOException {
     Path file = root.resolve(CONDEMNED);
     return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
@@ -257,16 +258,16 @@ public final class DataDir implements AutoCloseable {
     return !Files.exists(root.resolve("server.key"));
   }
 
-  /** Makes the directory one of a member of a cluster that others have founded. */
+  /** Initializes the directory for a server that joins an existing cluster. */
   public void join(String member, byte[] clusterKey) throws IOException {
     write(ConfigLoader.MEMBER, (member + "\n").getBytes(StandardCharsets.UTF_8), true);
-    // The others know what was before.
+    // Runs that ended before the join must be fetched from the other servers.
     write(HISTORY_GAP, new byte[0], true);
-    // Last, for without it the directory is new.
+    // Written last, because the directory counts as new until this file exists.
     write("server.key", clusterKey, true);
   }
 
-  /** The cluster's key for tokens; made on first use. */
+  /** The cluster's key for tokens, generated on first use. */
   public byte[] key() throws IOException {
     Path file = root.resolve("server.key");
     if (!Files.exists(file)) {
@@ -282,7 +283,9 @@ public final class DataDir implements AutoCloseable {
     return key;
   }
 
-  /** What is true of a running process need not outlive the machine. */
+  /**
+   * Replaces a file without fsync, because facts about a running process need not survive a reboot.
+   */
   private void replace(String name, String text) throws IOException {
     write(name, text.getBytes(StandardCharsets.UTF_8), false);
   }

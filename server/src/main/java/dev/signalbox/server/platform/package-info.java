@@ -1,6 +1,6 @@
 /**
- * What every layer of a server stands on: its data directory, configuration, logging, threads, TLS
- * and the metrics registry. Must not know any other layer.
+ * Infrastructure for all server layers: data directory, configuration, logging, threads, TLS and
+ * the metrics registry. Must not know any other layer.
  */
 @NullMarked
 package dev.signalbox.server.platform;

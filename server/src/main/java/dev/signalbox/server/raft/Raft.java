@@ -29,7 +29,10 @@ import java.util.function.Function;
 
 /** Builds the Raft layer: the log on this server's disk, and the replica that applies it. */
 public final class Raft {
-  /** Snapshots, entries in flight and responses need the rest of the heap. */
+  /**
+   * The heap size as a multiple of the memory limit for live runs. Snapshots, entries in flight and
+   * responses need the rest.
+   */
   private static final int HEAP_PER_LIVE_BYTE = 3;
 
   private static final long TICK_MS = 50;

@@ -99,7 +99,10 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     out.putI32(start, out.size() - start - 4);
   }
 
-  /** The columns, each followed by its elements: Arrow's order. */
+  /**
+   * Returns the columns in Arrow's order, in which each list column is followed by its element
+   * column.
+   */
   public List<ColumnView> flattened() {
     List<ColumnView> all = new ArrayList<>();
     for (ColumnView column : columns) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the values of one column to a visitor, without creating a {@link Value} for the common
- * types. It reads from primitive arrays, because the quick compiler, which the CLI uses, does not
+ * types. It reads from primitive arrays, because the C1 JIT compiler, which the CLI uses, does not
  * inline the accessors of {@link ByteBuffer}.
  */
 final class ColumnReader {
@@ -15,7 +15,7 @@ final class ColumnReader {
   private final boolean nullable;
   private final TemporalText temporal = new TemporalText();
 
-  /** Null for types whose values need a conversion. */
+  /** The buffer layout, or null for types whose values need a conversion. */
   private final @Nullable Layout layout;
 
   private long[] numbers = {};

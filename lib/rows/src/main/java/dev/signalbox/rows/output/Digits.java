@@ -1,8 +1,8 @@
 package dev.signalbox.rows.output;
 
 /**
- * Writes the decimal digits of numbers that are not negative. It multiplies instead of dividing,
- * because the quick compiler, which the CLI uses, would not.
+ * Writes the decimal digits of non-negative numbers. It replaces division with multiplication,
+ * because the C1 JIT compiler, which the CLI uses, does not do that itself.
  */
 public final class Digits {
   /** The two digits of each number below 100. */

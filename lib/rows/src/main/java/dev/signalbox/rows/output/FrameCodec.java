@@ -40,7 +40,7 @@ public final class FrameCodec {
   /** Added to the kind of a log frame whose body begins with a time. Needs feature level 4. */
   public static final int TIMED = 0x10;
 
-  /** The size of that time: milliseconds since 1970, most significant byte first. */
+  /** The size of a log frame's timestamp, which is big-endian milliseconds since 1970. */
   public static final int TIME_BYTES = Long.BYTES;
 
   /** The end of the year 9999, the last time that the API can express. */
@@ -71,7 +71,7 @@ public final class FrameCodec {
       case Frame.Head head -> {
         out.u8(KIND_HEAD).varint(head.statement()).varint(head.columns().size());
         head.columns().forEach(column -> out.string(column.name()).string(column.type()));
-        // Earlier releases ignore the rest of the frame.
+        // Logical types come last, because earlier releases ignore the rest of the frame.
         if (head.columns().stream().anyMatch(column -> !column.logical().isEmpty())) {
           head.columns().forEach(column -> out.string(column.logical()));
         }

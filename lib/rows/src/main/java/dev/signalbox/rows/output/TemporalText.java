@@ -17,7 +17,9 @@ final class TemporalText {
 
   private int daySize;
 
-  /** The magnitude of an infinity or of 24:00:00, which databases support and Arrow does not. */
+  /**
+   * The sentinel magnitude for infinity or 24:00:00, which databases support and Arrow does not.
+   */
   static long special(TypeId type) {
     return switch (type) {
       case DATE -> Integer.MAX_VALUE;

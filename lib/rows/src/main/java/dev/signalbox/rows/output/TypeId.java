@@ -29,11 +29,11 @@ public enum TypeId {
   INTERVAL,
   UUID,
   JSON,
-  /** Its values are {@link Value.Array}s. */
+  /** Values are {@link Value.Array}s. */
   LIST,
-  /** Its values are JSON objects, or arrays if the fields have no names. */
+  /** Values are JSON objects, or arrays if the fields have no names. */
   STRUCT,
-  /** Its values are JSON objects, with each key converted to text. */
+  /** Values are JSON objects, with each key converted to text. */
   MAP,
   /** Each value has its own type, as in SQLite. */
   ANY,

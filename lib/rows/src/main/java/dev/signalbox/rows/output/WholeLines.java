@@ -7,8 +7,8 @@ import java.util.List;
 /** Reassembles lines from an attempt's stdout frames, and selects those with a given prefix. */
 public final class WholeLines {
   /**
-   * Longer lines are skipped. The dbt runner wraps its lines, so a longer one cannot come from a
-   * child task.
+   * Longer lines are skipped. The dbt runner wraps the lines that it prefixes, so they are never
+   * this long.
    */
   private static final int LINE_BYTES_MAX = 16 * 1024;
 

@@ -11,13 +11,11 @@ import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
- * The request for a SQL child process that runs in a container. The worker passes it as a secret
- * file.
- *
+ * The request for a SQL process that runs in a container. The worker passes it as a secret file.
  * @param connection the settings that open the data source, including passwords
  * @param memoryBytes the memory limit of the database engine
  * @param outputBytesMax the limit on the total size of the output frames
- * @param statementRetry how the child retries a failed read-only statement
+ * @param statementRetry how the process retries a failed read-only statement
  */
 public record ContainerOrder(
     Action.Sql sql,
@@ -31,7 +29,7 @@ public record ContainerOrder(
 
   private static final int VERSION = 1;
 
-  /** Used only with statement retries, so that older children can read all other orders. */
+  /** Used only with statement retries, so that older SQL processes can read all other requests. */
   private static final int VERSION_WITH_RETRY = 2;
 
   /**
@@ -39,7 +37,7 @@ public record ContainerOrder(
    */
   private static final int VERSION_WITH_COPY = 3;
 
-  /** The same for the format of a file to load. */
+  /** Used only with a file format, so that an older image fails instead of ignoring it. */
   private static final int VERSION_WITH_FORMAT = 4;
 
   private static final int BYTES_MAX = 64 * 1024 * 1024;

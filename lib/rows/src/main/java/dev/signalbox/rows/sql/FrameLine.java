@@ -26,7 +26,7 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
   public static final String LOG_BYTES_VARIABLE = "SIGNALBOX_SQL_LOG_BYTES";
 
   /**
-   * The file for the lines that exceed the log's limit. The child process exits once the reader has
+   * The file for the lines that exceed the log's limit. The SQL process exits once the reader has
    * deleted this file.
    */
   public static final String SPOOL_FILE = "/tmp/signalbox-rows";

@@ -7,14 +7,13 @@ import dev.signalbox.core.job.Bounds;
 import java.util.Map;
 
 /**
- * The message that asks a SQL child process to run one program. The child reads one from stdin for
- * each program. It may contain secrets, because it never appears on disk, in an argument list or in
- * the environment.
- *
+ * The message that asks a SQL process to run one program. The process reads one from stdin for each
+ * program. It may contain secrets, because it never appears on disk, in an argument list or in the
+ * environment.
  * @param orderFile the path of the file with the program's {@link SqlOrder}
  * @param workdir the working directory, against which the program's relative paths are resolved
- * @param connection the settings that open the data source, under keys that the child recognizes
- * @param last whether this is the last program; the child then exits with the program's exit code
+ * @param connection the settings that open the data source
+ * @param last whether this is the last program; the process then exits with its exit code
  * @param input whether the program's input follows, as {@link SqlMessage messages}
  */
 public record SqlHandover(

@@ -9,14 +9,13 @@ import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
- * The SQL executor's request to the child process that runs one program. It is passed in a file, so
- * that neither the program nor a secret in the data source appears in an argument list.
- *
+ * The request to the SQL process to run one program. It is passed in a file, so that neither the
+ * program nor a secret in the data source appears in an argument list.
  * @param sql the statements as the user wrote them, and where and how to run them
  * @param params the run's parameters, which the program reads as variables
  * @param defaultDatabasePath the path of the {@code default} data source's file
  * @param valuesFile the file to which the program writes its task outputs for later tasks
- * @param statementRetry how the child retries a failed read-only statement
+ * @param statementRetry how the process retries a failed read-only statement
  * @param programFile if not empty, the file that holds the statements in place of {@code sql}
  */
 public record SqlOrder(
@@ -28,7 +27,7 @@ public record SqlOrder(
     String programFile) {
   private static final int VERSION = 3;
 
-  /** Used only with statement retries, so that older children can read all other orders. */
+  /** Used only with statement retries, so that older SQL processes can read all other requests. */
   private static final int VERSION_WITH_RETRY = 4;
 
   private static final int VERSION_WITH_FILE = 5;
@@ -71,7 +70,7 @@ public record SqlOrder(
             : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
     out.u8(version).string(sql.datasource()).string(sql.text());
-    // A child process from the previous release reads up to here and ignores the rest.
+    // A SQL process of the previous release reads up to here and ignores the rest.
     out.string(sql.setup()).map(params).string(defaultDatabasePath).string(valuesFile);
     if (version >= VERSION_WITH_RETRY) {
       statementRetry.write(out);

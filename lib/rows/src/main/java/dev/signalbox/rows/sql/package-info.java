@@ -1,6 +1,5 @@
 /**
- * The messages to and from a SQL child process, and their encoding. Must not know any database or
- * driver.
+ * The messages to and from a SQL process, and their encoding. Must not know any database or driver.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.rows.sql;

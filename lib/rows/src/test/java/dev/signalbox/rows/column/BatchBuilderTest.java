@@ -27,7 +27,7 @@ class BatchBuilderTest {
           .toList();
   private final BatchBuilder builder = new BatchBuilder(types);
 
-  /** Now and then one that does not fit. */
+  /** Returns a random value, which occasionally does not fit the type. */
   private Value value(ColumnType type) {
     int chance = random.nextInt(40);
     if (chance < 5) {

@@ -22,7 +22,7 @@ class ColumnTypeTest {
    STRUCT(truncated INTEGER[] | JSON
    inet | OTHER
    """)
-  void namesOfDatabasesBecomeTextThatParsesAgain(String name, String logical) {
+  void databaseTypeNamesRoundTripThroughText(String name, String logical) {
     assertThat(ColumnType.parse(name)).hasToString(logical).isEqualTo(ColumnType.parse(logical));
   }
 }

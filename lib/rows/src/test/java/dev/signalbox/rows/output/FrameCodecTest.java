@@ -70,7 +70,7 @@ class FrameCodecTest {
   }
 
   @Test
-  void bytesGiveTheFrameBack() {
+  void framesRoundTrip() {
     for (Frame frame : FRAMES) {
       assertThat(read(FrameCodec.toBytes(frame))).isEqualTo(frame);
     }
@@ -85,7 +85,7 @@ class FrameCodecTest {
   }
 
   @Test
-  void malformedFramesAreRefusedAsSuch() {
+  void malformedFramesAreRejected() {
     Random random = new Random(Long.getLong("signalbox.seed", 5));
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = FrameCodec.toBytes(FRAMES.get(random.nextInt(FRAMES.size())));

@@ -27,13 +27,13 @@ final class JsonTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"NaN", "Infinity", "-Infinity", "", "007", ".5", "5.", "1e", "+1", "1 2"})
-  void whatIsNoNumberOfJsonIsText(String decimal) {
+  void invalidJsonNumbersBecomeStrings(String decimal) {
     assertThat(json(new Text(Kind.DECIMAL, decimal))).isEqualTo('"' + decimal + '"');
   }
 
   @ParameterizedTest
   @ValueSource(doubles = {Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY})
-  void noInfinityIsANumberOfJson(double value) {
+  void infinitiesBecomeStrings(double value) {
     assertThat(json(new Value.Real(value))).isEqualTo('"' + Double.toString(value) + '"');
   }
 
@@ -69,7 +69,7 @@ final class JsonTextTest {
   }
 
   @Test
-  void whatADatabaseCallsJsonMayBeChanged() {
+  void databaseJsonValuesCanBeTransformed() {
     JsonText json = new JsonText(text -> text.replace(" ", ""));
     Value document = new Text(Kind.JSON, "{\"a\": 1}");
     assertThat(json.of(new Value.Array(List.of(document, Text.of("a b")))))

@@ -26,7 +26,7 @@ class PackedRowsTest {
               new Value.Array(List.of(Value.Null.NULL, new Value.Array(List.of())))));
 
   @Test
-  void aVisitorSeesWhatUnpackingGives() {
+  void visitingAndUnpackingYieldTheSameValues() {
     byte[] packed = FrameCodec.packRows(ROWS);
     Gatherer all = new Gatherer();
 

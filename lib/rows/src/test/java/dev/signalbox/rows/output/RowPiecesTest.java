@@ -26,7 +26,7 @@ class RowPiecesTest {
         yield new Value.Bytes(bytes);
       }
       case 5 -> {
-        // Also halves of pairs, which no encoding has.
+        // Includes unpaired surrogates, which cannot be encoded.
         int[] alphabets = {0x80, 0x800, 0x10000, 0x20000};
         int alphabet = alphabets[random.nextInt(4)];
         StringBuilder text = new StringBuilder();

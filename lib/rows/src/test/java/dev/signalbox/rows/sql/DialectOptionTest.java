@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class DialectOptionTest {
   @Test
-  void theDriverGetsTheUrlAsItWas() {
+  void removingTheOptionRestoresTheOriginalUrl() {
     for (String url :
         List.of("h2:mem:", "trino://h?user=me", "hive2://h/d;a=b?c=d;e=f", "x://h;dialect=own;")) {
       String set = DialectOption.set(DialectOption.set(url, "hive"), "spark");

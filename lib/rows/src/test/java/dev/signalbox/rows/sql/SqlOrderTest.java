@@ -22,12 +22,12 @@ class SqlOrderTest {
           RetryPolicy.NONE);
 
   @Test
-  void bytesGiveTheOrderBack() {
+  void encodingRoundTrips() {
     assertThat(SqlOrder.fromBytes(ORDER.toBytes())).isEqualTo(ORDER);
   }
 
   @Test
-  void cutBytesAreRefused() {
+  void truncatedBytesAreRejected() {
     byte[] bytes = ORDER.toBytes();
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);

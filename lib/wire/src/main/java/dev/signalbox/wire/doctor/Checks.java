@@ -33,7 +33,7 @@ public final class Checks {
     return of(Check.Status.FAILED, name, summary, advice);
   }
 
-  /** For a check that could not be made. */
+  /** Creates the result of a check that could not be performed. */
   public static Check unknown(String name, String summary, String advice) {
     return of(Check.Status.UNKNOWN, name, summary, advice);
   }

@@ -18,7 +18,10 @@ public record ClockOffset(long aheadMs, long errorMs) {
   public static final ClockOffset NONE = new ClockOffset(0, 0);
   private static final long WARNING_MS = 1_000;
 
-  /** Single sign-on allows this much, and a schedule can be a whole period off. */
+  /**
+   * The largest clock skew that single sign-on tolerates. It can also shift a schedule by a whole
+   * period.
+   */
   private static final long FAILURE_MS = 60_000;
 
   private static final int SAMPLES = 3;
@@ -66,7 +69,8 @@ public record ClockOffset(long aheadMs, long errorMs) {
   }
 
   /**
-   * Compares each server with the median, so that the odd one out is named even if it has measured.
+   * Compares each server's clock with the median, so that the outlier is reported even if it took
+   * the measurements.
    */
   public static List<Check> judge(SortedMap<String, ClockOffset> servers) {
     if (servers.size() < 2) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Judges what {@code cluster status} knows. */
+/** Derives health checks from the data of {@code cluster status}. */
 public final class ClusterChecks {
   private static final long SERVER_SILENT_S = 3;
   private static final long WORKER_SILENT_S = 10;

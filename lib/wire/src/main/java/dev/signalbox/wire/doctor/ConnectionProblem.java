@@ -42,7 +42,7 @@ public record ConnectionProblem(String cause, String advice) {
     return ErrorCode.isCoded(description(failure)) || isUnimplemented(failure);
   }
 
-  /** Whether the server is of a release without the call. */
+  /** Whether the server's release does not implement the call. */
   public static boolean isUnimplemented(StatusRuntimeException failure) {
     return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
         && !description(failure).startsWith("HTTP status");

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs checks at the same time, so that one that hangs neither delays nor hides the others. */
 public final class Probes {
-  /** Lets a probe that has its own timeout report first, since it knows more. */
+  /** Extra time for a probe with its own timeout to report its more specific error. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private record Running(String name, String advice, Future<List<Check>> result) {}
@@ -38,8 +38,7 @@ public final class Probes {
 
   /**
    * Starts a probe.
-   *
-   * @param advice for the case that it does not end in time
+   * @param advice shown to the user if the probe times out
    */
   public void start(String name, String advice, Callable<List<Check>> probe) {
     FutureTask<List<Check>> task = new FutureTask<>(probe);

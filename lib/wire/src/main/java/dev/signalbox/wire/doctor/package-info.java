@@ -1,6 +1,6 @@
 /**
- * The judgments of {@code signalbox doctor} that the server and the CLI both make: of clocks,
- * failed connections and a cluster's description. It must not know how a server works inside.
+ * The checks of {@code signalbox doctor} that the server and the CLI share: clocks, failed
+ * connections and cluster status. Must not know server internals.
  */
 @NullMarked
 package dev.signalbox.wire.doctor;

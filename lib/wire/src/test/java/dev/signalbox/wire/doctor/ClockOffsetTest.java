@@ -30,13 +30,13 @@ class ClockOffsetTest {
   }
 
   @Test
-  void aSlowRoundTripIsNoWarningAndWidensTheStatedBound() {
+  void slowRoundTripWidensTheBoundWithoutWarning() {
     assertThat(judge(4_000, 4_000).getStatus()).isEqualTo(OK);
     assertThat(judge(4_000, 4_000).getSummary()).isEqualTo("within 8s of n1");
   }
 
   @Test
-  void theOddServerIsNamedEvenIfItHasMeasured() {
+  void outlierIsReportedEvenIfItTookTheMeasurements() {
     var others = new ClockOffset(-5_000, 1);
     assertThat(
             ClockOffset.judge(

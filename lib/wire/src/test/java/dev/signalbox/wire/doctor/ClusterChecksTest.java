@@ -58,7 +58,7 @@ class ClusterChecksTest {
   }
 
   @Test
-  void lagCountsFromAThousandEntries() {
+  void lagIsReportedFromAThousandEntries() {
     var info = healthy(3);
     info.getMembersBuilder(1).setBehind(999);
     assertThat(problems(info)).isEmpty();
@@ -67,7 +67,7 @@ class ClusterChecksTest {
   }
 
   @Test
-  void withoutTheLeadersViewNothingIsOk() {
+  void noCheckPassesWithoutTheLeadersView() {
     var info = healthy(3);
     info.getMembersBuilderList().forEach(ClusterInfo.Member.Builder::clearSilent);
     assertThat(ClusterChecks.judge(info.build(), true))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ProbesTest {
   @Test
-  void aProbeThatHangsOrThrowsIsNeverOkAndHidesNoOther() throws Exception {
+  void hangingOrThrowingProbeDoesNotPassOrHideOthers() throws Exception {
     Probes probes = new Probes(Duration.ZERO);
     CountDownLatch interrupted = new CountDownLatch(1);
     probes.start(

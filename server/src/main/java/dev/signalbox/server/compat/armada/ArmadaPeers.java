@@ -12,15 +12,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Divides the job sets among the servers of the cluster: each comes first for some of them. All
- * servers agree without a word, but for who cannot be reached from where.
+ * Assigns Armada job sets to servers by rendezvous hashing. The servers agree without coordination,
+ * unless they differ on which servers are reachable.
  */
 public final class ArmadaPeers implements Peers {
   private static final long GONE_NS = TimeUnit.SECONDS.toNanos(20);
 
   private final OtherServers others;
 
-  /** When each could not be asked last. */
+  /** The time of the last failed call to each server. */
   private final Map<String, Long> gone = new ConcurrentHashMap<>();
 
   public ArmadaPeers(OtherServers others) {
@@ -57,7 +57,7 @@ public final class ArmadaPeers implements Peers {
     return since != null && System.nanoTime() - since < GONE_NS;
   }
 
-  /** The same on every server. */
+  /** A member's rank for a job set. Every server computes the same value. */
   static int place(String member, String queue, String jobSet) {
     int hash = (member + '\n' + queue + '\n' + jobSet).hashCode() * 0x9E3779B9;
     return (hash ^ hash >>> 16) * 0x85EBCA6B;

@@ -34,8 +34,8 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
- * What is served for Armada, if it is configured. Nothing else in the server knows of it, and
- * nothing of it is loaded without need.
+ * The Armada-compatible services. Their classes are loaded only if Armada is configured, and the
+ * rest of the server does not depend on them.
  */
 public final class ArmadaServices implements AutoCloseable {
   private final Optional<ArmadaJobs> jobs;
@@ -45,9 +45,8 @@ public final class ArmadaServices implements AutoCloseable {
   }
 
   /**
-   * Begins to answer for Armada, if there are keys for it.
-   *
-   * @throws IOException if they name something that is not there
+   * Starts the services if Armada is configured.
+   * @throws IOException if the settings refer to something that does not exist
    */
   public static ArmadaServices open(Optional<ArmadaKeys> keys, Path dataDir, Peers peers)
       throws IOException {
@@ -153,7 +152,10 @@ public final class ArmadaServices implements AutoCloseable {
         .map(method -> new OperationTable.Entry<>(method, operation, handler));
   }
 
-  /** Armada's API has more methods than our .proto file. The others may do anything. */
+  /**
+   * Finds the operation of a relayed call. Armada methods that our .proto file lacks need the admin
+   * role, because their effects are unknown.
+   */
   private static Operation relayed(String name) {
     return dev.signalbox.api.armada.Api.getDescriptor().getServices().stream()
         .flatMap(service -> service.getMethods().stream())
@@ -205,7 +207,7 @@ public final class ArmadaServices implements AutoCloseable {
         "signalbox_armada_passed_on_total", "Requests forwarded to Armada.", figures.getPassedOn());
   }
 
-  /** Answers all who wait for a change. */
+  /** Completes all calls that are waiting for a change. */
   public void wake() {
     jobs.ifPresent(ArmadaJobs::wake);
   }

@@ -16,7 +16,7 @@ final class ForwardedHeaders {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9._-]+");
 
-  /** The start is enough: a token with a typo is almost a token. */
+  /** Matches only a token's prefix, because a mistyped token is still sensitive. */
   private static final Pattern TOKEN = Pattern.compile("sbt_[0-9a-f]{8}");
 
   private ForwardedHeaders() {}

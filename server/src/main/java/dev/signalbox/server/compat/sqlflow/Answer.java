@@ -25,22 +25,22 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One answer to a fetch, filled with what a run's story has. A client reads it up to its first end
- * of a result, which therefore comes once and last; lines of the log go before it. Of the story the
- * client sees results that have rows, log lines, and little else.
+ * Builds one SQLFlow fetch response from a run's events and output, mainly result rows and log
+ * lines. Clients stop reading at the first end-of-result marker, so a response has at most one, at
+ * its end.
  */
 final class Answer implements PageRule, AutoCloseable {
-  /** For the strings of the state, and for lines and ends that must not be refused. */
+  /** Space reserved for the fetch state, and for log lines and end markers that must always fit. */
   private static final int RESERVED_BYTES = 192 * 1024;
 
-  /** What has no more than this needs no leave to be large. */
+  /** A response up to this size needs no permit from the large-response semaphore. */
   private static final int SMALL_BYTES = 256 * 1024;
 
   private static final int LINE_CHARS_MAX = 16 * 1024;
   private static final int REPORT_CHARS_MAX = 2_000;
   private static final int UTF8_BYTES_MAX = 3;
 
-  /** Clients show what begins so as HTML. A line of a log is a line of a log. */
+  /** Clients render messages with this prefix as HTML, which must not happen to log lines. */
   private static final String HTML = "data:text/html,";
 
   private final int bytesMax;
@@ -60,9 +60,7 @@ final class Answer implements PageRule, AutoCloseable {
   private boolean logged;
   private boolean picture;
 
-  /**
-   * @param large how many answers may still become so
-   */
+  /** @param large limits the number of concurrent large responses */
   Answer(int bytesMax, Semaphore large, FetchState state) {
     this.large = large;
     this.bytesMax = bytesMax - RESERVED_BYTES;
@@ -73,49 +71,48 @@ final class Answer implements PageRule, AutoCloseable {
     this.report = new StringBuilder(state.report());
   }
 
-  /** Whether it can take no more. */
   boolean full() {
     return full;
   }
 
-  /** Whether it has a line of the log, for which somebody may be waiting. */
+  /** Whether the response contains a log line, which should reach the user promptly. */
   boolean logged() {
     return logged;
   }
 
-  /** Whether there is anything in it that a client must see before it is told of a failure. */
+  /** Whether the response has content that must reach the client before a failure is reported. */
   boolean hasContent() {
     return !responses.isEmpty() || end != null || !line.isEmpty();
   }
 
-  /** How many rows its reader will be busy with before it can fetch again. */
+  /** The number of rows that the client must decode before it can fetch again. */
   long rowsToDecode() {
     return rowsToDecode;
   }
 
-  /** What the program has said of its failure. */
+  /** The SQL program's error output. */
   String report() {
     return report.toString().strip();
   }
 
-  /** Where the next answer goes on. */
+  /** The state from which the next fetch continues. */
   FetchState state(Reading reading) {
     return new FetchState(
         reading.token(), rows, unsigned, report.toString(), reading.results(), picture);
   }
 
-  /** What is told of the run itself, unless it has ended; the latest counts. */
+  /** Sets the status message that is sent while the run is active. The latest call wins. */
   void runStatus(String text) {
     runStatus = text;
   }
 
   /**
-   * @param ended whether the run has
-   * @param succeeded whether it has succeeded, so that nothing follows
+   * @param ended whether the run has ended
+   * @param succeeded whether the run succeeded, so that no error follows
    */
   FetchResponse.Responses finish(boolean ended, boolean succeeded) {
     if (succeeded) {
-      // It was not about a failure.
+      // The run succeeded, so the buffered error output is sent as ordinary messages.
       report().lines().forEach(text -> add(message(text)));
     } else if (!ended && !runStatus.isEmpty()) {
       add(message(runStatus));
@@ -142,7 +139,7 @@ final class Answer implements PageRule, AutoCloseable {
           case LOG -> log(response.getLog());
           case NOTICE -> notice(response.getNotice().getText());
           case STATUS -> status(response);
-          // Rows that are packed come to who asks for them.
+          // Packed and Arrow rows are produced only for readers that request them.
           case PACKED_ROWS, ARROW_ROWS, KIND_NOT_SET -> true;
         };
     full |= !taken;
@@ -206,7 +203,7 @@ final class Answer implements PageRule, AutoCloseable {
     return true;
   }
 
-  /** A result without rows needs no end. */
+  /** Ends the current result. A result without rows needs no end marker. */
   private void endResult(long seconds) {
     if (rows > 0) {
       end = EndOfExecution.newBuilder().setSpentTimeSeconds(seconds).build();
@@ -226,7 +223,7 @@ final class Answer implements PageRule, AutoCloseable {
 
     if (state.terminal()) {
 
-      // It may have died within a result.
+      // The attempt may have ended in the middle of a result.
       endResult(0);
     }
     if (state.terminal() && state != AttemptState.SUCCEEDED) {

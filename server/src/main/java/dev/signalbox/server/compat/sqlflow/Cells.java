@@ -20,21 +20,21 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 
 /**
- * Values as these clients take them: wrappers, timestamps and {@link Row.Null}. What none of them
- * carries without loss travels as text.
+ * Converts values to the types of SQLFlow clients: protobuf wrappers, timestamps and {@link
+ * Row.Null}. Values that would lose information are sent as text.
  */
 final class Cells {
   private static final String PREFIX = "type.googleapis.com/";
   private static final Any NULL = any("proto.Row.Null", Row.Null.getDefaultInstance());
 
-  /** What a timestamp of protobuf can be, and Python's. */
+  /** The year range of protobuf and Python timestamps. */
   private static final int YEAR_MIN = 1;
 
   private static final int YEAR_MAX = 9_999;
 
   private Cells() {}
 
-  /** Whether a column of this type has whole numbers from 0 up to 64 bits. */
+  /** Whether this is an unsigned 64-bit integer type. */
   static boolean isUnsigned(String databaseType) {
     String type = databaseType.toUpperCase(Locale.ROOT);
     return type.equals("UBIGINT") || (type.startsWith("BIGINT") && type.endsWith("UNSIGNED"));
@@ -72,11 +72,14 @@ final class Cells {
     try {
       return unsigned ? unsigned(Long.parseUnsignedLong(text)) : text(text);
     } catch (NumberFormatException e) {
-      return text(text); // The database knows better what its numbers are.
+      return text(text); // An unparsable number is sent as the database's text.
     }
   }
 
-  /** In UTC, whether it has a zone or not; an infinity, or one of another age, is text. */
+  /**
+   * Converts to a UTC timestamp, with or without a zone. Infinities and out-of-range years become
+   * text.
+   */
   private static Any timestamp(String iso) {
     try {
       LocalDateTime time =
@@ -91,7 +94,7 @@ final class Cells {
         return any("google.protobuf.Timestamp", timestamp);
       }
     } catch (DateTimeException e) {
-      // As text, below.
+      // Falls back to text below.
     }
     return text(iso);
   }

@@ -11,12 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * What is known of clients between their fetches. One that hung up while it waited will hardly come
- * back; one that was given many rows is busy with them for longer than the lease may last. Either
- * is forgotten when somebody fetches.
+ * Tracks SQLFlow clients between fetches. It cancels the run of a client that disconnected, and
+ * renews the run's lease while a client decodes many rows. A new fetch resets both.
  */
 final class ClientActivity {
-  /** Fewer than the released clients take in a second: their protobuf is in Python alone. */
+  /** A low estimate of the decoding speed of SQLFlow clients, which use pure-Python protobuf. */
   private static final long ROWS_PER_SECOND = 1_000;
 
   private final SqlFlowLimits limits;
@@ -24,15 +23,15 @@ final class ClientActivity {
   private final BiConsumer<Caller, RunId> cancel;
   private final Executor blocking;
 
-  /** The latest absence of each run's client, by its number. */
+  /** For each run, the sequence number of its client's latest absence. */
   private final ConcurrentHashMap<RunId, Long> absent = new ConcurrentHashMap<>();
 
   private final AtomicLong numbers = new AtomicLong();
 
   /**
-   * @param renew the lease of a run
-   * @param cancel a run that nobody waits for
-   * @param blocking runs what may block
+   * @param renew renews a run's lease
+   * @param cancel cancels an abandoned run
+   * @param blocking the executor for blocking work
    */
   ClientActivity(
       SqlFlowLimits limits,
@@ -45,12 +44,12 @@ final class ClientActivity {
     this.blocking = blocking;
   }
 
-  /** Somebody fetches. */
+  /** Ends the client's absence, because a new fetch has arrived. */
   void end(RunId run) {
     absent.remove(run);
   }
 
-  /** The client has left its fetch. */
+  /** Cancels the run after a grace period, unless the disconnected client fetches again. */
   void hungUp(Caller client, RunId run) {
     Long absence = begin(run);
     later(
@@ -62,7 +61,7 @@ final class ClientActivity {
         });
   }
 
-  /** The client has to read so many rows before it fetches again. */
+  /** Keeps the run's lease alive for as long as the client needs to decode the rows. */
   void busy(Caller client, RunId run, long rows) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(rows / ROWS_PER_SECOND);
     keep(client, run, begin(run), until);

@@ -9,14 +9,13 @@ import java.util.Base64;
 import java.util.BitSet;
 
 /**
- * How far a client has fetched. It travels in two strings that the client only echoes: {@code
- * step_id} is the run's token, {@code step_phase} is all else.
- *
- * @param token after what was handed out
- * @param rows of the result that has begun and not ended: the client keeps them for its end
- * @param unsigned columns of that result whose numbers are unsigned, by index
- * @param report what the program has said of its failure so far; it is told when the run has ended
- * @param results what the client has had, in case the pods are adopted
+ * A client's fetch position. The client echoes it in two strings: {@code step_id} holds the run's
+ * token, and {@code step_phase} the other fields.
+ * @param token the position after the output sent so far
+ * @param rows the row count of the unfinished result, which the client buffers until it ends
+ * @param unsigned the indexes of that result's unsigned columns
+ * @param report the program's error output so far, which is sent when the run ends
+ * @param results how much the client has received, in case a new attempt adopts the pods
  * @param picture whether the next row is a picture
  */
 record FetchState(
@@ -24,7 +23,7 @@ record FetchState(
   private static final int PARTS = 5;
   private static final String PICTURE = "p";
 
-  /** With the job alone, a client begins. */
+  /** Decodes the state. A request without a step id is the client's first fetch. */
   static FetchState of(FetchRequest request) {
     if (request.getStepId().isEmpty()) {
       return new FetchState(
@@ -32,7 +31,7 @@ record FetchState(
     }
     boolean picture = request.getStepPhase().startsWith(PICTURE);
     String phase = request.getStepPhase().substring(picture ? PICTURE.length() : 0);
-    // An older server has not written the last two.
+    // Older servers omit the last two fields, so defaults are appended.
     String[] parts = (phase + ".0.0").split("\\.", -1);
     try {
       if (parts.length == PARTS || parts.length == PARTS + 2) {
@@ -45,12 +44,12 @@ record FetchState(
             picture);
       }
     } catch (IllegalArgumentException e) {
-      // As if it had other parts.
+      // Reported below as a bad token.
     }
     throw ApiErrors.badToken();
   }
 
-  /** What the client is to send next. */
+  /** Builds the request that the client must send next. */
   FetchRequest next(FetchRequest last) {
     String phase =
         (picture ? PICTURE : "")

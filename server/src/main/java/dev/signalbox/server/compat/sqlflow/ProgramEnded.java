@@ -1,8 +1,8 @@
 package dev.signalbox.server.compat.sqlflow;
 
 /**
- * A program that did not succeed. These clients know of no status of a run: they learn it as an
- * error of the call, whose text is what their user reads.
+ * Signals that a program failed or was cancelled. SQLFlow clients have no run status, so they get
+ * an RPC error whose text is shown to the user.
  */
 public final class ProgramEnded extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -10,12 +10,12 @@ public final class ProgramEnded extends RuntimeException {
   private final boolean cancelled;
 
   ProgramEnded(boolean cancelled, String text) {
-    // No stack trace: it is an answer.
+    // No stack trace, because this is an expected outcome.
     super(text, null, false, false);
     this.cancelled = cancelled;
   }
 
-  /** Whether it was cancelled; else it failed. */
+  /** True if the program was cancelled, false if it failed. */
   public boolean cancelled() {
     return cancelled;
   }

@@ -3,17 +3,16 @@ package dev.signalbox.server.compat.sqlflow;
 import java.time.Duration;
 
 /**
- * What these clients can take, and what they are given. They wait for a fetch as long as it takes,
- * and sleep for 2 s after every answer that is not the last.
- *
- * @param answerBytesMax of an answer; a client refuses a larger one
- * @param largeAnswersMax how many answers may be large at the same time, so that their rows do not
- *     fill the memory; further ones go out as soon as they are no longer small
- * @param waitMax how long a fetch waits before it is answered with nothing
- * @param logDelayMax how long a line of the log waits for what may follow it
- * @param lease after so long without a fetch a run is cancelled
- * @param hangUpGrace when a client hangs up while it waits, so much later the run is cancelled
- *     unless somebody fetches again
+ * Limits for SQLFlow clients, which fetch without a timeout and sleep for 2 s after each response
+ * but the last.
+ * @param answerBytesMax the largest response that a client accepts
+ * @param largeAnswersMax the limit on concurrent large responses, which bounds memory; others are
+ * sent at the small size
+ * @param waitMax how long a fetch waits before it returns an empty response
+ * @param logDelayMax how long a log line is held to batch it with later output
+ * @param lease how long a run may go without a fetch before it is cancelled
+ * @param hangUpGrace how long after a disconnect the run is cancelled, unless a client fetches
+ * again
  */
 public record SqlFlowLimits(
     int answerBytesMax,

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
-/** The two calls of SQLFlow's clients, which take a program and everything that comes of it. */
+/** Implements SQLFlow's two RPCs: Run submits a program, and Fetch returns its output. */
 public final class SqlFlowService {
   private static final String JOB = "sqlflow";
   private static final String TASK = "program";
@@ -48,9 +48,7 @@ public final class SqlFlowService {
   private final Semaphore large;
   private final SqlFlowJobIds jobIds;
 
-  /**
-   * @param blocking runs what may block, e.g. one virtual thread for each task
-   */
+  /** @param blocking the executor for blocking work, such as one virtual thread per task */
   public SqlFlowService(
       Services service, SqlFlowLimits limits, SqlFlowJobIds jobIds, Executor blocking) {
     this.jobIds = jobIds;
@@ -73,8 +71,8 @@ public final class SqlFlowService {
   }
 
   /**
-   * Submits a program. Of the session only the token, the data source and the namespace are used:
-   * what else it holds, passwords of other systems among it, goes nowhere.
+   * Submits a program. Only the session's token, data source and namespace are used. Its other
+   * fields, including passwords for other systems, are discarded.
    */
   public CompletionStage<Response> run(Caller caller, Request request) {
     SqlProgram program =
@@ -103,7 +101,7 @@ public final class SqlFlowService {
    */
   private static String namespace(Caller caller, String requested) {
     if (caller.kind() != Caller.Kind.USER) {
-      // To SQLFlow it is a Kubernetes namespace, so existing clients may have it set.
+      // Ignores the field, which existing SQLFlow clients may have set to a Kubernetes namespace.
       return FullName.DEFAULT;
     }
     if (!requested.isEmpty()) {
@@ -136,18 +134,14 @@ public final class SqlFlowService {
   }
 
   /**
-   * What is new of a program. Waits, so that the client does not have to: the answer goes out when
-   *
+   * Long-polls for a program's new output. It responds when
    * <ul>
-   *   <li>the program has ended, or
-   *   <li>the answer is full, or has the end of one result and the next result begins, or
-   *   <li>a line of the log has waited for {@link SqlFlowLimits#logDelayMax}, or
-   *   <li>nothing of it happened within {@link SqlFlowLimits#waitMax}.
+   * <li>the program has ended,
+   * <li>the response is full, or one result has ended and the next begins,
+   * <li>a log line has waited for {@link SqlFlowLimits#logDelayMax}, or
+   * <li>{@link SqlFlowLimits#waitMax} has passed.
    * </ul>
-   *
-   * <p>A program that has failed is an error, after everything that came before its failure.
-   *
-   * @throws ProgramEnded if it has failed or was cancelled, and there is nothing else to tell
+   * @throws ProgramEnded if the program failed or was cancelled, once all its output has been sent
    */
   public FetchResponse fetch(Caller caller, FetchRequest request, Presence client)
       throws InterruptedException {
@@ -185,12 +179,12 @@ public final class SqlFlowService {
     }
   }
 
-  /** Fills the answer until it is to go out; whether the run's story has ended with it. */
+  /** Fills the response until it is due. Returns whether it contains the end of the run. */
   private boolean fill(Answer answer, Reading reading) throws InterruptedException {
     long deadlineNs = System.nanoTime() + limits.waitMax().toNanos();
     boolean logged = false;
     while (true) {
-      // Before the read, so that the last answer has all that was written until then.
+      // Checked before the read, so that the final response includes everything written until then.
       boolean over = reading.over();
       boolean end = reading.read(answer);
       reading.run().ifPresent(SqlFlowService::requireProgram);
@@ -207,7 +201,10 @@ public final class SqlFlowService {
     }
   }
 
-  /** Results of several tasks would be one to these clients. */
+  /**
+   * Rejects runs that are not one sequential program, because SQLFlow clients cannot tell the
+   * results of different tasks apart.
+   */
   private static void requireProgram(Run run) {
     var tasks = run.spec().tasks();
     // The last task of a chain needs all others, and each of those needs its predecessors.

@@ -1,8 +1,7 @@
 /**
- * What the released SQLFlow clients are served: a program becomes a run with one SQL task, and its
- * output goes out in the order and the types that these clients can take. Owns when a fetch is
- * answered and what an answer may hold. Runs, tokens and refusals are the service's; sockets are
- * gRPC's.
+ * Serves SQLFlow clients: a program becomes a run with one SQL task, and its output is converted to
+ * the order and types that they support. Owns the timing and size of fetch responses. Runs, tokens
+ * and API errors belong to the service layer, and sockets to gRPC.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.compat.sqlflow;

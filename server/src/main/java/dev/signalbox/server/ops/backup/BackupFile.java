@@ -107,7 +107,7 @@ public final class BackupFile {
         location + newest.complete().orElseThrow(() -> rejected(location, problem)), keys, newer);
   }
 
-  /** Whole lines that name the newer backups which {@link #at} has passed over; may be empty. */
+  /** Lists the newer, incomplete backups that {@link #at} skipped, one per line. May be empty. */
   public String passedOver() {
     return passedOver.isEmpty()
         ? ""
@@ -185,7 +185,7 @@ public final class BackupFile {
       }
     } catch (IOException | RuntimeException e) {
       if (!ErrorCode.BACKUP_INVALID.isCodeOf(String.valueOf(e.getMessage()))) {
-        // Damage may be the real cause.
+        // Corruption may be the real cause, so a checksum error takes precedence.
         requireChecksum(body);
       }
       throw e;

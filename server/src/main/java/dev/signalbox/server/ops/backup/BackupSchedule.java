@@ -196,7 +196,7 @@ public final class BackupSchedule {
 
   private void writeScheduled() {
     try {
-      // The round may have seen the state from before the end of the last backup.
+      // Checks again, because the caller may have read the state before the last backup ended.
       BackupTimes times = times();
       if (times.nextMs() <= times.nowMs() && record(old -> old.tried(times.nowMs()))) {
         var _ = write(times, false);
@@ -246,7 +246,7 @@ public final class BackupSchedule {
     return summary;
   }
 
-  /** Notes a complete backup that was not the configured one. */
+  /** Records a complete backup that was taken outside the configured plan. */
   boolean recordTaken(BackupSummary summary) {
     return replica.level().has(Feature.SCHEDULED_BACKUPS)
         && record(old -> old.taken(Timestamps.toMillis(summary.getTime()), summary.getLocation()));

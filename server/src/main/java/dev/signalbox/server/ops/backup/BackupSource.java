@@ -59,9 +59,9 @@ public record BackupSource(
   private static final int RUNS_PER_PAGE = 500;
 
   /**
-   * One at a time, because a process can hold the database's lock only once.
-   *
-   * @param summary receives what the backup has and lacks
+   * Writes a backup. Only one runs at a time, because a process can hold the database's lock only
+   * once.
+   * @param summary receives what the backup includes and omits
    * @param waiting called every second while a database is locked; may throw to stop the backup
    */
   void write(
@@ -124,7 +124,8 @@ public record BackupSource(
     try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
       state.write(out);
     }
-    // After the state, so that a concurrent rotation cannot leave it without a key.
+    // Keys are read after the state, so that a concurrent rotation cannot leave the backup without
+    // a needed key.
     ByteString rotated = keys.rotated();
     if (!rotated.isEmpty()) {
       parts.add(BackupPart.newBuilder().setSecretKeys(rotated).build());
@@ -209,7 +210,7 @@ public record BackupSource(
         !page.isEmpty();
         page = before(page.getLast().value())) {
       for (RunId id : page) {
-        // Empty if its retention has just ended.
+        // Empty if retention has just deleted the run.
         Optional<Run> run = replica.history().find(id).map(each -> withNewAssets(each, written));
         if (run.isPresent() && run.get().state().terminal()) {
           ByteString bytes = ByteString.copyFrom(RunCodec.encode(run.get()));
@@ -234,7 +235,7 @@ public record BackupSource(
       try (OutputStream out = pieces(parts, (part, piece) -> part.setBlob(head.setData(piece)))) {
         new Download(blobs, blob).transferTo(out);
       } catch (FileProblem e) {
-        // As with lost output, the rest is still worth a backup.
+        // A lost blob, like lost output, must not fail the rest of the backup.
         if (e.code() != ErrorCode.FILE_LOST) {
           throw e;
         }
@@ -252,7 +253,7 @@ public record BackupSource(
     return replica.history().ids(id, RUNS_PER_PAGE);
   }
 
-  /** Returns false if some of it is lost. */
+  /** Writes a run's output. Returns false if any of it is lost. */
   private boolean writeOutputs(Parts parts, Run run) throws IOException {
     boolean whole = true;
 

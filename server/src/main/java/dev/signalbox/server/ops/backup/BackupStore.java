@@ -25,9 +25,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A directory or a place in a bucket that has backups. Their names say when they began. */
+/** A directory or bucket path that holds backups, which are named by their start time. */
 abstract class BackupStore implements AutoCloseable {
-  /** The suffix of a note beside a backup that lacks something. Objects cannot be renamed. */
+  /**
+   * The suffix of the marker file beside an incomplete backup. A marker is used because S3 objects
+   * cannot be renamed.
+   */
   static final String INCOMPLETE = ".incomplete.txt";
 
   private static final int NOTE_BYTES_MAX = 64 << 10;
@@ -38,7 +41,7 @@ abstract class BackupStore implements AutoCloseable {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** Is asked only for a bucket. */
+  /** Supplies the S3 settings. Called only if the location is a bucket. */
   interface S3Settings {
     S3Config get() throws IOException;
   }
@@ -64,7 +67,7 @@ abstract class BackupStore implements AutoCloseable {
   /** Stores all of the content or nothing, and returns its size. */
   abstract long put(String name, Bucket.Content content) throws IOException;
 
-  /** In ascending order. */
+  /** Lists the names with the prefix, in ascending order. */
   abstract List<String> names(String prefix) throws IOException;
 
   abstract InputStream read(String name) throws IOException;
@@ -199,7 +202,7 @@ abstract class BackupStore implements AutoCloseable {
     void prune(int keep, String latest) throws IOException {
       super.prune(keep, latest);
       for (String name : names(PREFIX)) {
-        // What a crashed server has left.
+        // Deletes partial files that a crashed server left behind.
         if (name.matches(NAME + Pattern.quote(PARTIAL)) && name.compareTo(latest) < 0) {
           delete(name);
         }

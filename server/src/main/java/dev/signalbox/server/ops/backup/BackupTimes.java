@@ -28,7 +28,9 @@ public record BackupTimes(BackupPlan plan, BackupProgress progress, long nowMs) 
     return after(Math.max(credible(plan.sinceMs()), credible(progress.storedMs())));
   }
 
-  /** A try that has failed, or whose server has crashed, is repeated after a pause that doubles. */
+  /**
+   * The time of the next backup. A failed or interrupted one is retried with exponential backoff.
+   */
   long nextMs() {
     long owedMs = plan.paused() ? NEVER : owedMs();
     long triedMs = credible(progress.triedMs());

@@ -144,7 +144,7 @@ public final class Backups {
     } else if (replica.state().auth().authority().isPresent()) {
       chunks = MemberBackupsGrpc.newBlockingStub(channel).backup(request);
     } else {
-      // Releases without authentication have only the users' call.
+      // Releases that predate authentication support only the public backup RPC.
       chunks = MaintenanceGrpc.newBlockingStub(channel).backup(request);
     }
     var summary = BackupSummary.newBuilder();
@@ -188,7 +188,7 @@ public final class Backups {
     }
     BackupSummary done = summary.build();
     if (!request.getWithoutDatabase() && done.getFailuresCount() == 0) {
-      // A backup must also work without a quorum.
+      // Waits only briefly to record the backup, because backups must also work without a quorum.
       CompletableFuture.supplyAsync(() -> schedule.recordTaken(done), blocking)
           .completeOnTimeout(false, RECORD_SECONDS_MAX, TimeUnit.SECONDS)
           .join();
@@ -252,7 +252,8 @@ public final class Backups {
             out -> {
               write(request, summary, out, waiting);
               if (summary.getFailuresCount() > 0) {
-                // Before the backup appears, so that it never counts as complete.
+                // Writes the marker before the backup becomes visible, so that it never counts as
+                // complete.
                 byte[] text =
                     (String.join("\n", summary.getFailuresList()) + "\n")
                         .getBytes(StandardCharsets.UTF_8);

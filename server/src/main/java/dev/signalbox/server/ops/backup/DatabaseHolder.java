@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds and calls the server that has the default databases. */
 record DatabaseHolder(Replica replica, OtherServers others) {
-  /** That server cannot be asked. The message says why, for users. */
+  /** The server with the default databases is unavailable. The message is for users. */
   static final class UnavailableException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -26,7 +26,7 @@ record DatabaseHolder(Replica replica, OtherServers others) {
     }
   }
 
-  /** Normally one. */
+  /** The servers that have the default databases, normally exactly one. */
   List<Group.Member> all() {
     return replica.workerStatuses(0).stream()
         .filter(worker -> worker.labels().contains(Labels.DEFAULT_DATABASE))
@@ -35,7 +35,8 @@ record DatabaseHolder(Replica replica, OtherServers others) {
   }
 
   <T> T call(Supplier<T> here, Function<Channel, T> there) throws UnavailableException {
-    // Also for a relayed call, which the dispatcher treats as a server's.
+    // The dispatcher skips the read barrier for calls relayed by another server, so it is awaited
+    // here.
     replica.barrier().await();
     if (replica.alone()) {
       return here.get();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class DatabaseRestores {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestores.class);
 
-  /** The upload shares its disk with the Raft log. */
+  /** The disk space that an upload must leave free for the Raft log. */
   private static final long FREE_BYTES_MIN = 256L << 20;
 
   private final DatabaseHolder holder;

@@ -134,8 +134,8 @@ record NamespaceDatabases(
   }
 
   /**
-   * Closing shuts out a reader that has timed out, and throws if the backup itself could not be
-   * written.
+   * Copies one database into the backup. Closing it blocks further frames from a timed-out reader,
+   * and throws if writing the backup failed.
    */
   private static final class Copy implements DatabaseFrame.Receiver, Closeable {
     private final String namespace;

@@ -82,7 +82,7 @@ public final class Unpacking {
     }
     for (String namespace : databases.pendingNamespaces()) {
       if (!summary.getDatabasesList().contains(namespace)) {
-        // Its copy broke off, which the summary reports.
+        // The copy of this database was interrupted, which the summary reports.
         databases.discardPending(namespace);
       }
     }
@@ -168,7 +168,10 @@ public final class Unpacking {
     batchBytes = 0;
   }
 
-  /** A live run will write the files of attempts that its state does not have yet. */
+  /**
+   * Skips output of attempts that the restored state lacks, because the live run will write those
+   * files itself.
+   */
   private void addOutput(BackupPart.Output output) throws IOException {
     RunId id = new RunId(output.getRun());
     Optional<Run> live = state().run(id);

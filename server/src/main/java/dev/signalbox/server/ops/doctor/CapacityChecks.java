@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Judges the state budget, and how workers enforce the resources of tasks. */
+/** Checks the state's size budget, and how workers enforce the resource limits of tasks. */
 final class CapacityChecks {
   private CapacityChecks() {}
 

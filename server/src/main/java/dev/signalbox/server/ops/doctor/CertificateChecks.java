@@ -256,8 +256,7 @@ final class CertificateChecks {
   }
 
   /**
-   * Judges who can use a server.
-   *
+   * Checks whether access to the server is protected.
    * @param exposed its addresses that other machines can reach
    */
   static Check security(boolean hasCa, boolean enforced, List<Address> exposed) {

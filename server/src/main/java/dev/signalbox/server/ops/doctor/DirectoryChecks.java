@@ -23,19 +23,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks a data directory from outside its server, without taking it. */
+/** Checks a data directory from outside its server, without locking it. */
 final class DirectoryChecks {
   private static final String NAME = "data-dir";
   private static final int DEPTH = 3;
   private static final int KEY_BYTES = 32;
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
-  /** What tasks and operators put there may belong to other users. */
+  /** Subdirectories in which tasks and operators may create files as other users. */
   private static final List<String> NOT_THE_SERVERS = List.of("worker", "drivers", "lost+found");
 
   /**
-   * What a directory looks like.
-   *
+   * The observed properties of a data directory.
    * @param owner the user whose server has used it; empty if none has
    * @param format the content of raft/VERSION; empty if there is none
    * @param foreign a file that belongs to another user than the owner
@@ -78,7 +77,7 @@ final class DirectoryChecks {
     return Files.isDirectory(path) ? Optional.of(Files.getOwner(path).getName()) : Optional.empty();
   }
 
-  /** Why nothing in the directory can be checked, if that is so. */
+  /** Returns the problem that prevents checking the directory, if there is one. */
   static Optional<Check> obstacle(Path path) throws IOException {
     Path nearest = nearest(path);
     if (path.toString().contains("?")) {
@@ -171,7 +170,7 @@ final class DirectoryChecks {
               .limit(1_000)
               .forEach(next::add);
         } catch (NoSuchFileException | UncheckedIOException e) {
-          // A running server has deleted it.
+          // A running server deleted the directory meanwhile.
         }
       }
       Optional<Path> found = next.stream().filter(file -> isForeign(file, owner)).findFirst();

@@ -55,7 +55,7 @@ final class DiskChecks {
         : Checks.ok("disk", summary);
   }
 
-  /** The JDK has no call for it. */
+  /** Runs stat, because the JDK cannot report free inodes. */
   private static Check inodes(Path directory) throws IOException, InterruptedException {
     Process stat =
         new ProcessBuilder("stat", "-f", "-c", "%d %c", directory.toString())

@@ -43,7 +43,7 @@ import java.util.function.LongSupplier;
 
 /** Checks a running server, and collects the checks of the others. It needs no leader. */
 public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
-  /** Another server reports its own timeouts, which takes a little longer than they do. */
+  /** Extra time to wait for another server, so that it can report its own timed-out checks. */
   private static final Duration COLLECT_MARGIN = Duration.ofSeconds(3);
 
   private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(8);

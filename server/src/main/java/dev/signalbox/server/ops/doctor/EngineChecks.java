@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Checks what runs tasks, and Armada. What is not configured gets no line. */
+/** Checks the task engines and Armada. Components that are not configured are not reported. */
 final class EngineChecks {
   private static final int FILES_PER_ATTEMPT = 5;
   private static final int FILES_RESERVED = 64;

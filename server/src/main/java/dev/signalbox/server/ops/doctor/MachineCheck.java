@@ -32,7 +32,9 @@ import java.util.concurrent.TimeUnit;
 public final class MachineCheck {
   public static final String COMMAND = "check-machine";
 
-  /** Systems choose ports from here on. A server that had such a port will take another. */
+  /**
+   * The start of the ephemeral port range. A server that last used such a port can choose another.
+   */
   private static final int EPHEMERAL_PORT_MIN = 32_768;
 
   private final ServerConfig config;
@@ -137,7 +139,8 @@ public final class MachineCheck {
    */
   private Optional<Check> startAsOwner() throws IOException {
     String self = Processes.ownUser();
-    // Anybody may start a server in an unused directory of root's that they can write, as a volume.
+    // An unused root-owned directory, such as a new volume, may be used by any user who can write
+    // to it.
     Optional<String> owner =
         DirectoryChecks.user(dataDir)
             .filter(user -> !user.equals(self))

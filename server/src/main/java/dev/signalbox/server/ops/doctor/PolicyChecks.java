@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Judges whether policies isolate their namespaces, and whether workers can run their tasks. */
+/** Checks whether policies isolate their namespaces, and whether workers can run their tasks. */
 final class PolicyChecks {
   private static final double STORED_NOTICE = 0.9;
   private static final String PREPARE =
@@ -132,8 +132,7 @@ final class PolicyChecks {
   }
 
   /**
-   * For a machine, whose node need not be running.
-   *
+   * Checks a machine whose server or worker need not be running.
    * @param joinsSecured whether it is a new worker of a cluster that is likely to have policies
    */
   static List<Check> ofMachine(Path dataDir, boolean joinsSecured) throws IOException {

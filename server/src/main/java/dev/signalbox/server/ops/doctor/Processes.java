@@ -76,7 +76,7 @@ final class Processes {
     }
   }
 
-  /** Without the arguments, which may hold credentials. */
+  /** Describes a process without its arguments, which may hold credentials. */
   static String describe(long pid) {
     return "pid " + pid + " (" + String.join(" ", Disk.lines(PROC.resolve(pid + "/comm"))) + ")";
   }

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Judges the replicated state: calendars, tokens, workers' certificates, and tasks that no worker
- * can take.
+ * Checks the replicated state: calendars, tokens, worker certificates, and tasks that no worker can
+ * run.
  */
 final class StateChecks {
   private static final long TOKEN_NOTICE_MS = Duration.ofDays(14).toMillis();
@@ -97,7 +97,10 @@ final class StateChecks {
             "Start or undrain a worker with these labels and resources (see signalbox workers), raise the quota that is named, or correct the task.");
   }
 
-  /** A short-lived token warns late, and one that has a successor of the same name does not. */
+  /**
+   * Warns about expiring tokens. Short-lived tokens get less notice, and tokens with a replacement
+   * of the same name get none.
+   */
   static Check tokens(List<ApiToken> all, long nowMs) {
     List<ApiToken> active =
         all.stream()
@@ -134,7 +137,7 @@ final class StateChecks {
     return token.expiresMs() > 0 && token.expiresMs() - nowMs < noticeMs;
   }
 
-  /** Judges the certificate that expires first. */
+  /** Checks the worker certificate that expires first. */
   static Optional<Check> workerCertificates(
       List<NodeIdentity> nodes, Duration lifetime, Instant now) {
     return nodes.stream()

@@ -31,7 +31,7 @@ final class DatasetMetrics {
         "signalbox_dataset_pending_updates",
         "Updates that have not started a run yet, counted for each job.",
         datasets.inboxes().mapToLong(Inbox::updateCount).sum());
-    // Half of the remaining series are left for the jobs.
+    // Uses at most half of the remaining series limit, leaving the rest for job metrics.
     List<Freshness> shown =
         strictest.values().stream()
             .sorted(urgency)

@@ -28,7 +28,10 @@ public final class DiskMetrics {
   private static final String OTHER = "other";
   private static final long PAUSE_NS_MIN = TimeUnit.MINUTES.toNanos(1);
 
-  /** Measuring takes at most a hundredth of the time. */
+  /**
+   * The pause between measurements as a multiple of their duration, which limits them to 1% of the
+   * time.
+   */
   private static final int PAUSE_FACTOR = 100;
 
   private static final long FIRST_WAIT_MS = 2_000;

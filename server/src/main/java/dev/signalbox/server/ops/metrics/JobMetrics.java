@@ -16,7 +16,10 @@ record JobMetrics(StateMetrics.Reader replica, long nowMs) {
   private static final int SERIES_PER_JOB = 4;
   private static final int PLANS_PER_LOCK = 2_000;
 
-  /** A job without a success for less time is probably just running. */
+  /**
+   * A job counts as troubled after this long without a success. Before that, it is probably still
+   * running.
+   */
   private static final long UNSUCCESSFUL_MS = 3_600_000;
 
   private static final long OVERDUE_MS = 60_000;

@@ -16,9 +16,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The gauges of the replicated state: workers, queues, pools and jobs. Users decide how many of
- * those there are, so they share the room that the other metrics leave, and the totals cover the
- * rest.
+ * The gauges of the replicated state: workers, queues, pools and jobs. Their number is unbounded,
+ * so they share what remains of the series limit, and totals cover those omitted.
  */
 public final class StateMetrics {
   private static final int SERIES_PER_WORKER = 2;

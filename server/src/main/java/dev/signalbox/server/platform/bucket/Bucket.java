@@ -38,7 +38,7 @@ public interface Bucket extends AutoCloseable {
    */
   long put(String key, long bytesMax, Content content) throws IOException;
 
-  /** The same for content of unknown size, which needs the largest parts. */
+  /** Stores content of unknown size, which needs the largest upload parts. */
   default long put(String key, Content content) throws IOException {
     return put(key, Long.MAX_VALUE, content);
   }
@@ -52,7 +52,8 @@ public interface Bucket extends AutoCloseable {
   List<Item> list(String prefix) throws IOException;
 
   /**
-   * The next of those objects after a key, or from the first for an empty key. Empty at the end.
+   * Lists the next page of objects after a key, or the first page for an empty key. Returns an
+   * empty list at the end.
    */
   List<Item> page(String prefix, String afterKey) throws IOException;
 

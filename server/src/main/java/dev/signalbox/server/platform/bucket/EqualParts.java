@@ -9,7 +9,7 @@ import java.io.OutputStream;
  * One part is in memory at a time.
  */
 final class EqualParts extends OutputStream {
-  /** S3's limit. */
+  /** S3's limit on the parts of one upload. */
   static final int PARTS_MAX = 10_000;
 
   private static final int PART_BYTES_MIN = 8 << 20;
@@ -69,7 +69,7 @@ final class EqualParts extends OutputStream {
     part = ByteString.EMPTY;
   }
 
-  /** What has not been sent. It is empty only if nothing was written. */
+  /** The final, unsent part. It is empty only if nothing was written. */
   ByteString last() {
     return part;
   }

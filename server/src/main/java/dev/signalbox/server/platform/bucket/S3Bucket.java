@@ -53,7 +53,7 @@ final class S3Bucket implements Bucket {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Sockets have no timeout for writes. */
+  /** Bounds the whole request, because sockets have no write timeout. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(5);
 
   private final BucketUrl url;
@@ -226,7 +226,7 @@ final class S3Bucket implements Bucket {
     try {
       call(key, () -> client.deleteObject(delete -> delete.bucket(url.bucket()).key(root + key)));
     } catch (NoSuchFileException e) {
-      // Unlike S3, some services report that.
+      // Unlike S3, some services report an error when a missing object is deleted.
     }
   }
 

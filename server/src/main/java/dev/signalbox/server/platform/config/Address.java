@@ -5,11 +5,10 @@ import java.net.UnknownHostException;
 import java.util.stream.IntStream;
 
 /**
- * Where a server listens.
- *
+ * A server's listen address.
  * @param host a name or an address; IPv6 without its brackets
  * @param port 0 lets the system choose
- * @param orNext whether one of the next ports will do, if this one is taken
+ * @param orNext whether to try the following ports if this one is in use
  */
 public record Address(String host, int port, boolean orNext) {
   private static final int PORT_MAX = 65_535;
@@ -20,10 +19,9 @@ public record Address(String host, int port, boolean orNext) {
   }
 
   /**
-   * Reads {@code host:port} or {@code [IPv6]:port}; a plus after it means that one of the next
-   * ports will do.
-   *
-   * @throws IllegalArgumentException if it is none; the message says what is expected
+   * Parses {@code host:port} or {@code [IPv6]:port}. A trailing plus also allows the following
+   * ports.
+   * @throws IllegalArgumentException if the text is invalid; the message says what is expected
    */
   public static Address parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -43,7 +41,7 @@ public record Address(String host, int port, boolean orNext) {
     return new Address(host, Integer.parseInt(port), orNext);
   }
 
-  /** The ports that will do, the best one first. */
+  /** The acceptable ports, in order of preference. */
   public IntStream ports() {
     return IntStream.range(port, orNext ? Math.min(port + PORTS_TRIED, PORT_MAX + 1) : port + 1);
   }
@@ -57,7 +55,7 @@ public record Address(String host, int port, boolean orNext) {
     }
   }
 
-  /** Whether it stands for all interfaces. No client can use such an address. */
+  /** Whether the host stands for all interfaces. No client can connect to such an address. */
   public boolean isWildcard() {
     return host.matches("[0.]+|[0:]+");
   }

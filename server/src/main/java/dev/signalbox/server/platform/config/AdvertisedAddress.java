@@ -6,11 +6,14 @@ import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Optional;
 
-/** A server that listens on all interfaces cannot tell other machines to call that address. */
+/**
+ * Determines the address to advertise when a server listens on a wildcard, which other machines
+ * cannot connect to.
+ */
 public final class AdvertisedAddress {
   private AdvertisedAddress() {}
 
-  /** The default of {@code advertise}: such a server's own entry in {@code join}. */
+  /** The default of {@code advertise} for a wildcard listener: its own entry in {@code join}. */
   static Optional<Address> fromJoin(Address listen, List<Address> join) {
     if (!listen.isWildcard() || listen.orNext()) {
       return Optional.empty();

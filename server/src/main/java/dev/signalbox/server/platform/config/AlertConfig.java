@@ -15,16 +15,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A way to people: see docs/guides/alerts.md.
- *
- * @param channel what it tells
- * @param kind how its receiver wants to be told
- * @param url of the receiver, or where that is: {@code env:NAME} or {@code file:/PATH}
- * @param secret with which messages are signed, as such a reference; empty for none
+ * The configuration of an alert channel: see docs/guides/alerts.md.
+ * @param channel which alerts are sent
+ * @param kind the receiver's message format
+ * @param url the receiver's URL, or a reference to it: {@code env:NAME} or {@code file:/PATH}
+ * @param secret a reference to the key that signs messages; empty for none
  */
 public record AlertConfig(
     AlertChannel channel, Kind kind, String url, String secret, MailConfig mail) {
-  /** What a receiver understands. */
+  /** The receiver's message format. */
   public enum Kind {
     WEBHOOK,
     SLACK,
@@ -32,7 +31,7 @@ public record AlertConfig(
     DISCORD,
     EMAIL;
 
-    /** Of a receiver of which only the address is known. */
+    /** Infers the kind from the receiver's URL. */
     private static Kind at(String url) {
       return url.startsWith("smtp") ? EMAIL : WEBHOOK;
     }
@@ -104,16 +103,15 @@ public record AlertConfig(
   }
 
   /**
-   * The address of a receiver.
-   *
-   * @throws IllegalArgumentException if it is none
+   * Parses a receiver's URL.
+   * @throws IllegalArgumentException if it is invalid
    */
   public static URI receiver(String text, Kind kind) {
     URI url;
     try {
       url = new URI(text);
     } catch (URISyntaxException e) {
-      // It may hold a secret, and its message would have it.
+      // Omits the cause, whose message quotes the URL, which may contain a secret.
       throw new IllegalArgumentException(
           "is not a valid URL: " + e.getReason() + " at character " + (e.getIndex() + 1), null);
     }

@@ -8,15 +8,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What is set about Armada: see docs/guides/armada.md.
- *
- * @param target where its gRPC API is
- * @param tls whether it is reached by TLS
+ * The Armada settings: see docs/guides/armada.md.
+ * @param target the address of Armada's gRPC API
+ * @param tls whether to connect with TLS
  * @param ca a file of certificates to trust instead of the JDK's
- * @param user for basic authentication
- * @param password where it is: {@code env:NAME} or {@code file:/PATH}
- * @param tokenService gives tokens for the user and the password
- * @param tokenScope what they are to be good for
+ * @param user the user for basic authentication
+ * @param password a reference: {@code env:NAME} or {@code file:/PATH}
+ * @param tokenService issues tokens for the user and the password
+ * @param tokenScope the scope to request for tokens
  * @param tokenCommand prints a bearer token; empty for none
  */
 public record ArmadaKeys(
@@ -37,7 +36,10 @@ public record ArmadaKeys(
     tokenCommand = List.copyOf(tokenCommand);
   }
 
-  /** Empty unless there is a target. Every key is looked at, so that a wrong one is told. */
+  /**
+   * Returns empty if no target is set. All keys are still parsed, so that invalid ones are
+   * reported.
+   */
   static Optional<ArmadaKeys> from(Settings settings) {
     Function<String, Duration> retention =
         ServerConfig.duration(Duration.ofSeconds(1), Duration.ofDays(365));

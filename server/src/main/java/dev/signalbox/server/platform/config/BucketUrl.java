@@ -32,7 +32,7 @@ public record BucketUrl(String bucket, String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** This place without {@link #name}. */
+  /** This URL without its last path segment. */
   public BucketUrl parent() {
     return new BucketUrl(bucket, path.substring(0, Math.max(0, path.lastIndexOf('/'))));
   }

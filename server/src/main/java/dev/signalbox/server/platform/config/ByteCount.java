@@ -12,9 +12,8 @@ public record ByteCount(long value) {
   private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
   /**
-   * Reads a form like {@code 64MiB}.
-   *
-   * @throws IllegalArgumentException if it is none; the message says what is expected
+   * Parses a size such as {@code 64MiB}.
+   * @throws IllegalArgumentException if the text is invalid; the message says what is expected
    */
   public static ByteCount parse(String text) {
     return new ByteCount(
@@ -22,7 +21,7 @@ public record ByteCount(long value) {
             .orElseThrow(() -> new IllegalArgumentException("is not " + ByteSizes.FORM)));
   }
 
-  /** In the largest unit that shows it exactly. */
+  /** Formats the size in the largest unit that represents it exactly. */
   @Override
   public String toString() {
     long number = value;

@@ -15,18 +15,18 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Reads the configuration of a server from its command line and the file that this names. Every key
- * of the file is an option as well, which wins: {@code --output.max 1MiB} or {@code
- * --output.max=1MiB}; the items of a list are parted by commas.
+ * Reads a server's configuration from its command line and configuration file. Every key is also an
+ * option that overrides the file: {@code --output.max 1MiB} or {@code --output.max=1MiB}. List
+ * items are separated by commas.
  */
 public final class ConfigLoader {
   /** The file of a data directory that says where its server listened last. */
   public static final String LAST_ADDRESSES = "server.address.last";
 
-  /** The file with the id of the member whose directory it is, once it has one. */
+  /** The file in a data directory that holds the member's id, once it has one. */
   public static final String MEMBER = "member";
 
-  /** The id of who has founded its cluster. */
+  /** The member id of the server that founded its cluster. */
   public static final String FOUNDER = "n1";
 
   private static final long FILE_BYTES_MAX = 1024 * 1024;
@@ -63,10 +63,7 @@ public final class ConfigLoader {
     return new ConfigLoader(false).read(arguments, notices);
   }
 
-  /**
-   * Reads the arguments of a worker that is a process of its own. What begins with {@code worker.}
-   * may be said without it.
-   */
+  /** Reads the arguments of a standalone worker. The prefix {@code worker.} may be omitted. */
   public static ConfigResult loadWorker(List<String> arguments) {
     return loadWorker(arguments, System.err::println);
   }
@@ -87,13 +84,13 @@ public final class ConfigLoader {
     options(arguments);
     List<Given> given = new ArrayList<>();
     if (local) {
-      // Many local nodes live side by side, so each takes ports that are free.
+      // Several local servers can share a machine, so each uses free ports.
       given.add(new Given("listen", List.of(ANY_PORT), false, "--local"));
     }
     if (worker) {
       given.add(new Given("data-dir", List.of(WORKER_DATA_DIR), false, "worker"));
     }
-    // The container image sets it to its volume.
+    // The container image sets this variable to its data volume.
     String defaultDataDir = System.getenv().getOrDefault(DEFAULT_DATA_DIR, "");
     if (!defaultDataDir.isEmpty()) {
       given.add(new Given("data-dir", List.of(defaultDataDir), false, DEFAULT_DATA_DIR));
@@ -106,7 +103,8 @@ public final class ConfigLoader {
       given.addFirst(new Given("http", List.of(localHttp(dataDir(given))), false, "--local"));
     }
     if (!worker && joins(given)) {
-      // One more server beside others, most likely. The others know where it was.
+      // A joining server probably shares the machine with others. It reuses its last addresses,
+      // which the other members know.
       List<String> last = Disk.lines(dataDir(given).resolve(LAST_ADDRESSES));
       boolean known = last.size() == 2;
       String grpc = known ? last.getFirst() : NEXT_GRPC;
@@ -123,7 +121,7 @@ public final class ConfigLoader {
         : new ConfigResult.Refused(problems, config.logFormat());
   }
 
-  /** Whether it joins others, or has done so before. */
+  /** Whether the server joins an existing cluster, or has joined one before. */
   private static boolean joins(List<Given> given) {
     return given.stream().anyMatch(each -> each.key().equals("join") && !each.values().isEmpty())
         || Disk.lines(dataDir(given).resolve(MEMBER)).stream().anyMatch(id -> !id.equals(FOUNDER));
@@ -138,7 +136,7 @@ public final class ConfigLoader {
     try {
       return ServerConfig.path(directory);
     } catch (IllegalArgumentException e) {
-      // It is refused in a moment.
+      // Validation rejects the invalid path later.
       return Path.of("");
     }
   }

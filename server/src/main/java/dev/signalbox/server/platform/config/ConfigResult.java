@@ -2,15 +2,17 @@ package dev.signalbox.server.platform.config;
 
 import java.util.List;
 
-/** What came of reading the configuration. */
+/** The result of loading the configuration. */
 public sealed interface ConfigResult {
-  /** Also known if other settings are invalid, whose errors appear in this format. */
+  /**
+   * The log format. It is available even if other settings are invalid, so that their errors use
+   * it.
+   */
   LogFormat logFormat();
 
   /**
-   * It is good.
-   *
-   * @param local whether the server was started with {@code --local}: it ends when it is idle
+   * A valid configuration.
+   * @param local whether the server was started with {@code --local}, and so exits when idle
    */
   record Loaded(ServerConfig config, boolean local) implements ConfigResult {
     @Override
@@ -19,7 +21,7 @@ public sealed interface ConfigResult {
     }
   }
 
-  /** The server must not start; all problems at once. */
+  /** An invalid configuration, with all of its problems. The server must not start. */
   record Refused(List<ConfigProblem> problems, LogFormat logFormat) implements ConfigResult {
     public Refused {
       problems = List.copyOf(problems);

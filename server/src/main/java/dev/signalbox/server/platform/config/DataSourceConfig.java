@@ -8,11 +8,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * A data source that programs can name.
- *
- * @param url without a password
- * @param user empty if the URL says it, or none is needed
- * @param password where it is: {@code env:NAME} or {@code file:/PATH}; empty for none
+ * A named data source for SQL programs.
+ * @param url the URL, without a password
+ * @param user empty if the URL contains it, or none is needed
+ * @param password a reference: {@code env:NAME} or {@code file:/PATH}; empty for none
  */
 public record DataSourceConfig(String url, String user, String password) {
   static boolean isName(String text) {

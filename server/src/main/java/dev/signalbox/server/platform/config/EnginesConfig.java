@@ -10,9 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Where tasks run that do not say it, and Argo.
- *
- * @param argo empty if this server makes no workflows
+ * The default engines for tasks that name none, and the Argo settings.
+ * @param argo empty if this server creates no Argo workflows
  */
 public record EnginesConfig(DefaultEngines defaults, Optional<Workflows.Config> argo) {
   private static final String NONE = "none";

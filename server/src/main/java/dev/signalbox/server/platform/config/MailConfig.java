@@ -3,13 +3,12 @@ package dev.signalbox.server.platform.config;
 import java.util.List;
 
 /**
- * What an alert channel needs to send e-mail.
- *
- * @param user to log in as; empty if the mail server asks for none
- * @param password where that user's is: {@code env:NAME} or {@code file:/PATH}
+ * The e-mail settings of an alert channel.
+ * @param user the login name; empty if the mail server needs none
+ * @param password a reference: {@code env:NAME} or {@code file:/PATH}
  */
 public record MailConfig(String from, List<String> to, String user, String password) {
-  /** Of a channel of another kind. */
+  /** The value for channels that do not send e-mail. */
   static final MailConfig NONE = new MailConfig("", List.of(), "", "");
 
   public MailConfig {

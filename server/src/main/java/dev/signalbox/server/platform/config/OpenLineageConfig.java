@@ -24,7 +24,7 @@ public record OpenLineageConfig(String url, String apiKey, String namespace) {
     return !url.equals(NONE) && !isOff();
   }
 
-  /** Whether it is turned off explicitly. */
+  /** Whether OpenLineage is turned off explicitly. */
   public boolean isOff() {
     return url.equals(OFF);
   }

@@ -6,15 +6,14 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Where a password is, as configurations say it: {@code env:NAME} or {@code file:/PATH}. */
+/** Resolves a password reference in the configuration: {@code env:NAME} or {@code file:/PATH}. */
 public final class PasswordReference {
   private PasswordReference() {}
 
   /**
    * Reads the password.
-   *
-   * @param environment gives a variable's value, null if it is not set
-   * @throws IOException if it is not there; the message says so to users
+   * @param environment returns a variable's value, or null if it is not set
+   * @throws IOException if the variable or file is missing; the message is for users
    */
   public static String read(String reference, UnaryOperator<@Nullable String> environment)
       throws IOException {
@@ -28,7 +27,7 @@ public final class PasswordReference {
     }
     Path file = Path.of(reference.substring("file:".length()));
     try {
-      // Editors end a file's last line; no password ends so.
+      // Strips the trailing newline that editors add.
       return Files.readString(file).stripTrailing();
     } catch (IOException e) {
       throw new IOException("the server cannot read " + e, e);

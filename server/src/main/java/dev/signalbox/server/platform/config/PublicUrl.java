@@ -71,7 +71,7 @@ public record PublicUrl(String scheme, String authority, String path) {
     return scheme + "://" + authority;
   }
 
-  /** Without a final slash. */
+  /** The URL without a trailing slash. */
   @Override
   public String toString() {
     return origin() + path;

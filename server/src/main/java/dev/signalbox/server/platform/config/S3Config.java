@@ -41,7 +41,7 @@ public record S3Config(
   static S3Config from(Settings settings, Map<String, String> variables) {
     String accessKey =
         settings.oneUnshown("s3.access-key", ACCESS_KEY, DataSourceConfig::passwordReference);
-    // The variable's token belongs to the variable's key, and would invalidate any other.
+    // The environment's session token is valid only with the environment's access key.
     String automatic = accessKey.equals(ACCESS_KEY) ? sessionTokenIn(variables) : "";
     return new S3Config(
         settings.oneUnshown("s3.endpoint", NONE, text -> given(text).map(S3Config::parseEndpoint)),

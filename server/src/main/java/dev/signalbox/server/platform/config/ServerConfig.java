@@ -26,21 +26,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Everything that can be set about a server; docs/reference/configuration.md says what each key
- * does. Holds no secrets, so it may be logged.
- *
+ * A server's configuration; docs/reference/configuration.md describes each key. It holds no
+ * secrets, so it may be logged.
  * @param retention how long finished runs and their output are kept
  * @param outputMax how much output an attempt may write
- * @param queues concurrency by queue name; "default" is always there
- * @param diskFreeMin submissions are refused while less is free
- * @param sql what each SQL program may take
- * @param dataSources by the name that programs give; "default" is not among them
- * @param alerts ways to people, by their names
- * @param fake whether scripted outcomes may be submitted
- * @param limits beyond which more is refused
- * @param cluster its part in a cluster
- * @param armada whose jobs it answers for; empty if it does not
- * @param localIdle how long a --local server stays without a client or a live run
+ * @param queues concurrency by queue name; always includes "default"
+ * @param diskFreeMin submissions are rejected while less space is free
+ * @param sql the resource limits of each SQL program
+ * @param dataSources the data sources by name, excluding "default"
+ * @param alerts the alert channels by name
+ * @param fake whether tasks with scripted outcomes may be submitted
+ * @param limits the maximum numbers of live runs and registered jobs
+ * @param cluster the membership and lease settings
+ * @param armada the connection to Armada; empty if it is not configured
+ * @param localIdle how long a --local server keeps running without a client or a live run
  */
 public record ServerConfig(
     Path dataDir,
@@ -95,14 +94,12 @@ public record ServerConfig(
   }
 
   /**
-   * What a server needs to be one of several.
-   *
-   * @param join gRPC addresses of members; a new directory joins their cluster instead of founding
-   *     its own
-   * @param advertise where other members reach this one; empty: where it listens
-   * @param lease how long a worker goes on without the leader, and so how late its work is begun
-   *     again elsewhere
-   * @param compareEvery after how many entries of the log the members compare their states
+   * A server's cluster settings.
+   * @param join gRPC addresses of members; a new server joins their cluster instead of founding one
+   * @param advertise where other members reach this one; if empty, the listen address
+   * @param lease how long a worker may run tasks without reaching the leader, and so the delay
+   * before they restart elsewhere
+   * @param compareEvery the number of log entries between comparisons of the members' states
    */
   public record ClusterConfig(
       List<Address> join, Optional<Address> advertise, Duration lease, int compareEvery) {
@@ -112,14 +109,13 @@ public record ServerConfig(
   }
 
   /**
-   * How much there may be.
-   *
-   * @param liveRuns QUEUED and RUNNING
-   * @param jobs that are kept
+   * Limits on the size of the state.
+   * @param liveRuns the maximum number of QUEUED and RUNNING runs
+   * @param jobs the maximum number of registered jobs
    */
   public record Limits(int liveRuns, int jobs) {}
 
-  /** From the most to the fewest words. */
+  /** Ordered from the most to the least verbose. */
   public enum LogLevel {
     DEBUG,
     INFO,
@@ -151,16 +147,15 @@ public record ServerConfig(
   }
 
   /**
-   * What a SQL program may take.
-   *
-   * @param memory of its engine
-   * @param outputMax as {@code output.max}, for what it has selected: who asks for a million rows
-   *     wants them all
+   * The resource limits of a SQL program.
+   * @param memory the memory limit of its database engine
+   * @param outputMax replaces {@code output.max}, because large query results must not be truncated
+   * like logs
    * @param extensions the only source of DuckDB extensions; if empty, DuckDB downloads them
    */
   public record SqlConfig(ByteCount memory, ByteCount outputMax, Optional<Path> extensions) {}
 
-  /** Asks for every setting; what is wrong is noted there. */
+  /** Reads every setting. Errors are collected in {@code settings}. */
   static ServerConfig from(Settings settings) {
     boolean trusted = settings.one("trust-network", "false", ServerConfig::yesOrNo);
     Path dataDir = settings.one("data-dir", "~/.signalbox", ServerConfig::path);
@@ -318,7 +313,7 @@ public record ServerConfig(
     } catch (IOException e) {
       problem = String.valueOf(e.getMessage());
     }
-    // No reason not to start: most servers run no containers.
+    // Only a notice, not a startup error, because most servers run no containers.
     Optional<DockerHost> usual = DockerHost.usual();
     settings.notice(
         "docker.host: %s. %s"

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was given, asked for key by key. A key that nobody has asked for is unknown: so the keys are
- * declared once, where they are read.
+ * The user's settings, read key by key. A key that is never read is reported as unknown, so each
+ * key is declared only where it is read.
  */
 final class Settings {
   private static final int SHOWN_CHARS_MAX = 80;
@@ -42,24 +42,24 @@ final class Settings {
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
 
-  /** Later ones win: the command line comes after the file. */
+  /** Later entries override earlier ones, so the command line comes after the file. */
   Settings(Collection<Given> all) {
     all.forEach(each -> given.put(each.key, each));
   }
 
-  /** A setting of one value. */
+  /** Reads a single-valued setting. */
   <T> T one(String key, String defaultText, Function<String, T> parser) {
     defaults.put(key, defaultText);
     return named(key, parser, parser.apply(defaultText));
   }
 
-  /** Such a setting whose value no message may show: it may be, or hold, a secret by mistake. */
+  /** Like {@link #one}, but error messages omit the value, which may contain a secret. */
   <T> T oneUnshown(String key, String defaultText, Function<String, T> parser) {
     unshown.add(key);
     return one(key, defaultText, parser);
   }
 
-  /** A setting whose key the user has made up in part. */
+  /** Reads a setting whose key contains a user-chosen name. */
   <T> T named(String key, Function<String, T> parser, T otherwise) {
     asked.add(key);
     Given found = given.get(key);
@@ -74,19 +74,21 @@ final class Settings {
     return value == null ? otherwise : value;
   }
 
-  /** Such a setting whose value no message may show: it may be, or hold, a secret by mistake. */
+  /** Like {@link #named}, but error messages omit the value, which may contain a secret. */
   <T> T unshown(String key, Function<String, T> parser, T otherwise) {
     unshown.add(key);
     return named(key, parser, otherwise);
   }
 
-  /** A setting of any number of values; nothing unless given. */
+  /** Reads a list setting, which is empty by default. */
   <T> List<T> many(String key, Function<String, T> parser) {
     defaults.put(key, "[]");
     return list(key, Stream::of, parser);
   }
 
-  /** Such a setting whose key the user has made up in part; one value may hold several. */
+  /**
+   * Reads a list setting whose key contains a user-chosen name. Values are also split at commas.
+   */
   <T> List<T> namedMany(String key, Function<String, T> parser) {
     return list(key, text -> Stream.of(text.split(",", -1)).map(String::strip), parser);
   }
@@ -120,12 +122,12 @@ final class Settings {
     return List.copyOf(notices);
   }
 
-  /** Notes that a setting was given which does not go with others. */
+  /** Records an error for a key that conflicts with other settings, if it is set. */
   void refuse(String key, String what) {
     Optional.ofNullable(given.get(key)).ifPresent(found -> problem(found, what));
   }
 
-  /** What users have put between the two parts of keys, e.g. the names of queues. */
+  /** The user-chosen names between a key prefix and suffix, such as the names of queues. */
   List<String> names(String before, String after, Predicate<String> allowed) {
     defaults.put(before + "NAME" + after, "");
     List<String> names = new ArrayList<>();
@@ -177,7 +179,7 @@ final class Settings {
     return defaults;
   }
 
-  /** All that is wrong; to be asked when all settings have been read. */
+  /** Returns all errors, including unknown keys. Call it after all settings have been read. */
   List<ConfigProblem> problems() {
     List<ConfigProblem> all = new ArrayList<>(problems);
     for (Given each : given.values()) {
@@ -185,7 +187,7 @@ final class Settings {
         unknown(each).ifPresent(all::add);
       }
     }
-    // The comparators of the JDK are linked anew at each start.
+    // Avoids the JDK's comparator factories, whose lambdas are linked again at every startup.
     all.sort((a, b) -> byNumbers(a.where(), b.where()));
     return all;
   }
@@ -218,7 +220,7 @@ final class Settings {
     return clean.length() <= SHOWN_CHARS_MAX ? clean : clean.substring(0, SHOWN_CHARS_MAX) + "…";
   }
 
-  /** So that line 9 comes before line 10. */
+  /** Compares embedded numbers by value, so that line 9 sorts before line 10. */
   private static int byNumbers(String a, String b) {
     Function<String, String> padded =
         text -> text.replaceAll("[0-9]+", "00000000$0").replaceAll("0*([0-9]{9})", "$1");

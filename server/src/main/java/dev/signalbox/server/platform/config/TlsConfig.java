@@ -75,7 +75,7 @@ public record TlsConfig(
     return text.strip();
   }
 
-  /** Without the join token. */
+  /** Omits the join token, which is a secret. */
   @Override
   public String toString() {
     return "TlsConfig[files=%s, hosts=%s, lifetime=%s, required=%s]"

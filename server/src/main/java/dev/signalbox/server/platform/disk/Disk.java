@@ -62,7 +62,7 @@ public final class Disk {
     sync(file.resolveSibling("."));
   }
 
-  /** The same without a sync of the directory, and optionally without one of the content. */
+  /** Replaces a file atomically, without syncing its directory. Syncing the content is optional. */
   public static void replace(Path file, byte[] bytes, boolean syncContent) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
@@ -84,7 +84,7 @@ public final class Disk {
     return (int) crc.getValue();
   }
 
-  /** No lines if the file cannot be read. */
+  /** Reads all lines, or returns an empty list if the file cannot be read. */
   public static List<String> lines(Path file) {
     try {
       return Files.readAllLines(file);

@@ -76,7 +76,7 @@ public interface ReadableFile extends Closeable {
     };
   }
 
-  /** A source whose size is fixed. */
+  /** Reads byte ranges from a source of fixed size. */
   @FunctionalInterface
   interface Ranges {
     /** Returns from 1 to {@code count} bytes. The range is inside the file. */

@@ -24,7 +24,7 @@ public final class EscapingOutput extends FilterOutputStream {
     super(out);
   }
 
-  /** Applies it to all that this process writes to standard error. */
+  /** Escapes everything that this process writes to standard error. */
   public static void install() {
     var err = new EscapingOutput(new FileOutputStream(FileDescriptor.err));
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));

@@ -9,9 +9,8 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Logback as we set it up, named instead of searched for. SLF4J's search for a provider and
- * Logback's for a configuration each look into every jar, and to open ninety of them takes a
- * quarter of a start.
+ * Provides a preconfigured Logback, so that SLF4J and Logback do not search the class path. Their
+ * searches open all ninety jars, which takes a quarter of the startup time.
  */
 public final class LogProvider implements SLF4JServiceProvider {
   private static final String PROPERTY = "slf4j.provider";
@@ -23,7 +22,7 @@ public final class LogProvider implements SLF4JServiceProvider {
   /** To be called before anything asks for a logger. */
   public static void use() {
     System.setProperty(PROPERTY, LogProvider.class.getName());
-    // It would tell of that.
+    // Suppresses SLF4J's notice about the explicit provider.
     System.setProperty("slf4j.internal.verbosity", "WARN");
   }
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where log lines go and how they look: stderr, a line each. In code, since reading a file of XML
- * would slow every start.
+ * Configures Logback to write one line per event to stderr. This is done in code, because parsing
+ * an XML file would slow startup.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
   private static final String PATTERN =
@@ -38,16 +38,16 @@ public final class Logging extends ContextAwareBase implements Configurator {
     root.setLevel(Level.WARN);
     root.addAppender(console);
     context.getLogger("dev.signalbox").setLevel(Level.INFO);
-    // It would tell of the bean that the log is started without.
+    // Suppresses messages about the JMX bean that the Raft log deliberately omits.
     context.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
-    // It would warn of each malformed request.
+    // Jetty would log a warning for each malformed request.
     context.getLogger("org.eclipse.jetty.http").setLevel(Level.ERROR);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
   /**
-   * Lets libraries that log by the JDK's own means only warn. That is what the ports are made of,
-   * and nobody waits for it but them: the JDK looks into every jar for another way to log.
+   * Limits {@code java.util.logging} to warnings. Only the network listeners' libraries use it, so
+   * only they wait for its initialization, which scans every jar.
    */
   public static void quietJdk() {
     java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
@@ -64,7 +64,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** Says why the program exits: as a bare line to a person, or as an ERROR entry to a program. */
+  /**
+   * Reports why the program exits: as an ERROR entry in a structured log, otherwise as a plain
+   * line.
+   */
   public static void fatal(String message) {
     if (isStructured()) {
       LoggerFactory.getLogger("dev.signalbox.server.Main").error("{}", message);
@@ -94,7 +97,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
           .iteratorForAppenders()
           .forEachRemaining(
               appender -> {
-                // First, so that a dropped line does not count as a repeat of a later one.
+                // Installs this filter first, so that a dropped line does not make a later one
+                // count as a repeat.
                 var others = appender.getCopyOfAttachedFiltersList();
                 appender.clearAllFilters();
                 appender.addFilter(filter);
@@ -103,7 +107,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
   }
 
-  /** Sets how much our own code says; libraries only warn. */
+  /** Sets the log level of Signalbox's own code. Libraries stay at WARN. */
   public static void level(String name) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.getLogger("dev.signalbox").setLevel(Level.toLevel(name));

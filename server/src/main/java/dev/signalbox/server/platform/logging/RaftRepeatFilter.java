@@ -37,7 +37,7 @@ final class RaftRepeatFilter extends Filter<ILoggingEvent> {
     }
     IThrowableProxy cause = event.getThrowableProxy();
     if (cause != null && cause.getClassName().endsWith(".ServerNotReadyException")) {
-      // The leader has called while this server starts or stops, and calls again.
+      // Harmless: the leader called while this server was starting or stopping, and will retry.
       return FilterReply.DENY;
     }
     String text =

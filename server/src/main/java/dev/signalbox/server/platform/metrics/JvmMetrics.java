@@ -9,7 +9,10 @@ import java.util.List;
 
 /** The metrics of the JVM and its process. */
 final class JvmMetrics {
-  /** Prefixes of the client's metrics to use. Some others pause all threads to find deadlocks. */
+  /**
+   * Prefixes of the Prometheus client's metrics to export. Some others pause all threads to find
+   * deadlocks.
+   */
   private static final List<String> INCLUDED =
       List.of(
           "process_",
@@ -29,7 +32,8 @@ final class JvmMetrics {
 
   void collect(Scrape scrape) {
     registry.scrape(name -> INCLUDED.stream().anyMatch(name::startsWith)).forEach(scrape::add);
-    // The client has these two names with a label for the area. Our releases have them without.
+    // The Prometheus client adds an area label to these two metrics, but earlier releases export
+    // them without it.
     Runtime runtime = Runtime.getRuntime();
     scrape.gauge(
         "jvm_memory_used_bytes", "Heap in use.", runtime.totalMemory() - runtime.freeMemory());

@@ -99,7 +99,7 @@ public final class Scrape {
     };
   }
 
-  /** The client appends {@code _info} to the name. */
+  /** The Prometheus client appends {@code _info} to the name. */
   public void info(String name, String help, String... labels) {
     var point = InfoDataPointSnapshot.builder().labels(Labels.of(labels)).build();
     add(InfoSnapshot.builder().name(name).help(help).dataPoint(point).build());

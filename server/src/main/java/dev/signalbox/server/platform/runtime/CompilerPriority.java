@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the JVM's optimizing compiler work only with what processor time is left. It takes a second
- * of it for each thousand of the first runs; on a small and busy machine that is time which the
- * runs themselves need, while code that is optimized a little later costs next to nothing.
+ * Lowers the priority of the C2 JIT compiler's threads. After startup they use about one CPU second
+ * per thousand runs. On a small, busy machine the runs need that time, and later optimization costs
+ * almost nothing.
  */
 public final class CompilerPriority {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");
 
-  /** The kernel cuts names after 15 bytes. */
+  /** The kernel truncates thread names to 15 bytes. */
   private static final String COMPILER = "C2 CompilerThre";
 
   private static final int PRIO_PROCESS = 0;
@@ -39,9 +39,8 @@ public final class CompilerPriority {
   }
 
   /**
-   * Lowers it, where threads have priorities of their own (Linux); elsewhere nothing changes.
-   *
-   * @return how many threads were told
+   * Lowers the compiler threads' priority on Linux, and does nothing elsewhere.
+   * @return the number of threads whose priority was lowered
    * @throws IOException if the threads cannot be listed
    */
   public static int lower() throws IOException {
@@ -85,7 +84,7 @@ public final class CompilerPriority {
       try {
         told += (int) setpriority.invokeExact(PRIO_PROCESS, thread, NICE) == 0 ? 1 : 0;
       } catch (Throwable e) {
-        // What invokeExact declares; a call of the C library throws nothing.
+        // invokeExact declares Throwable, but a C library call throws nothing.
         throw new IllegalStateException(e);
       }
     }

@@ -10,12 +10,15 @@ public final class CpuWait {
   private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
   private static final int WAIT_PER_RUN_MAX = 4;
 
-  /** Less waiting than this may be one hiccup. */
+  /** A shorter total wait may come from a single brief stall. */
   private static final long WAIT_NS_MIN = 2_000_000_000L;
 
   private CpuWait() {}
 
-  /** For the whole life of the calling platform thread. False if the kernel does not say. */
+  /**
+   * Whether the calling platform thread has waited too long for a CPU over its lifetime. False if
+   * the kernel has no statistics.
+   */
   public static boolean isExcessive() {
     try {
       return isExcessive(Files.readString(STATISTICS));

@@ -46,7 +46,7 @@ public final class DurationHistogram {
     return boundsSeconds.clone();
   }
 
-  /** Of each bucket alone, not cumulative. */
+  /** The count of each bucket, not cumulative. */
   public long[] counts() {
     return Arrays.stream(counts).mapToLong(LongAdder::sum).toArray();
   }

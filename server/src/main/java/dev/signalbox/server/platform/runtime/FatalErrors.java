@@ -7,15 +7,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server or worker does with a failure that nothing has caught. An {@link Error} stops the
- * process, which would otherwise look healthy without its timers, leases or alerts. An exception is
- * logged.
+ * Handles uncaught failures in a server or worker. An {@link Error} stops the process, which would
+ * otherwise look healthy without its timers, leases or alerts. An exception is logged.
  */
 public final class FatalErrors {
   private static final Logger LOG = LoggerFactory.getLogger(FatalErrors.class);
   private static final int EXIT_CODE = 1;
 
-  /** The log may be a pipe that nobody reads. */
+  /** Bounds the wait for the error report, because logging can block on a full pipe. */
   private static final long REPORT_MS_MAX = 5_000;
 
   private FatalErrors() {}
@@ -33,7 +32,10 @@ public final class FatalErrors {
         });
   }
 
-  /** For work on one client's request, whose failure must not stop the server for all others. */
+  /**
+   * Wraps an executor for client requests, so that an {@link Error} in one request is logged
+   * instead of stopping the server.
+   */
   public static Executor exempt(Executor executor) {
     return task ->
         executor.execute(
@@ -51,7 +53,8 @@ public final class FatalErrors {
   }
 
   /**
-   * Halts, because an orderly shutdown may wait for the failed thread. It is a crash like others.
+   * Halts the JVM, because an orderly shutdown may wait for the failed thread. Recovery is as after
+   * any crash.
    */
   private static void stop(SystemdService service, Thread thread, Throwable failure) {
     try {
@@ -68,7 +71,7 @@ public final class FatalErrors {
             Logging.fatal(reason);
             service.stopping(reason);
           };
-      // A thread without the mark of the warm-up, whose log lines are dropped.
+      // The thread must not inherit the WarmUpThreads mark, which would drop its log lines.
       Thread.ofPlatform().inheritInheritableThreadLocals(false).start(report).join(REPORT_MS_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -61,7 +61,7 @@ final class NotifySocket {
       int _ = (int) CLOSE.invokeExact(fd);
       return sent == data.byteSize();
     } catch (Throwable e) {
-      // invokeExact declares it, but throws only if a signature is wrong.
+      // invokeExact declares Throwable, but throws only if a signature is wrong.
       throw new IllegalStateException(e);
     }
   }

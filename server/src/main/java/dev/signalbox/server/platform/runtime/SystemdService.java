@@ -67,7 +67,7 @@ public final class SystemdService {
     return !System.getProperty(SOCKET_PROPERTY, "").isEmpty();
   }
 
-  /** Reports to nobody. */
+  /** Returns an instance that sends no notifications. */
   public static SystemdService none() {
     return new SystemdService(false, message -> {});
   }
@@ -87,7 +87,7 @@ public final class SystemdService {
     try {
       NotifySocket.send(System.getProperty(SOCKET_PROPERTY, ""), message);
     } catch (IOException e) {
-      // The other messages may repeat each second.
+      // Only a failed READY is a warning, because other messages may repeat every second.
       LOG.atLevel(message.startsWith("READY") ? Level.WARN : Level.DEBUG)
           .log("event=systemd-not-notified reason=\"{}\"", e.getMessage());
     }
@@ -98,7 +98,10 @@ public final class SystemdService {
     status = source;
   }
 
-  /** A start may wait for other servers for any time, so it keeps moving the start timeout. */
+  /**
+   * Reports the status. During startup it also extends systemd's timeout, because a server may wait
+   * indefinitely for the others.
+   */
   synchronized void report() {
     if (phase == Phase.STARTING) {
       send(EXTEND_TIMEOUT, status.get());
@@ -117,7 +120,7 @@ public final class SystemdService {
 
   synchronized void stopping(String reason) {
     if (active && phase != Phase.STOPPING) {
-      // Before READY, systemd would take STOPPING for a start that was abandoned in good order.
+      // Before READY, systemd would treat STOPPING as a clean exit instead of a failed start.
       send(phase == Phase.READY ? "STOPPING=1\n" : "", reason);
       phase = Phase.STOPPING;
     }

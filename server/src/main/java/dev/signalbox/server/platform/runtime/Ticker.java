@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread for what is done again and again, or after a while, and never takes long. A failure of
- * one round does not end the rounds, but an {@link Error} stops the program ({@link FatalErrors}).
+ * A thread for short periodic or delayed tasks. An exception does not cancel later rounds, but an
+ * {@link Error} stops the program ({@link FatalErrors}).
  */
 public final class Ticker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
 
-  /** Something that may fail and is tried again with the next round. */
+  /** One execution of a periodic task. After a failure, the next one still runs. */
   @FunctionalInterface
   public interface Round {
     void run() throws Exception;
@@ -31,7 +31,7 @@ public final class Ticker implements AutoCloseable {
     every(periodMs, periodMs, round);
   }
 
-  /** The same, with the first round at once. */
+  /** Runs a task immediately, and then periodically. */
   public void nowAndEvery(long periodMs, Round round) {
     every(0, periodMs, round);
   }
@@ -49,7 +49,7 @@ public final class Ticker implements AutoCloseable {
   }
 
   /**
-   * A delay of about one period that ends at a multiple of it. Rounds then fall together, and an
+   * A delay of about one period that ends at a multiple of it. Periodic tasks then coincide, and an
    * idle server wakes up less often.
    */
   public static long aligned(long periodMs) {
@@ -57,7 +57,10 @@ public final class Ticker implements AutoCloseable {
     return (pastMs <= periodMs / 2 ? periodMs : 2 * periodMs) - pastMs;
   }
 
-  /** Each round says after how many milliseconds the next one is; after a failure it is this. */
+  /**
+   * Repeats a task that returns its next delay in milliseconds. After a failure, the delay is
+   * {@code periodMs}.
+   */
   public void again(Callable<Long> round, long periodMs) {
     again(round, periodMs, periodMs);
   }
@@ -86,7 +89,7 @@ public final class Ticker implements AutoCloseable {
   }
 
   private static void report(Exception failure) {
-    // The start fails with that message anyway.
+    // A failure to listen is not logged here, because startup reports it.
     if (!(failure.getCause() instanceof CannotListenException)) {
       LOG.warn("event=round-failed", failure);
     }

@@ -34,7 +34,9 @@ public final class WarmUpThreads {
     }
   }
 
-  /** Gives the factory's threads the current thread's mark, whoever starts them. */
+  /**
+   * Gives the factory's threads the current thread's mark, regardless of which thread starts them.
+   */
   public static ThreadFactory withCurrentMark(ThreadFactory factory) {
     AtomicBoolean mark = MARK.get();
     return task ->
@@ -49,7 +51,7 @@ public final class WarmUpThreads {
     return MARK.get().get() && !isShared();
   }
 
-  /** gRPC's clients share these threads, whoever has started them. */
+  /** Whether this is one of the threads that all gRPC clients in the JVM share. */
   private static boolean isShared() {
     return Thread.currentThread().getName().startsWith("grpc-default-");
   }

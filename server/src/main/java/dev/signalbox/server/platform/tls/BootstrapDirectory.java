@@ -61,7 +61,10 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /** Its certificate may have expired, because a cluster that exists may have renewed it. */
+  /**
+   * Reads the CA. An expired certificate is accepted, because an existing cluster may have renewed
+   * it.
+   */
   public CertificateAuthority authority() throws IOException {
     try {
       return CertificateAuthority.parse(read(CA), read(CA_KEY));
@@ -101,7 +104,10 @@ public record BootstrapDirectory(Path path) {
         .orElse(chain.getFirst());
   }
 
-  /** Rejects files that a server cannot use. It may lack a secret, and then admits no such node. */
+  /**
+   * Rejects secrets that a server cannot use. A missing secret is allowed, and then that kind of
+   * node cannot join with one.
+   */
   public void checkSecrets() throws IOException {
     if (has(Joiner.SERVER)
         && has(Joiner.WORKER)
@@ -115,7 +121,10 @@ public record BootstrapDirectory(Path path) {
     }
   }
 
-  /** False also while the files are unusable, as between two replacements. */
+  /**
+   * Whether the directory holds this CA. False while its files are unusable, as when only one has
+   * been replaced.
+   */
   public boolean hasCa(String id) {
     try {
       return ClusterTrust.clusterOf(lowest(Pem.certificates(read(CA)))).equals(id)

@@ -119,7 +119,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return ca;
   }
 
-  /** Everything but the key. */
+  /** The stored form of the CA's version and certificates, without the private key. */
   public String text() throws CertificateException {
     return Authority.withVersion(version, Pem.text(own.followedBy(links).chain()));
   }
@@ -129,7 +129,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return ClusterTrust.clusterOf(certificate());
   }
 
-  /** Its own id, and then those of the former CAs that are still trusted. */
+  /** This CA's id, followed by those of the former CAs that are still trusted. */
   public Set<String> trustedIds() {
     return nodeChain().stream()
         .map(ClusterTrust::clusterOf)
@@ -179,7 +179,7 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return new CertificateAuthority(next.own, all, version + 1);
   }
 
-  /** Without the former CAs. */
+  /** Returns a copy that no longer trusts the former CAs. */
   public CertificateAuthority retired() {
     return links.isEmpty() ? this : new CertificateAuthority(own, List.of(), version + 1);
   }
@@ -200,7 +200,10 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
     return sign(builder, own.signatureAlgorithm(), own.key());
   }
 
-  /** Even an expired CA signs a link, because that is how a cluster gets away from it. */
+  /**
+   * Signs a successor CA's key. An expired CA may do so too, because that is how a cluster replaces
+   * it.
+   */
   private X509Certificate link(CertificateAuthority to, Instant now)
       throws GeneralSecurityException, IOException {
     var builder =
@@ -300,7 +303,8 @@ public record CertificateAuthority(CertifiedKey own, List<X509Certificate> links
 
   /** The hosts that name constraints forbid. One of them would invalidate a whole certificate. */
   public List<String> forbidden(Collection<String> hosts) {
-    // Release 0.3.0 accepted CAs that forbid the servers' common name, and no omission mends those.
+    // Release 0.3.0 accepted CAs that forbid the name that all servers share. Omitting hosts cannot
+    // fix those.
     return permits(ClusterTrust.SERVER_NAME)
         ? hosts.stream().filter(host -> !permits(host)).toList()
         : List.of();

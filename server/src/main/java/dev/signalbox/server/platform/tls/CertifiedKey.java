@@ -100,7 +100,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     return chain.toArray(X509Certificate[]::new);
   }
 
-  /** Without the key. */
+  /** Omits the private key. */
   @Override
   public String toString() {
     return "key of " + certificate().getSubjectX500Principal();

@@ -46,7 +46,8 @@ final class ChainRules {
       }
       below += each.getSubjectX500Principal().equals(each.getIssuerX500Principal()) ? 0 : 1;
     }
-    // A trial certificate finds the rest, such as weak algorithms and required policies.
+    // Validating a trial certificate finds the remaining problems, such as weak algorithms and
+    // required policies.
     List<X509Certificate> path = new ArrayList<>(chain);
     var rules = new PKIXParameters(Set.of(new TrustAnchor(path.removeLast(), null)));
     rules.setRevocationEnabled(false);

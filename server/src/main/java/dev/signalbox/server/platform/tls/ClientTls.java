@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 public final class ClientTls {
   private final SslContext context;
 
-  /** Decides about a server whose certificate is valid. */
+  /** An additional check that may reject a server whose certificate is valid. */
   public interface NodeCheck {
     /** For a client that has no list of the cluster's nodes. */
     NodeCheck NONE = (_, _) -> {};
@@ -44,12 +44,15 @@ public final class ClientTls {
         .sslContext(GrpcSslContexts.forClient().trustManager(any).build());
   }
 
-  /** For a node that has only a join token. */
+  /** Creates the TLS client of a joining server or worker, which has only a join token. */
   public static ClientTls joining(Credential token) throws IOException {
     return new ClientTls(GrpcSslContexts.forClient(), Set.of(token.cluster()), NodeCheck.NONE);
   }
 
-  /** For a node with a certificate, which trusts the CAs that follow it in its chain. */
+  /**
+   * Creates the TLS client of a server or worker with a certificate. It trusts the CAs in that
+   * certificate's chain.
+   */
   public static ClientTls of(CertifiedKey identity, NodeCheck check) throws IOException {
     return new ClientTls(
         GrpcSslContexts.forClient().keyManager(identity.key(), identity.chainArray()),

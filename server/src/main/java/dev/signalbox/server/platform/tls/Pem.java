@@ -35,7 +35,7 @@ public final class Pem {
 
   private Pem() {}
 
-  /** At least one, in the order of the text. Other content is ignored. */
+  /** Parses one or more certificates, in order. Other content is ignored. */
   public static List<X509Certificate> certificates(String text) throws CertificateException {
     List<X509Certificate> all = new ArrayList<>();
     CertificateFactory factory = CertificateFactory.getInstance("X.509");

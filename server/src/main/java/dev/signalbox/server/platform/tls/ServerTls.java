@@ -42,7 +42,7 @@ public final class ServerTls {
     CertifiedKey plain =
         new CertifiedKey(identity.key(), List.of(identity.certificate()))
             .followedBy(ca.own().chain());
-    // Only gRPC clients verify a server by their token, so only they need the links.
+    // Only gRPC clients identify the CA by their token, so only they need the chain to former CAs.
     issued = contexts(plain.followedBy(ca.links()), plain);
     certificates.put("node", identity.certificate());
     certificates.put("ca", ca.own().firstToExpire());
@@ -107,7 +107,8 @@ public final class ServerTls {
 
   private static KeyManagerFactory holding(CertifiedKey identity, KeyManagerFactory keys)
       throws IOException, GeneralSecurityException {
-    // This kind of store derives no key from the password, and takes links after a complete chain.
+    // A JKS store avoids password key derivation, and accepts certificates of former CAs after a
+    // complete chain.
     KeyStore store = KeyStore.getInstance("JKS");
     char[] noPassword = {};
     store.load(null, noPassword);

@@ -21,7 +21,10 @@ public record TlsDirectory(Path dataDir) {
   private static final String CERTIFICATE = "tls/node.pem";
   private static final String SERVER_CERTIFICATE = "tls/server.pem";
 
-  /** Has both parts of the CA while their two files are replaced, in case of a crash in between. */
+  /**
+   * Holds the CA's certificate and key while their two files are replaced, in case of a crash in
+   * between.
+   */
   private static final String CA_NEXT = "tls/ca.next";
 
   /**

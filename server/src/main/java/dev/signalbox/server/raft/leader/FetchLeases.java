@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Who fetches in time. Soft state of the leader: a new leader, or a server that was down, starts
- * every lease anew, so that its own absence counts against nobody. Monotonic time.
+ * Tracks the leases of runs that are cancelled when their client stops fetching. Leases use
+ * monotonic time and are not replicated. A new leader restarts them all, so that downtime cancels
+ * no run.
  */
 final class FetchLeases {
   private record Due(long atNs, RunId run) {}
@@ -27,7 +28,7 @@ final class FetchLeases {
   }
 
   private final ConcurrentHashMap<RunId, Lease> leases = new ConcurrentHashMap<>();
-  // A renewal does not move its place here: it is put back when its old time comes.
+  // Deadlines in order. A renewed lease is reinserted only when its old deadline is reached.
   private final TreeSet<Due> due =
       new TreeSet<>(Comparator.comparingLong(Due::atNs).thenComparing(Due::run));
 
@@ -52,7 +53,7 @@ final class FetchLeases {
     }
   }
 
-  /** The runs whose lease is over; they are not told again. */
+  /** Returns the runs whose lease has expired. Each is returned only once. */
   synchronized List<RunId> expired(long nowNs) {
     List<RunId> expired = new ArrayList<>();
     while (!due.isEmpty() && due.first().atNs - nowNs <= 0) {

@@ -11,16 +11,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the command that ends each entry. It names the workers that may get tasks or, if that is
- * much shorter, those that may not.
+ * Chooses the task assignment command that ends each log entry. It names the workers that may get
+ * tasks or, if that is much shorter, those that may not.
  */
 final class FillCommands {
-  /** A list of this length costs less than the rest of an entry. */
+  /**
+   * Up to this many workers are always listed, because such a list is smaller than the rest of an
+   * entry.
+   */
   private static final int LISTED_MAX = 8;
 
   private final State state;
 
-  /** Workers that the log may add at any moment. They get no tasks before their first lease. */
+  /**
+   * Workers whose registration is proposed but not yet applied. They get no tasks before their
+   * first lease.
+   */
   private final Set<WorkerId> registering = new HashSet<>();
 
   private List<WorkerId> working;

@@ -41,16 +41,16 @@ import java.util.stream.Stream;
  * for {@link #closing} and {@link #fetched}.
  */
 public final class Leader {
-  /** A wall clock that is less off, as after a leap second, is not worth an entry. */
+  /** A smaller change of the wall clock, such as a leap second, is not recorded in the log. */
   private static final long CLOCK_OFF_MS = 1_000;
 
-  /** What is due within it shares an entry. */
+  /** Timers that are due within this interval share one log entry. */
   private static final long MOMENT_MS = 5;
 
   /** How many schedules are read at a time: each takes some microseconds, with the lock held. */
   private static final int PLANS_MAX = 500;
 
-  /** How many of a schedule's ticks are found at a time. */
+  /** How many of a schedule's upcoming times are computed at once. */
   private static final int TICKS_AHEAD = 8;
 
   private final State state;
@@ -65,7 +65,7 @@ public final class Leader {
   private boolean timePasses;
   private boolean findingOffTimes;
 
-  /** What is due could not be done: there was no place for it, say. */
+  /** Whether the last PassTime command made no progress, for example for lack of capacity. */
   private boolean inVain;
 
   private boolean settingClock;
@@ -73,15 +73,18 @@ public final class Leader {
   private boolean filling;
   private boolean configured;
 
-  /** The jobs whose next ticks are on their way into the state. */
+  /** The jobs whose next scheduled times are proposed but not yet applied. */
   private final Set<String> finding = new HashSet<>();
 
-  /** Workers whose loss is proposed. A new lease would let one start attempts that others get. */
+  /**
+   * Workers whose loss is proposed. A new lease would let them start attempts that are being
+   * reassigned.
+   */
   private final Set<WorkerId> losing = new HashSet<>();
 
   /**
-   * @param lost is told of commands that may not have made it; hands them to {@link #lost} with the
-   *     lock held
+   * @param lost receives commands that may not have been committed, and must pass them to {@link
+   * #lost} with the lock held
    */
   public Leader(
       State state,
@@ -108,13 +111,13 @@ public final class Leader {
     if (raiseLevel) {
       propose(new ClusterCommand.RaiseLevel(FeatureLevel.CURRENT));
     }
-    // Before anything that gets a time.
+    // The clock must be set before any command that records a time.
     setClock();
     state.runs().values().forEach(this::beginLease);
     configure();
   }
 
-  // ---- what comes of its commands ------------------------------------------------------------
+  // ---- command outcomes ----------------------------------------------------------------------
 
   public void applied(Command command, Decision decision) {
     switch (command) {
@@ -129,7 +132,8 @@ public final class Leader {
       case QueueCommand.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case ScheduleCommand.PlanTicks plan -> finding.remove(plan.job());
       case ChangeDatasets(DatasetRequest.RecordOffTimes _) -> findingOffTimes = false;
-      // Before the client gets its response, and so before any run that it asks for.
+      // Records time zones before the client gets its response, and so before any run that it then
+      // requests.
       case RegistryCommand.ChangeJobs change ->
           recordZones(
               change.changes().stream()
@@ -173,14 +177,17 @@ public final class Leader {
             });
   }
 
-  /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */
+  /**
+   * Handles a proposal that failed or has an unknown outcome. The next tick proposes whatever is
+   * still due.
+   */
   public void lost(Command command) {
     switch (command) {
       case AttemptCommand.FillSlots _, AttemptCommand.FillSlotsExcept _ -> filling = false;
       case ClusterCommand.PassTime passed -> timePasses = false;
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
-      // The lease told of its end only once: it begins anew, and tells again.
+      // A lease reports its expiry only once, so it is restarted to expire again.
       case RunCommand.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
       case AttemptCommand.LoseWorker worker -> {
         losing.remove(worker.worker());
@@ -195,7 +202,7 @@ public final class Leader {
     }
   }
 
-  // ---- what becomes due ----------------------------------------------------------------------
+  // ---- timers --------------------------------------------------------------------------------
 
   public void tick() {
     if (!configured) {
@@ -239,7 +246,7 @@ public final class Leader {
     fillCommands.choose(workerLeases.working(nowNs));
   }
 
-  /** For how long nothing will be due, but not longer than this; at least a moment. */
+  /** The time until the next timer is due, between {@link #MOMENT_MS} and {@code maxMs}. */
   public long idleMs(long maxMs) {
     if (!state.plans().wanting(1).isEmpty()
         || state.datasets().incompleteOffTimes().findAny().isPresent()) {
@@ -260,7 +267,10 @@ public final class Leader {
     }
   }
 
-  /** The state runs short of ticks: what its rules mean in times is asked of a library, here. */
+  /**
+   * Computes more times for schedules that are running out. The leader does this, because the state
+   * machine must not depend on a cron library.
+   */
   private void findTicks() {
     long nowMs = clock.leader().millis() + clock.leader().aheadMs();
     for (Plan plan : state.plans().wanting(PLANS_MAX)) {
@@ -293,12 +303,12 @@ public final class Leader {
         "no client fetched the run for " + Spans.text(run.submission().fetchTimeoutMs()));
   }
 
-  /** What goes last into every entry of this term. May be called by any thread. */
+  /** The task assignment command that ends every log entry of this term. Thread-safe. */
   public Command closing() {
     return fillCommands.current();
   }
 
-  /** Entries close with it; this is for what none of them has: the disk was full, say. */
+  /** Assigns ready tasks that no log entry has assigned, for example because the disk was full. */
   private void fill() {
     if (!filling && proposer.accepting() && state.placeable()) {
       filling = true;
@@ -306,7 +316,7 @@ public final class Leader {
     }
   }
 
-  /** Says what the configuration wants; what is so already changes nothing. */
+  /** Proposes the configured settings. Those already in effect change nothing. */
   private void configure() {
     configured = true;
     settings
@@ -323,7 +333,7 @@ public final class Leader {
     recordZones(state.plans().all().stream().map(Plan::schedule));
   }
 
-  /** The state has no time zone database, because those of two servers can differ. */
+  /** Writes time zone rules to the log, because the servers' own time zone databases can differ. */
   private void recordZones(Stream<Schedule> schedules) {
     Set<String> seen = new HashSet<>();
     schedules
@@ -343,10 +353,9 @@ public final class Leader {
   // ---- leases --------------------------------------------------------------------------------
 
   /**
-   * Lets a worker go on for another lease.
-   *
-   * @return false if it is not registered yet, or its loss is being recorded: it asks again in a
-   *     moment
+   * Renews a worker's lease.
+   * @return false if the worker is not registered yet, or its loss is being recorded; it retries
+   * shortly
    */
   public boolean renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     if (losing.contains(worker.worker())) {
@@ -375,7 +384,7 @@ public final class Leader {
     chooseWorkers(clock.nanos());
   }
 
-  /** For how long a worker has not been heard of; empty if it is not known. */
+  /** The time since the worker's last lease renewal; empty if the worker is unknown. */
   public OptionalLong silentNs(WorkerId worker) {
     return workerLeases.silentNs(worker, clock.nanos());
   }

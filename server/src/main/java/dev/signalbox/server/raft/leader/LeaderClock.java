@@ -4,12 +4,14 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /**
- * The time that a leader puts into entries. It begins with the wall clock's and goes on by the
- * monotonic one, so that a clock that is set, or a machine that slept, times nothing out. How far
- * the wall clock is from it is told apart, for the times that people see.
+ * The clock for log entry timestamps. It starts at the wall time and advances monotonically, so
+ * that a clock step or a suspend triggers no timeouts. The wall clock's offset is recorded
+ * separately, for the times shown to users.
  */
 public final class LeaderClock {
-  /** Nobody can tell a longer pause from a wrong clock. */
+  /**
+   * The maximum downtime to count, because a longer one is indistinguishable from a wrong clock.
+   */
   private static final long PAUSE_MS_MAX = 3_600_000;
 
   private final InstantSource wall;
@@ -26,11 +28,10 @@ public final class LeaderClock {
   }
 
   /**
-   * Goes on from the last entry. The first time in a process only the wall clock can tell how long
-   * ago that was, and is believed for an hour of it; whatever it says later is not.
-   *
-   * @param lastMs the time of the last entry, 0 if there is none
-   * @param aheadMs how far the wall clock was ahead of it then
+   * Resumes from the last log entry. Only the first call in a process reads the wall clock, to
+   * measure the downtime, capped at one hour.
+   * @param lastMs the time of the last entry, or 0 if there is none
+   * @param aheadMs how far the wall clock was ahead at that entry
    */
   public synchronized void begin(long lastMs, long aheadMs) {
     long nowMs = begun ? millis() : wall.millis() - aheadMs;

@@ -9,12 +9,11 @@ import java.util.TreeMap;
 
 /**
  * The settings of the replica and of the leader.
- *
- * @param worker this node's own worker
- * @param limits beyond which more is refused
- * @param lease how long a worker goes on without the leader
- * @param queues their concurrency by name; the default queue among them
- * @param engines where tasks run that do not say it
+ * @param worker this server's own worker
+ * @param limits the limits on the size of the state
+ * @param lease how long a worker may run tasks without reaching the leader
+ * @param queues the concurrency of each queue by name, including the default queue
+ * @param engines the engines for tasks that name none
  */
 public record NodeSettings(
     QueueCommand.RegisterWorker worker,
@@ -23,11 +22,10 @@ public record NodeSettings(
     Map<String, Integer> queues,
     DefaultEngines engines) {
   /**
-   * What a state may grow to.
-   *
-   * @param liveRuns how many are queued or running
-   * @param jobs how many are kept
-   * @param bytes what the live runs may take in memory, and as much the kept jobs
+   * Limits on the size of the state.
+   * @param liveRuns the maximum number of queued or running runs
+   * @param jobs the maximum number of registered jobs
+   * @param bytes the memory limit for live runs, and separately for registered jobs
    */
   public record Limits(int liveRuns, int jobs, long bytes) {}
 
@@ -35,14 +33,14 @@ public record NodeSettings(
     queues = java.util.Collections.unmodifiableMap(new TreeMap<>(queues));
   }
 
-  /** With a worker that has no labels of its own. */
+  /** Creates settings for a worker without labels. */
   public NodeSettings(
       WorkerId worker, int slots, Limits limits, Duration lease, Map<String, Integer> queues) {
     this(
         new QueueCommand.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
   }
 
-  /** The name of this node's own worker. */
+  /** The id of this server's own worker. */
   public WorkerId workerId() {
     return worker.worker();
   }

@@ -15,12 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Puts commands into the log, many to an entry: what arrives while entries are under way shares the
- * next one, so that one fsync serves them all. It has no thread: whoever proposes, or an entry that
- * completes, moves it on.
+ * Batches commands into log entries. Commands that arrive while entries are in flight share the
+ * next entry and its fsync. It has no thread of its own: proposals and completed entries drive it.
  */
 public final class Proposer {
-  /** Commands of one entry together: well below the log's limit, and more than any one has. */
+  /**
+   * The maximum total size of an entry's commands: well below the log's limit, and above that of
+   * any single command.
+   */
   public static final int ENTRY_BYTES_MAX = 3 * 1024 * 1024 + Command.Forwarded.OVERHEAD_BYTES;
 
   private static final int ENTRY_COMMANDS_MAX = 2_000;
@@ -38,23 +40,24 @@ public final class Proposer {
   private long lastEntryMs;
 
   /**
-   * How much may wait.
-   *
-   * @param entriesUnderWay entries in the log at a time
-   * @param queuedBytesMax of clients' commands; beyond it they are refused as OVERLOADED
+   * Limits on pending work.
+   * @param entriesUnderWay the maximum number of log entries in flight
+   * @param queuedBytesMax the size of queued client commands beyond which they are rejected as
+   * OVERLOADED
    */
   public record Limits(int entriesUnderWay, long queuedBytesMax) {}
 
-  /** A command on its way, its bytes made by whoever proposed it. */
+  /** A pending command, already encoded by the proposing thread. */
   private record Proposal(
       Command command, byte[] bytes, Origin origin, CompletableFuture<Decision> outcome) {}
 
-  /** What comes back with an applied entry: outcomes in the order of its commands, but the last. */
+  /**
+   * The commands of one log entry, with their outcomes in order. The closing command that the
+   * leader appends has no outcome.
+   */
   public record Batch(List<Command> commands, List<CompletableFuture<Decision>> outcomes) {}
 
-  /**
-   * @param closing what goes last into an entry, if anything; must neither wait nor propose
-   */
+  /** @param closing supplies the optional last command of each entry; must not block or propose */
   public Proposer(Log log, LeaderClock clock, Limits limits, Supplier<Optional<Command>> closing) {
     this.log = log;
     this.clock = clock;
@@ -62,7 +65,7 @@ public final class Proposer {
     this.closing = closing;
   }
 
-  /** Whether the log takes what clients ask for. */
+  /** Whether the log accepts client commands. */
   boolean accepting() {
     return log.refusal().isEmpty();
   }
@@ -114,12 +117,12 @@ public final class Proposer {
       Origin origin;
       long startMs;
       CompletionStage<Void> appended;
-      // One lock around taking and appending: entries go in the order in which they were taken.
+      // Dequeues and appends under one lock, so that entries keep the order of their commands.
       synchronized (this) {
         if (underWay >= limits.entriesUnderWay() || (underWay > 0 && shouldWaitForMore())) {
           return;
         }
-        // What finishes running work goes first: it makes room.
+        // Internal commands go first, because they finish running work and so free capacity.
         origin = internals.isEmpty() ? Origin.CLIENT : Origin.INTERNAL;
         take(internals, taken);
         if (origin == Origin.CLIENT || accepting()) {
@@ -137,9 +140,9 @@ public final class Proposer {
   }
 
   /**
-   * In a cluster, an entry costs far more than a command, and followers take one at a time. But
-   * slow entries must overlap: a leader recognizes its own slow disk by staying behind the
-   * followers.
+   * Whether to wait for a larger batch. In a cluster, an entry costs far more than a command, and
+   * followers take one at a time. Slow entries must still overlap, because a leader detects its own
+   * slow disk by lagging behind the followers.
    */
   private boolean shouldWaitForMore() {
     return lastEntryMs < SLOW_ENTRY_MS
@@ -156,7 +159,7 @@ public final class Proposer {
       bytes.add(proposal.bytes());
       outcomes.add(proposal.outcome());
     }
-    // While space is short nothing new starts: what runs needs the rest of it.
+    // No new tasks are assigned while disk space is low, because running tasks need what remains.
     if (accepting()) {
       closing
           .get()
@@ -170,7 +173,7 @@ public final class Proposer {
     try {
       return log.append(entry, origin, new Batch(commands, outcomes));
     } catch (RuntimeException bug) {
-      // It must end as every other does: its place among those under way is needed again.
+      // Fails the stage instead of throwing, so that the entry's in-flight slot is released.
       return CompletableFuture.failedStage(bug);
     }
   }

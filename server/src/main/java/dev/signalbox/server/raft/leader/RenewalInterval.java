@@ -13,7 +13,7 @@ public final class RenewalInterval {
   /** The interval of small clusters, of servers' own workers, and of earlier releases. */
   public static final Duration SHORTEST = Duration.ofMillis(500);
 
-  /** A worker that hangs gets new tasks for about this long. */
+  /** The longest interval. A hung worker keeps receiving new tasks for about this long. */
   private static final Duration LONGEST = Duration.ofSeconds(5);
 
   private static final int RENEWALS_PER_SECOND = 200;
@@ -36,7 +36,7 @@ public final class RenewalInterval {
     return Comparators.max(SHORTEST, Comparators.min(wanted, longest));
   }
 
-  /** What a timeout for a silent worker must add if it was chosen for the shortest interval. */
+  /** The time to add to a worker timeout that assumes the shortest renewal interval. */
   public static Duration slack(Duration interval) {
     return interval.minus(SHORTEST);
   }

@@ -12,41 +12,43 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Until when each worker may go on without the leader. Only after that are its attempts given to
- * others: the worker counts from before it asked, the leader from after it answered, and adds a
- * margin. Soft state of one term; monotonic time.
+ * Tracks when each worker's lease expires, after which its attempts may be reassigned. The worker
+ * counts from before its request, and the leader from its response plus a margin. Uses monotonic
+ * time, is not replicated, and lasts one term.
  */
 final class WorkerLeases {
-  /** A worker that was silent for longer gets nothing new, though what it has may go on. */
+  /**
+   * A worker that has not renewed for this long gets no new attempts, but keeps its running ones.
+   */
   private static final long SILENT_NS_MAX = 3_000_000_000L;
 
   private final long leaseNs;
 
-  /** When each was let go on last, by this leader or perhaps by the one before. */
+  /** The time of each worker's latest renewal, by this leader or possibly the previous one. */
   private final Map<WorkerId, Long> renewedNs =
       new TreeMap<>(Comparator.comparing(WorkerId::value));
 
-  /** Until when a worker gets new attempts, if this leader has heard that it takes them. */
+  /**
+   * Until when each worker may get new attempts. Includes only workers that asked this leader for
+   * them.
+   */
   private final Map<WorkerId, Long> readyUntilNs = new HashMap<>();
 
-  /**
-   * @param known every one of them may have been let go on by the leader before this one, just now
-   */
+  /** @param known the registered workers, whose leases the previous leader may have just renewed */
   WorkerLeases(long leaseNs, Collection<WorkerId> known, long nowNs) {
     this.leaseNs = leaseNs;
     known.forEach(worker -> renewedNs.put(worker, nowNs));
   }
 
   /**
-   * Lets a worker go on.
-   *
-   * @param takesNew whether it may get new attempts, too
+   * Renews a worker's lease.
+   * @param takesNew whether the worker accepts new attempts
    */
   void renew(WorkerId worker, boolean takesNew, long nowNs) {
     renew(worker, takesNew, nowNs, RenewalInterval.SHORTEST);
   }
 
-  /** The same for a worker whose next renewal is due after the interval. */
+  /** Renews the lease of a worker whose next renewal is due after the interval. */
   void renew(WorkerId worker, boolean takesNew, long nowNs, Duration interval) {
     renewedNs.put(worker, nowNs);
     if (takesNew) {
@@ -56,18 +58,18 @@ final class WorkerLeases {
     }
   }
 
-  /** The worker gets nothing new until its next renewal. */
+  /** The worker gets no new attempts until its next renewal. */
   void signOff(WorkerId worker) {
     readyUntilNs.remove(worker);
   }
 
-  /** For how long it has not been heard of; empty if it is not known. */
+  /** The time since the worker's last renewal; empty if the worker is unknown. */
   OptionalLong silentNs(WorkerId worker, long nowNs) {
     Long sinceNs = renewedNs.get(worker);
     return sinceNs == null ? OptionalLong.empty() : OptionalLong.of(nowNs - sinceNs);
   }
 
-  /** Who gets new attempts. */
+  /** The workers that may get new attempts. */
   List<WorkerId> working(long nowNs) {
     List<WorkerId> working = new ArrayList<>();
     for (WorkerId worker : renewedNs.keySet()) {
@@ -79,7 +81,10 @@ final class WorkerLeases {
     return working;
   }
 
-  /** Those whose attempts have certainly ended; they are not told again. */
+  /**
+   * Removes and returns the workers whose leases have expired, so their attempts have certainly
+   * ended.
+   */
   List<WorkerId> over(long nowNs) {
     List<WorkerId> over = new ArrayList<>();
     renewedNs.forEach(
@@ -93,7 +98,7 @@ final class WorkerLeases {
     return over;
   }
 
-  /** For clocks that run unlike, and for the time that it takes to end a process. */
+  /** Adds a margin for clock drift and for the time needed to kill a process. */
   static long withMarginNs(long leaseNs) {
     return leaseNs + leaseNs / 10 + 1_000_000_000L;
   }
