@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** CgroupLimitsTest, and what only the guest can test, because it changes the service's cgroup. */
+/** Extends CgroupLimitsTest with tests that change the service's cgroup, and so need a VM. */
 final class ServiceCgroupTest extends CgroupLimitsTest {
   private static final Path SERVICE = Path.of("/sys/fs/cgroup/system.slice/x.service");
 

@@ -12,15 +12,14 @@ public final class Excerpt {
   }
 
   /**
-   * Returns one or two lines, each with its line end.
-   *
-   * @param offset in the program; -1 if only the line is known
+   * Formats the source line and, if the offset is known, a caret line. Each ends with a newline.
+   * @param offset the position in the program; -1 if only the line is known
    */
   public static String of(String program, int lineStart, int offset, int line) {
     StringBuilder text = new StringBuilder();
     int newline = program.indexOf('\n', lineStart);
     int lineEnd = newline < 0 ? program.length() : newline;
-    // Of a very long line, the window around the place.
+    // For a very long line, show only the text around the position.
     int from = Math.max(lineStart, Math.max(offset, lineStart) - WIDTH / 2);
     from = offset - lineStart < WIDTH ? lineStart : from;
     String shown = program.substring(from, Math.min(lineEnd, from + WIDTH)).stripTrailing();
@@ -29,7 +28,7 @@ public final class Excerpt {
     if (offset >= 0) {
       text.append("  ").append(" ".repeat(number.length())).append(" | ");
       for (int i = from; i < offset; i++) {
-        // Tabs stay, so that the caret stands right however wide they are.
+        // Keep tabs, so that the caret lines up at any tab width.
         text.append(program.charAt(i) == '\t' ? '\t' : ' ');
       }
       text.append("^\n");

@@ -22,20 +22,20 @@ public record ExtendedSql(Verb verb, TextPosition place) {
     MINIMIZE,
     SHOW_TRAIN;
 
-    /** The one that follows TO. */
+    /** Parses the word that follows TO. */
     static Optional<Verb> of(String word) {
       return Arrays.stream(values())
           .filter(verb -> verb != SHOW_TRAIN && verb.name().equals(word))
           .findFirst();
     }
 
-    /** As it is written. */
+    /** The verb as written in SQL. */
     public String phrase() {
       return this == SHOW_TRAIN ? "SHOW TRAIN" : "TO " + name();
     }
   }
 
-  /** The clause of one of the program's statements, if it has one. */
+  /** Finds the statement's extended clause, if it has one. */
   public static Optional<ExtendedSql> find(String program, Statement statement, Dialect dialect) {
     if (statement.kind() != Statement.Kind.EXTENDED) {
       return Optional.empty();

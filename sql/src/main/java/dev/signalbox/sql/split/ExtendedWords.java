@@ -13,7 +13,7 @@ final class ExtendedWords {
     DATA,
     SHOW,
     TO,
-    /** {@code RENAME TO train} and {@code GRANT … TO run} are what they seem. */
+    /** Never extended: {@code RENAME TO train} and {@code GRANT … TO run} are ordinary SQL. */
     OTHER
   }
 

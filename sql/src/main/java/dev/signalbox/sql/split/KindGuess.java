@@ -4,7 +4,7 @@ import dev.signalbox.sql.split.Statement.Kind;
 import java.util.Optional;
 import java.util.Set;
 
-/** Guesses what one statement is for, word by word. */
+/** Guesses a statement's {@link Kind} from its tokens. */
 final class KindGuess {
   private static final Set<String> QUERIES =
       Set.of(
@@ -40,7 +40,7 @@ final class KindGuess {
       first = word;
       query = QUERIES.contains(word);
       settled = !word.equals("WITH") && !word.equals("FROM");
-      // In (SELECT …) TO TRAIN the level of the statement is below the parentheses.
+      // The first word may be inside parentheses, as in (SELECT …) TO TRAIN.
       extended.first(word, offset);
     } else if (parentheses == 0) {
       extended.next(word, offset);
@@ -48,7 +48,7 @@ final class KindGuess {
     }
   }
 
-  /** A list of WITHs, and Hive's FROM, may lead to something else than a query. */
+  /** Decides whether a statement that starts with WITH, or Hive's FROM, is a query or a write. */
   private void settle(String word) {
     if (settled) {
       return;

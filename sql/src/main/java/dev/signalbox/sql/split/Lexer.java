@@ -3,8 +3,8 @@ package dev.signalbox.sql.split;
 import dev.signalbox.sql.split.Dialect.Feature;
 
 /**
- * Finds the ends of blanks, comments, words and quoted things. Remembers what was opened and never
- * closed, and nothing else of where it has been.
+ * Finds the ends of whitespace, comments, words and quoted text. The caller tracks the position;
+ * the lexer records any construct that is never closed.
  */
 final class Lexer {
   private final String program;
@@ -22,12 +22,12 @@ final class Lexer {
     this.dialect = dialect;
   }
 
-  /** Where something begins that has no end; negative if everything has one. */
+  /** The offset of the unclosed construct, or a negative number if there is none. */
   int openAt() {
     return openAt;
   }
 
-  /** What {@link #openAt} is about, for people. */
+  /** Describes the unclosed construct at {@link #openAt}, for error messages. */
   String open() {
     return open;
   }
@@ -37,13 +37,13 @@ final class Lexer {
     backslashes = true;
   }
 
-  /** What follows is lexed as if it stood alone. */
+  /** Resets the per-statement state. */
   void endStatement() {
     backslashes = false;
     codeComment = false;
   }
 
-  /** The end of the blanks or the one comment that starts here; the same place if none does. */
+  /** Skips whitespace or one comment. Returns {@code at} if neither starts there. */
   int skipBlank(int at) {
     char c = program.charAt(at);
     if (isBlank(c)) {
@@ -59,7 +59,7 @@ final class Lexer {
     return c == '/' && follows(at + 1, '*') && !codeCommentStarts(at) ? commentEnd(at) : at;
   }
 
-  /** The end of the token that starts here; not a blank, not a comment. */
+  /** Returns the end of the token at {@code at}, which must not be whitespace or a comment. */
   int tokenEnd(int at) {
     char c = program.charAt(at);
     if (isWordStart(c)) {
@@ -105,7 +105,7 @@ final class Lexer {
     };
   }
 
-  /** {@code file:///tmp/x}, which Snowflake takes without quotes. */
+  /** Detects a URL such as {@code file:///tmp/x}, which Snowflake accepts without quotes. */
   private boolean isUrl(int at) {
     int before = at > 0 && program.charAt(at - 1) == '/' ? at - 2 : at - 1;
     return dialect == Dialect.SNOWFLAKE && before >= 0 && program.charAt(before) == ':';
@@ -122,13 +122,13 @@ final class Lexer {
     return length;
   }
 
-  /** {@code /*!} of MySQL, {@code /*M!} of MariaDB. */
+  /** Detects an executable comment: {@code /*!} in MySQL, or {@code /*M!} in MariaDB. */
   private boolean codeCommentStarts(int at) {
     return dialect.has(Feature.CODE_COMMENTS)
         && (follows(at + 2, '!') || (follows(at + 2, 'M') && follows(at + 3, '!')));
   }
 
-  /** With the version that may follow, so that it is not taken for the statement's first word. */
+  /** Skips the comment's opener and optional version, which is not the statement's first word. */
   private int codeCommentStart(int at) {
     codeComment = true;
     int end = program.indexOf('!', at) + 1;
@@ -194,7 +194,7 @@ final class Lexer {
     return quoteOperator ? quoteOperatorEnd(end) : end;
   }
 
-  /** With the letters of an exponent or a base, so that no E of a number starts a string. */
+  /** Includes exponent and radix letters, so that a number's E cannot start an E'…' string. */
   private int numberEnd(int at) {
     int end = at + 1;
     while (end < length && isWordPart(program.charAt(end)) && program.charAt(end) != '$') {
@@ -231,7 +231,7 @@ final class Lexer {
     return unclosed(at, "quote (" + quotes + ")");
   }
 
-  /** A string that goes on behind a line's end goes on with its escapes. */
+  /** Finds the end of an E'…' string. Escapes also apply in its continuation on a later line. */
   private int escapeStringEnd(int at) {
     int end = quoteEnd(at, '\'', true);
     while (end < length) {
@@ -268,7 +268,7 @@ final class Lexer {
 
   private int bracketEnd(int at) {
     int end = program.indexOf(']', at + 1) + 1;
-    // SQLite knows no doubled bracket; after one it sees an error, not a statement's end.
+    // SQLite has no ]] escape, but treats it as an error, so the statement does not end there.
     while (end > 0 && follows(end, ']')) {
       end = program.indexOf(']', end + 1) + 1;
     }

@@ -1,15 +1,15 @@
 package dev.signalbox.sql.split;
 
 /**
- * PostgreSQL: bodies are strings, but for {@code BEGIN ATOMIC … END} of a routine and the
- * parenthesised commands of a rule.
+ * Finds statement ends in PostgreSQL. Outside strings, only a routine's {@code BEGIN ATOMIC … END}
+ * and a rule's parenthesised commands can contain semicolons.
  */
 final class PostgresBody implements Body {
   private enum Creates {
     UNKNOWN,
     ROUTINE,
     RULE,
-    /** Nothing, but the lines behind it may be its data. */
+    /** A COPY creates nothing, but the lines after it may be its data. */
     COPY,
     OTHER
   }
@@ -52,7 +52,7 @@ final class PostgresBody implements Body {
     };
   }
 
-  /** CASE and END are no names here without quotes, but for a column's new one or behind a dot. */
+  /** Returns the change in depth. Unquoted CASE and END are keywords, except after AS or a dot. */
   private int inRoutine(String word) {
     if (word.equals("ATOMIC") && last.equals("BEGIN")) {
       return 1;

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a program at the ends of its statements, in one walk over its characters. What is opened
- * and never closed (a quote, a comment, a body) reaches to the program's end and is a defect; its
- * database would say so, too, in its own words.
+ * Splits a SQL program into statements in one pass. An unclosed quote, comment or routine body
+ * extends to the end of the program and is reported as a defect, since the database would also
+ * reject it.
  */
 public final class Splitter {
   private final String program;
@@ -55,7 +55,7 @@ public final class Splitter {
     }
     findDefects();
     if (bodyStart >= 0) {
-      // A missing last semicolon leaves the blanks behind the body to the tail.
+      // Without a final semicolon, the trailing whitespace belongs to the program's tail.
       endStatement(bodyEnd);
     }
     return new SplitProgram(
@@ -86,14 +86,14 @@ public final class Splitter {
       body.token(word);
       guess.token(word, start);
       if (guess.kind() == Kind.EXTENDED) {
-        // What follows TO TRAIN is in no database's syntax: its strings take backslashes.
+        // Strings after TO TRAIN use backslash escapes, regardless of the database's dialect.
         words.lexer().extended();
       }
     }
     return end;
   }
 
-  /** Takes the lines behind the statement up to the one that ends them, whose end it returns. */
+  /** Consumes the data lines after a COPY, and returns the offset after their terminator line. */
   private int copyData(int semicolonEnd) {
     CopyData lines = CopyData.behind(program, semicolonEnd);
     if (!lines.defect().isEmpty()) {
@@ -103,7 +103,7 @@ public final class Splitter {
     return lines.markEnd();
   }
 
-  /** An empty statement goes with the next. */
+  /** Ends the current statement. An empty statement becomes part of the next one. */
   private void terminated(int end) {
     if (bodyStart >= 0) {
       endStatement(end);

@@ -11,10 +11,9 @@ import java.util.Locale;
  * @param offset of its first character in the statement
  */
 public record SqlToken(Type type, String text, int offset) {
-  /** What kind of piece. */
   public enum Type {
     WORD,
-    /** A name in quotes of its dialect. */
+    /** A quoted identifier. */
     NAME,
     STRING,
     NUMBER,
@@ -29,12 +28,12 @@ public record SqlToken(Type type, String text, int offset) {
     return type == Type.WORD ? text.toUpperCase(Locale.ROOT) : text;
   }
 
-  /** All of a statement's. */
+  /** Returns all tokens of a statement. */
   public static List<SqlToken> of(String statement, Dialect dialect) {
     return first(statement, dialect, Integer.MAX_VALUE);
   }
 
-  /** The first of a statement's, so many at most. */
+  /** Returns up to {@code count} tokens from the start of a statement. */
   public static List<SqlToken> first(String statement, Dialect dialect, int count) {
     Words words = new Words(statement, dialect);
     List<SqlToken> tokens = new ArrayList<>();

@@ -2,23 +2,21 @@ package dev.signalbox.sql.split;
 
 /**
  * One statement of a program.
- *
- * @param number from 1
- * @param kind what its words make expect
- * @param part its share of the program: from the end of the one before to its semicolon, inclusive,
- *     so that all parts and the tail give the program back
- * @param body what a database is sent: from the first word to the last, without the semicolon
- * @param data the lines behind a {@code COPY … FROM STDIN}, which it is sent when it asks for them;
- *     empty for all others
+ * @param number starts at 1
+ * @param kind guessed from the keywords
+ * @param part the source from the previous statement's end through this one's semicolon; all parts
+ * and the tail concatenate to the program
+ * @param body the text sent to the database: first to last token, without the semicolon
+ * @param data the input lines after a {@code COPY … FROM STDIN}; empty for other statements
  */
 public record Statement(int number, Kind kind, Part part, Part body, String data) {
-  /** What a statement is there for. A guess by its words: the database knows. */
+  /** The statement's purpose, guessed from its keywords. Only the database knows for certain. */
   public enum Kind {
-    /** Its rows. */
+    /** Returns rows. */
     QUERY,
-    /** What it changes. */
+    /** Runs for its side effects. */
     STATEMENT,
-    /** A model; {@link ExtendedSql} tells more. No database understands it. */
+    /** Has an {@link ExtendedSql} clause such as TO TRAIN, which no database understands. */
     EXTENDED
   }
 

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Where a program may go on with a new connection. Words count wherever they stand, also in strings
- * and comments: one found in vain only keeps statements together that could have been apart.
+ * Groups a program's statements into steps that can each use a new connection. Keywords also match
+ * in strings and comments, which is safe: a false match only keeps statements in one step.
  */
 public final class Steps {
-  /** Each costs seconds; the last one has the rest. */
+  /** Each step takes seconds to start. The last step gets all remaining statements. */
   static final int STEPS_MAX = 50;
 
   private static final List<Integer> ONE = List.of(1);
 
-  /** Statements that leave nothing in their session, unless they have one of the next words. */
+  /** Statements that leave no session state, unless they match {@link #WRITES_SESSION}. */
   private static final Pattern PLAIN =
       Pattern.compile(
           "(?i)[(\\s]*(select|with|values|table|show|describe|desc|explain|insert|update|delete"
@@ -26,7 +26,7 @@ public final class Steps {
           "(?i)\\b(temp|temporary|pg_temp|pg_settings|set_config|setseed|get_lock)\\b|_advisory_|dblink_"
               + "|:=|\\binto\\s*@|/\\*M?!|\\bvalues\\.");
 
-  /** These ask for what any statement before may have left. */
+  /** Functions and variables that read session state left by any earlier statement. */
   private static final Pattern READS_SESSION =
       Pattern.compile(
           "(?i)\\b(last_insert_id|found_rows|currval|lastval|previous\\s+value|pg_backend_pid"
@@ -49,11 +49,11 @@ public final class Steps {
     return switch (database) {
       case "postgresql", "postgres" -> of(program, Dialect.POSTGRES);
       case "mysql", "mariadb" -> {
-        // Which of the two it is, only a connection tells.
+        // Only a connection can tell MySQL from MariaDB, so both dialects must agree.
         List<Integer> steps = of(program, Dialect.MYSQL);
         yield steps.equals(of(program, Dialect.MARIADB)) ? steps : ONE;
       }
-      // It lives in the process, or its sessions are not known well enough.
+      // Other databases are embedded, or their session behaviour is not known well enough.
       default -> ONE;
     };
   }

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What ends statements besides the semicolon, by the customs of a database's own client: {@code
- * DELIMITER}, {@code \G}, a line with a slash or GO.
+ * Recognizes the statement terminators of the databases' command-line clients: {@code DELIMITER},
+ * {@code \G}, and a line with a slash or GO.
  */
 final class Terminator {
   private static final int DELIMITER_CHARS_MAX = 16;
@@ -40,17 +40,16 @@ final class Terminator {
     return delimiter.equals(";");
   }
 
-  /** What ends statements now. */
   String delimiter() {
     return delimiter;
   }
 
-  /** What is wrong, by place. */
+  /** Error messages by offset. */
   Map<Integer, String> defects() {
     return defects;
   }
 
-  /** The end of what ends a statement here; the same place if nothing does. */
+  /** Returns the end of the terminator at {@code at}, or {@code at} if there is none. */
   int end(int at) {
     if (!semicolon() && program.startsWith(delimiter, at)) {
       return at + delimiter.length();
@@ -63,9 +62,8 @@ final class Terminator {
   }
 
   /**
-   * The end of the client's command that stands here; the same place if none does.
-   *
-   * @param between whether no statement has begun: only psql has commands that may stand in one
+   * Returns the end of the client command at {@code at}, or {@code at} if there is none.
+   * @param between whether the position is between statements; only psql allows commands inside one
    */
   int commandEnd(int at, boolean between) {
     if (dialect == Dialect.POSTGRES && program.charAt(at) == '\\') {
@@ -104,7 +102,7 @@ final class Terminator {
     return use.lookingAt() && !use.group().contains(delimiter) ? use.end() : at;
   }
 
-  /** A dump stands between two commands that are for psql's safety, and mean nothing here. */
+  /** Skips a psql command. Reports a defect, except for a dump's restrict and unrestrict. */
   private int psqlCommandEnd(int at, boolean between) {
     int end = lineEnd(at);
     String line = program.substring(at, end).strip();
@@ -192,7 +190,7 @@ final class Terminator {
         : text;
   }
 
-  /** Only so many are kept. */
+  /** Records a defect, unless {@link #DEFECTS_MAX} is reached. */
   void defect(int at, String message) {
     if (defects.size() < DEFECTS_MAX) {
       defects.put(at, message);

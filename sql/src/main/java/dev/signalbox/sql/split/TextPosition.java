@@ -1,14 +1,13 @@
 package dev.signalbox.sql.split;
 
 /**
- * Where something stands in a program.
- *
+ * A position in a SQL program.
  * @param offset in chars from 0
  * @param line from 1; a line ends with LF, CRLF or CR
  * @param column from 1, in code points
  */
 public record TextPosition(int offset, int line, int column) {
-  /** Reads the program up to the offset. */
+  /** Computes the line and column by scanning the program up to the offset. */
   public static TextPosition of(String program, int offset) {
     int line = 1;
     int lineStart = 0;

@@ -11,9 +11,8 @@ public final class Utf8Offsets {
   }
 
   /**
-   * The bytes before a place.
-   *
-   * @param offset in chars, not within a surrogate pair; not before the one asked for last
+   * Returns the number of UTF-8 bytes before an offset.
+   * @param offset in chars; must not split a surrogate pair or be less than in the previous call
    */
   public int of(int offset) {
     if (offset < chars) {
@@ -21,7 +20,7 @@ public final class Utf8Offsets {
     }
     while (chars < offset) {
       char c = text.charAt(chars++);
-      // Each half of a pair counts two of its four bytes.
+      // A surrogate pair takes four bytes, so each half counts as two.
       bytes += c < 0x80 ? 1 : c < 0x800 || Character.isSurrogate(c) ? 2 : 3;
     }
     return bytes;

@@ -2,16 +2,16 @@ package dev.signalbox.sql.split;
 
 import java.util.Locale;
 
-/** A program's tokens as words. */
+/** Normalizes a program's tokens for keyword matching. */
 record Words(String program, Lexer lexer) {
-  /** No word that counts is longer; a quoted megabyte needs no upper case. */
+  /** No relevant keyword is longer, so longer tokens need not be upper-cased. */
   private static final int CHARS_MAX = 16;
 
   Words(String program, Dialect dialect) {
     this(program, new Lexer(program, dialect));
   }
 
-  /** A word in upper case, a character of punctuation, or nothing for all else. */
+  /** Returns an upper-case word or a punctuation character, or "" for any other token. */
   String word(int start, int end) {
     char c = program.charAt(start);
     if (Lexer.isWordStart(c)) {

@@ -1,7 +1,6 @@
 /**
- * Splitting a SQL program into its statements, for each dialect's own rules of quoting and
- * commenting. Pure text in, pure text out: knows no database, no connection and no parser; what a
- * statement means is none of its business.
+ * Splits a SQL program into statements by each dialect's quoting and comment rules. Works on text
+ * only: it uses no database, connection or parser, and does not interpret statements.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.sql.split;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every database owes a program, checked against the real thing. A new database is one more
- * subclass, which says how the same things are written in its SQL.
+ * Tests that every supported database must pass, run against the real database. Each database has a
+ * subclass that supplies the SQL in its dialect.
  */
 @Timeout(180)
 @Tag("slow")
@@ -28,7 +28,7 @@ abstract class DatabaseContract {
 
   @TempDir Path dir;
 
-  /** How to open a database that holds nothing of other tests, the same at every call. */
+  /** Returns the setup for this test's own database. Every call uses the same database. */
   abstract Setup setup();
 
   /** A query of one column: {@code count} whole numbers from 1, in order. */
@@ -37,19 +37,19 @@ abstract class DatabaseContract {
   /** A query that takes minutes. */
   abstract String endless();
 
-  /** How a parameter of the run is read. */
+  /** The SQL expression that reads a run parameter. */
   abstract String param(String name);
 
   /** A SELECT list, and the values that it gives. */
   abstract Map<String, Value> types();
 
-  /** A statement with a word of nonsense at its end, and the SQLSTATE that it gives. */
+  /** The SQLSTATE that the database reports for an unknown column. */
   abstract String unknownColumnState();
 
   /** Whether the database says where in a statement an unknown column is. */
   abstract boolean tellsPlace();
 
-  /** What creates a temporary table with one column n, holding 5. */
+  /** SQL that creates a temporary table whose one column, n, holds 5. */
   String temporaryTable() {
     return "create temporary table mine as select 5 as n";
   }
@@ -87,7 +87,7 @@ abstract class DatabaseContract {
   }
 
   @Test
-  void whatOneProgramCommitsTheNextOneFinds() throws Exception {
+  void committedDataIsVisibleToTheNextProgram() throws Exception {
     Result result =
         run(
             "create table t (a int, b "
@@ -138,7 +138,7 @@ abstract class DatabaseContract {
   }
 
   @Test
-  void whatIsNotCommittedAtTheEndIsRolledBackAndThatIsSaid() throws Exception {
+  void uncommittedChangesAreRolledBackWithAMessage() throws Exception {
     if (!has(Capability.TRANSACTIONS)) {
       return;
     }
@@ -186,7 +186,7 @@ abstract class DatabaseContract {
   }
 
   @Test
-  void everyTypeComesWithoutLoss() throws Exception {
+  void everyTypeIsReadWithoutLoss() throws Exception {
     Map<String, Value> types = types();
 
     List<Value> row = rows("select " + String.join(", ", types.keySet())).getFirst();
@@ -200,7 +200,7 @@ abstract class DatabaseContract {
   }
 
   @Test
-  void statementsAndParametersAreDataWhateverTheyHold() throws Exception {
+  void specialCharactersInLiteralsAndParametersArePreserved() throws Exception {
     Result result =
         setup()
             .params(Map.of("who", NASTY))
@@ -236,7 +236,7 @@ abstract class DatabaseContract {
     assertThat(child.next()).isInstanceOf(Frame.Head.class);
     assertThat(child.next()).isInstanceOf(Frame.Rows.class);
     assertThat(child.next()).isInstanceOf(Frame.StatementEnd.class);
-    // It shall have begun, or there would be nothing to cancel.
+    // Let the query start, so that there is something to cancel.
     Thread.sleep(500);
 
     child.process.toHandle().destroy();
@@ -249,7 +249,7 @@ abstract class DatabaseContract {
     assertThat(running()).as("statements that still run in the database").isZero();
   }
 
-  /** How many statements of {@link #endless} run in the database; 0 if it lives in the child. */
+  /** Counts the {@link #endless} statements running in the database; 0 for an embedded one. */
   long running() throws Exception {
     return 0;
   }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What databases with a drop-in driver owe in addition. */
+/** Additional contract tests for databases whose JDBC driver the user installs. */
 abstract class DriverContract extends DatabaseContract {
   /** Lines of an expression, its logical type and its value as JSON, separated by " | ". */
   abstract String typedValues();

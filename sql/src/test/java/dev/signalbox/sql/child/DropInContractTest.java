@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** H2, whose jar is on no class path: it lies in a directory of drivers. */
+/** Runs the contract on H2, whose jar is in the driver directory instead of the class path. */
 @Tag("exhaustive")
 class DropInContractTest extends DriverContract {
   @Override
@@ -104,7 +104,7 @@ class DropInContractTest extends DriverContract {
   }
 
   @Test
-  void withoutItsDriverTheUserIsToldWhereToPutIt() throws Exception {
+  void missingDriverErrorSaysWhereToInstallIt() throws Exception {
     Result result =
         Setup.in(dir)
             .datasource("jdbc:h2:mem:x")

@@ -6,7 +6,7 @@ import dev.signalbox.sql.child.SqlChild.Setup;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What only DuckDB has is in {@link DuckDbValuesTest}. */
+/** DuckDB-specific cases are in {@link DuckDbValuesTest}. */
 class DuckDbContractTest extends DatabaseContract {
   @Override
   Setup setup() {

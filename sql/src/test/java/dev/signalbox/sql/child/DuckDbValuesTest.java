@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every type of the engine, from its own literal to the value that a reader gets. */
+/** Checks the value that a reader gets for a literal of each DuckDB type. */
 @Timeout(60)
 class DuckDbValuesTest {
   @TempDir Path dir;
@@ -175,7 +175,7 @@ class DuckDbValuesTest {
   }
 
   @Test
-  void everyTypeArrivesAsItIs() throws Exception {
+  void everyTypeIsReadUnchanged() throws Exception {
     List<String> expressions = CASES.stream().map(Case::expression).toList();
     Result result =
         Setup.in(dir)
@@ -204,7 +204,7 @@ class DuckDbValuesTest {
   }
 
   @Test
-  void aValueThatCannotBePassedOnIsAnErrorNotALie() throws Exception {
+  void anUnrepresentableValueFailsInsteadOfBeingAltered() throws Exception {
     for (String value : List.of("'infinity'::timestamp_s", "['24:00:00'::time]")) {
       Result result = Setup.in(dir).datasource("duckdb::memory:").run("select " + value);
 
@@ -235,7 +235,7 @@ class DuckDbValuesTest {
   }
 
   @Test
-  void labelsThatTheDriverMakesOneAreRefused() throws Exception {
+  void enumLabelsThatTheDriverConflatesAreRejected() throws Exception {
     Result result =
         Setup.in(dir)
             .run(

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class DuckDbsTest {
-  /** What a program could find of another. */
+  /** Lists the engine state that could leak from one program to the next. */
   private static final String VIEW =
       """
       select string_agg(item, chr(10) order by item) from (
@@ -78,7 +78,7 @@ class DuckDbsTest {
         "from checkpoint()",
         "copy kept to 'DIR/f.parquet'; from 'DIR/f.parquet'",
       })
-  void theEngineStaysAfterAProgramThatOnlyUsesItsDatabase(String program) throws Exception {
+  void theEngineIsReusedAfterAProgramThatOnlyUsesItsDatabase(String program) throws Exception {
     DuckDbEngine engine = duckDbs.kept().orElseThrow();
     String before = view();
 
@@ -147,7 +147,7 @@ class DuckDbsTest {
   }
 
   @Test
-  void anErrorAmongTheRowsIsNeverTakenForTheirEnd() throws Exception {
+  void anErrorWhileFetchingIsNotMistakenForTheEndOfRows() throws Exception {
     String query =
         "select cast(case when i > 600000 then 'x' || i else '1' end as int)"
             + " from range(700000) r(i)";
@@ -183,7 +183,7 @@ class DuckDbsTest {
   }
 
   @Test
-  void afterAFileThatCannotBeOpenedTheNextOneIs() throws Exception {
+  void aFailedOpenDoesNotAffectTheNextFile() throws Exception {
     Path broken = Files.write(dir.resolve("broken.duckdb"), new byte[9_000]);
 
     assertThatThrownBy(() -> duckDbs.openDefault(broken.toString(), false, terminal))
@@ -213,7 +213,7 @@ class DuckDbsTest {
     try {
       run(program);
     } catch (SQLException e) {
-      // Some fail, which is no matter.
+      // Some of the test programs are expected to fail.
     }
   }
 
@@ -221,7 +221,7 @@ class DuckDbsTest {
     return run(program, false);
   }
 
-  /** The first column of its results. */
+  /** Runs the program, and returns the first column of its results. */
   private List<String> run(String program, boolean reads) throws Exception {
     List<String> cells = new ArrayList<>();
     try (DuckDb database = duckDbs.openDefault(path.toString(), reads, terminal)) {

@@ -24,7 +24,7 @@ class ExamplesTest {
   @TempDir Path dir;
 
   @Test
-  void weatherGivesTheTablesThatTheDataHold() throws Exception {
+  void weatherExampleProducesTheExpectedTables() throws Exception {
     Result result = runWeather();
 
     assertThat(result.stderr()).isEmpty();
@@ -75,7 +75,7 @@ class ExamplesTest {
   }
 
   @Test
-  void theProgramsOfTheDocumentRun() throws Exception {
+  void documentedProgramsRun() throws Exception {
     Files.writeString(dir.resolve("days.csv"), "city,day,degrees\nOslo,2026-07-02,21\n");
     String text = Files.readString(EXAMPLES.resolveSibling("docs").resolve("guides/sql.md"));
     List<String> programs = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();

@@ -35,7 +35,7 @@ final class ExtendedStatementsTest {
 
   @Test
   void aBuildWithoutMlRunsNothing() throws Exception {
-    // With a JVM option, the child runs from this module's class path, which lacks ml.
+    // With a JVM option, the SQL process uses this module's class path, which lacks ml.
     Result result = Setup.in(dir).run("select 1; show train m", "-Xshare:auto");
     assertThat(result.frames()).isEmpty();
     assertThat(result.stderr()).startsWith("SB-SQL-501: this installation cannot run extended");
@@ -55,7 +55,7 @@ final class ExtendedStatementsTest {
   }
 
   @Test
-  void onlyStatementsThatWriteNeedTheDefaultDatabaseForThemselves() {
+  void onlyWritingStatementsLockTheDefaultDatabaseExclusively() {
     String program =
         """
         show train m;

@@ -8,7 +8,7 @@ import dev.signalbox.sql.database.StderrLog;
 import java.sql.ResultSet;
 import java.sql.Statement;
 
-/** Tries URLs in the test's own process, which is much faster than a child for each. */
+/** Tries database URLs in the test's JVM, which is much faster than a SQL process for each. */
 final class Logins {
   private Logins() {}
 

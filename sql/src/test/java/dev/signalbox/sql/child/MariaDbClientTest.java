@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Scripts and URLs mean what they mean to the databases' own clients. */
+/** Scripts and URLs behave as they do in the databases' own clients. */
 @Timeout(180)
 @Tag("slow")
 class MariaDbClientTest {

@@ -121,7 +121,7 @@ class MariaDbContractTest extends DatabaseContract {
   }
 
   @Test
-  void allResultsOfAProcedureComeAndItMayFailAfterAny() throws Exception {
+  void aProcedureReturnsAllResultsAndMayFailAfterAny() throws Exception {
     Result result =
         run(
             "create table t (i int);\nDELIMITER //\n"
@@ -152,9 +152,9 @@ class MariaDbContractTest extends DatabaseContract {
     assertThat(running()).isZero();
   }
 
-  /** The driver would add to it: with IGNORE_SPACE, for one, no table could have this name. */
+  /** By default the driver adds SQL modes such as IGNORE_SPACE, which forbids this table name. */
   @Test
-  void theSessionIsAsTheServerHasIt() throws Exception {
+  void theSessionKeepsTheServerDefaults() throws Exception {
     Result result =
         run(
             "create table sum (i int); select @@sql_mode = @@global.sql_mode,"
@@ -186,7 +186,7 @@ class MariaDbContractTest extends DatabaseContract {
                 Value.Null.NULL));
   }
 
-  /** It was made by mariadb-dump; the checksums are of the tables that it was made from. */
+  /** The fixture comes from mariadb-dump. The checksums are those of the original tables. */
   @Test
   void aDumpIsRestored() throws Exception {
     run("alter database character set utf8mb4");
@@ -210,7 +210,7 @@ class MariaDbContractTest extends DatabaseContract {
   }
 
   @Test
-  void whatAStatementWarnsOfIsInTheLog() throws Exception {
+  void statementWarningsAreLogged() throws Exception {
     Result result =
         run(
             "set sql_mode = ''; create table t (i tinyint); insert into t values (1000);"
@@ -275,7 +275,7 @@ class MariaDbContractTest extends DatabaseContract {
   }
 
   @Test
-  void theDigitsOfDecimalsAreInTheirTypesName() throws Exception {
+  void decimalTypeNamesIncludePrecisionAndScale() throws Exception {
     Result result =
         run(
             "create table t (a decimal(10,2), b decimal, c decimal(65,30), d decimal(4,4),"
@@ -304,7 +304,7 @@ class MariaDbContractTest extends DatabaseContract {
             decimal("3"));
   }
 
-  /** The database says how long a computed number may become, and must not say too little. */
+  /** The precision that the database reports for a computed decimal must cover its value. */
   @Test
   void computedDecimalsHaveNoMoreDigitsThanTheirTypes() throws Exception {
     run(
@@ -363,13 +363,13 @@ class MariaDbContractTest extends DatabaseContract {
     assertThat(result.stderr())
         .startsWith("SB-SQL-422: statement 2 failed at line 3, column 9: You have an error")
         .contains("\n  3 |   3 frm nope wher x\n    |         ^\n");
-    // MariaDB tells the line of what it looked at next.
+    // MariaDB reports the line of the lookahead token.
     assertThat(run("select '😀', foo bar baz\n from\t1x").stderr())
         .startsWith("SB-SQL-422: statement 1 failed at line 1, column 21: You have an error");
   }
 
   @Test
-  void sqlflowsUrlIsUnderstoodAndItsPasswordKept() throws Exception {
+  void sqlflowUrlIsAcceptedAndItsPasswordHidden() throws Exception {
     run(
         "create user if not exists flow@'%' identified by 'ge:h@eim'; grant all on *.* to flow@'%'");
     String place = "@tcp(127.0.0.1:" + RealServers.mariaDbPort() + ")/test?maxAllowedPacket=0";

@@ -177,7 +177,7 @@ class PostgresContractTest extends DatabaseContract {
         .containsExactly(List.of(new Value.Array(List.of(Value.Text.of("ok")))));
   }
 
-  /** As psql has them, not as the driver would. */
+  /** Settings must match those of a psql session, without the JDBC driver's overrides. */
   @Test
   void settingsOfRoleAndDatabaseHold() throws Exception {
     String role = "r" + database;
@@ -198,7 +198,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void whatTheDatabaseSaysMeanwhileIsInTheLog() throws Exception {
+  void databaseNoticesAreLogged() throws Exception {
     Result result =
         run(
             "do $$ begin raise notice 'loaded 5 of 7'; raise warning 'two are missing'"
@@ -209,7 +209,7 @@ class PostgresContractTest extends DatabaseContract {
         .isEqualTo("NOTICE: loaded 5 of 7\nWARNING: two are missing\nHint: look\n");
   }
 
-  /** It was made by pg_dump: the tables must give back the lines that stand in it. */
+  /** The fixture comes from pg_dump. The restored tables must reproduce its data lines. */
   @Test
   void aDumpIsRestoredByteForByte() throws Exception {
     String dump = SqlChild.resource("/dumps/pg_dump.sql");
@@ -257,7 +257,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void digitsThatWereDeclaredAreInTheTypesName() throws Exception {
+  void typeNamesIncludeTheDeclaredPrecision() throws Exception {
     Result result =
         run(
             "create domain money2 as numeric(8,2);"
@@ -295,7 +295,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void statementsThatRefuseATransactionRun() throws Exception {
+  void statementsThatCannotRunInATransactionSucceed() throws Exception {
     Result result =
         run(
             "create table t as "
@@ -439,7 +439,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void detailAndHintOfAnErrorAreTold() throws Exception {
+  void errorsIncludeDetailAndHint() throws Exception {
     Result result =
         run(
             "create table t (i int primary key); insert into t values (1); insert into t values (1)");
@@ -451,7 +451,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void aSessionThatHasLostItsConnectionSaysNoMoreThanThat() throws Exception {
+  void aDisconnectedSessionReportsOnlyTheLostConnection() throws Exception {
     SqlChild session = setup().session();
     session.ask("select pg_terminate_backend(pg_backend_pid())");
     session.send(SqlMessage.statement("select 1"));

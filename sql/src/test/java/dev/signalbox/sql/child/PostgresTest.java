@@ -6,9 +6,9 @@ import dev.signalbox.sql.database.Postgres;
 import org.junit.jupiter.api.Test;
 
 final class PostgresTest {
-  /** Since PostgreSQL 15 it may be negative, or more than the precision. */
+  /** Since PostgreSQL 15, a numeric's scale may be negative or exceed its precision. */
   @Test
-  void aScaleMayBeAnyThatTheDatabaseHas() {
+  void acceptsEveryScaleThatPostgresAllows() {
     assertThat(Postgres.digits(10, 2)).isEqualTo("(10,2)");
     assertThat(Postgres.digits(2, 5)).isEqualTo("(2,5)");
     assertThat(Postgres.digits(3, 0x7FE)).isEqualTo("(3,-2)");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a task's setup does, and that it is no part of the program. */
+/** Tests a task's setup SQL, which runs before the program and does not count as part of it. */
 @Timeout(60)
 @Tag("slow")
 class SetupTest {
@@ -37,7 +37,7 @@ class SetupTest {
   }
 
   @Test
-  void aSetupThatFailsEndsTheProgramAndSaysItsOwnLine() throws Exception {
+  void aFailedSetupEndsTheProgramAndReportsTheSetupLine() throws Exception {
     Result result = with("set threads = 1;\n\nselect nope").run("create table t (i int)");
 
     assertThat(result.exitCode()).isEqualTo(1);

@@ -28,7 +28,7 @@ class SourceTest {
   }
 
   @Test
-  void sqlflowsFormIsGosAndNotDecoded() throws Exception {
+  void sqlflowGoStyleUrlIsNotPercentDecoded() throws Exception {
     SourceUrl url = parse("mysql://ro%6ft:p@ss/w:rd?@tcp(127.0.0.1:3306)/shop?a=1&b=%20");
 
     assertThat(url.goForm()).isTrue();
@@ -52,7 +52,7 @@ class SourceTest {
   }
 
   @Test
-  void whatTheConfigSaysWins() throws Exception {
+  void configOverridesTheUrl() throws Exception {
     Source source =
         source(
             "shop",
@@ -69,7 +69,7 @@ class SourceTest {
   }
 
   @Test
-  void aSealedUrlIsNamedByItsKind() {
+  void anEncryptedUrlIsNamedByItsKind() {
     Map<String, String> handover = Map.of("SIGNALBOX_SQL_URL", "mysql://a:b@h/db");
     assertThat(source("sealed:AAAA", handover)).hasToString("mysql:…");
   }
@@ -98,7 +98,7 @@ class SourceTest {
   }
 
   @Test
-  void secretsAreBlottedOutOfMessagesInEveryForm() throws Exception {
+  void secretsAreMaskedInMessagesInEveryForm() throws Exception {
     Secrets secrets = new Secrets();
     secrets.replace(
         source("x://u:gehe%m&m@h/", Map.of("SIGNALBOX_SQL_PASSWORD", "p ss&1")).secrets());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The engine's own parser as the judge: it must see as many statements as the splitter does. */
+/** Checks that the splitter finds as many statements as DuckDB's own parser. */
 @Timeout(60)
 class SplitterAgainstDuckDbTest {
   private static final int PROGRAMS = 400;

@@ -27,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A running child, started as the product starts it: its own JVM, the driver without library. */
+/**
+ * A SQL process started as in production: in its own JVM, with a driver jar that lacks the native
+ * library.
+ */
 public final class SqlChild {
   public final Process process;
   private final DataInputStream frames;
@@ -38,11 +41,11 @@ public final class SqlChild {
     this.process = process;
     this.frames = new DataInputStream(process.getInputStream());
     this.stderrEnd =
-        // A thread for each: the common pool has one on a small machine.
+        // Use a dedicated thread, because the common pool has only one on a small machine.
         CompletableFuture.runAsync(this::readStderr, task -> Thread.ofVirtual().start(task));
   }
 
-  /** All that a child gave. */
+  /** The exit code and all output of a SQL process. */
   public record Result(int exitCode, List<Frame> frames, String stderr) {
     public List<Frame.StatementEnd> ends() {
       return all(Frame.StatementEnd.class);
@@ -52,7 +55,7 @@ public final class SqlChild {
       return frames.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** The types of the only head. */
+    /** The column types of the first result. */
     public List<String> types() {
       return all(Frame.Head.class).getFirst().columns().stream().map(Frame.Column::type).toList();
     }
@@ -78,9 +81,8 @@ public final class SqlChild {
   }
 
   /**
-   * What to run and where.
-   *
-   * @param program all of the program but its text
+   * The SQL task to run, with its directories and environment.
+   * @param program the task's settings; the SQL text is supplied later
    */
   public record Setup(
       Path dir,
@@ -176,7 +178,7 @@ public final class SqlChild {
 
   private static List<String> fromClasses(String... jvmFlags) {
     List<String> command = new ArrayList<>();
-    // As the launcher does it: frames on another descriptor, so that stdout is nobody's.
+    // Like the launcher, send frames on descriptor 3, so that stdout cannot corrupt them.
     command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 3>&1 1>&2", "sh"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -196,7 +198,7 @@ public final class SqlChild {
     }
   }
 
-  /** What the product has of the tests' own class path, and the driver that it ships. */
+  /** The production entries of the test class path, plus the shipped driver. */
   private static String classPath() {
     List<String> paths = new ArrayList<>();
     paths.add(System.getProperty("signalbox.test.driver"));
@@ -214,7 +216,7 @@ public final class SqlChild {
     return String.join(File.pathSeparator, paths);
   }
 
-  /** The next frame, with a row that comes in pieces as one; null at the end. */
+  /** Returns the next frame, or null at the end. Reassembles a row that spans frames. */
   public @Nullable Frame next() throws IOException {
     ByteArrayOutputStream row = new ByteArrayOutputStream();
     @Nullable Frame frame = read();
@@ -246,13 +248,13 @@ public final class SqlChild {
     process.getOutputStream().flush();
   }
 
-  /** Runs a statement of a session; gives all that comes of it. */
+  /** Runs a statement in the session, and returns its output. */
   public Result ask(String statement) throws IOException {
     send(SqlMessage.statement(statement));
     return awaitEnd();
   }
 
-  /** Up to the end of the next statement. */
+  /** Reads output until the next statement ends. */
   public Result awaitEnd() throws IOException {
     List<Frame> all = new ArrayList<>();
     StringBuilder said = new StringBuilder();
@@ -280,7 +282,7 @@ public final class SqlChild {
     return new Result(process.exitValue(), all, stderrSoFar());
   }
 
-  /** Waits until the child has said this. */
+  /** Waits until the process's stderr contains the text. */
   public void awaitStderr(String text) throws InterruptedException {
     synchronized (stderr) {
       while (!stderrSoFar().contains(text)) {

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the child owes as a process: bounded memory, early rows, a turn at the file, a quick end.
- */
+/** Tests the SQL process's memory bounds, row streaming, database file locking and prompt exit. */
 @Timeout(120)
 @Tag("slow")
 class SqlProgramProcessTest {
@@ -73,8 +71,8 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void theFirstRowsComeBeforeTheLastAreThere() throws Exception {
-    // Nobody can wait for the end of this one.
+  void rowsAreStreamedBeforeTheQueryEnds() throws Exception {
+    // This query is too large ever to finish.
     SqlChild child = Setup.in(dir).start("select i from range(1000000000000) r(i)");
     Frame frame = child.next();
     assertThat(frame).isInstanceOf(Frame.Head.class);
@@ -95,7 +93,7 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void programsOnTheDefaultDatabaseTakeTurns() throws Exception {
+  void programsOnTheDefaultDatabaseRunOneAtATime() throws Exception {
     Setup setup = Setup.in(dir);
     assertThat(setup.run("create table t (i int)").exitCode()).isZero();
 
@@ -132,7 +130,7 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void aFileOfTheUsersOwnIsWaitedForToo() throws Exception {
+  void programsAlsoWaitForALockedUserDatabaseFile() throws Exception {
     Setup setup = Setup.in(dir).datasource("duckdb:own.db");
     SqlChild first = setup.start("select 1; select count(*) from range(100000000000) a; select 3");
     assertThat(first.next()).isInstanceOf(Frame.Head.class);
@@ -149,7 +147,7 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void aLongWaitForTheDatabaseIsSaid() throws Exception {
+  void aLongWaitForTheDatabaseIsReported() throws Exception {
     Files.createDirectories(dir.resolve("d"));
     SqlChild child;
     try (FileChannel channel =
@@ -202,7 +200,7 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void whatAUserWritesToStdoutBreaksNoFrame() throws Exception {
+  void writesToStdoutDoNotCorruptFrames() throws Exception {
     Result result =
         Setup.in(dir)
             .run(
@@ -243,7 +241,7 @@ class SqlProgramProcessTest {
   }
 
   @Test
-  void whatDoesNotFitInMemorySpillsAndIsCleanedUp() throws Exception {
+  void dataBeyondMemorySpillsAndIsCleanedUp() throws Exception {
     Path leftover = Files.createDirectories(dir.resolve("d/memory-999999999.tmp"));
     Files.writeString(leftover.resolve("block"), "x");
 

@@ -21,7 +21,7 @@ class SqlProgramTest {
   @TempDir Path dir;
 
   @Test
-  void statementsRunInOrderAndEachSaysHowItEnded() throws Exception {
+  void statementsRunInOrderAndEachReportsItsOutcome() throws Exception {
     Result result =
         Setup.in(dir)
             .run(
@@ -52,7 +52,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void columnsOfThatNameAreHandedOn() throws Exception {
+  void columnsWithTheValuesPrefixBecomeTaskOutputs() throws Exception {
     Path values = dir.resolve("values");
     Result result =
         Setup.in(dir)
@@ -84,7 +84,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aFailureAmongTheRowsIsToldUnlessThatWouldChangeSomething() throws Exception {
+  void aFetchErrorReportsItsCauseUnlessTheQueryHasSideEffects() throws Exception {
     Setup setup = Setup.in(dir);
     String fails = "select %s,\ncase when i = 900 then error('boom') end from range(9000000) t(i)";
     assertThat(setup.run("create sequence s").exitCode()).isZero();
@@ -113,7 +113,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aStatementWithNothingToGiveHasNoResult() throws Exception {
+  void aStatementWithoutOutputHasNoResult() throws Exception {
     Result result =
         Setup.in(dir).run("checkpoint; pragma enable_profiling; select true as \"Success\"");
 
@@ -121,7 +121,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void whatOneProgramStoresTheNextOneFinds() throws Exception {
+  void storedDataIsVisibleToTheNextProgram() throws Exception {
     assertThat(Setup.in(dir).run("create table t as select 7 as n").exitCode()).isZero();
 
     assertThat(Setup.in(dir).run("from t").rows(1)).containsExactly(List.of(new Value.Int(7)));
@@ -167,10 +167,10 @@ class SqlProgramTest {
   }
 
   @Test
-  void thePlaceIsRightBehindCharactersOfAnyWidth() throws Exception {
+  void errorPositionIsCorrectAfterCharactersOfAnyWidth() throws Exception {
     assertThat(Setup.in(dir).run("select 1; select '日本é', nope").stderr())
         .contains("at line 1, column 25:");
-    // The driver garbles such a message and drops the caret, but what it names is there once.
+    // The driver garbles this message and drops the caret, but the name is unique in the SQL.
     assertThat(Setup.in(dir).run("select 1;\nselect '😀', \"no😀pe\"").stderr())
         .contains("failed at line 2, column 13: Binder Error: Referenced column \"no😀pe\"")
         .doesNotContain("LINE");
@@ -180,7 +180,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aSyntaxErrorAndAnErrorWithoutAPlaceAreToldAlike() throws Exception {
+  void syntaxErrorsAndErrorsWithoutAPositionShareOneFormat() throws Exception {
     Result syntax = Setup.in(dir).run("selec 1");
     assertThat(syntax.stderr()).contains("at line 1, column 1: Parser Error").contains("| ^");
     assertThat(syntax.ends().getFirst().sqlState()).isEqualTo("42601");
@@ -195,7 +195,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void paramsAreDataWhateverTheyHold() throws Exception {
+  void paramsAreNeverInterpretedAsSql() throws Exception {
     String nasty = "it's \"x\"'); drop table t; -- \\ \n{1,2} é";
     Result result =
         Setup.in(dir)
@@ -249,7 +249,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aBadOrderIsRefused() throws Exception {
+  void anInvalidTaskOrderFileIsRejected() throws Exception {
     Path order = dir.resolve("order");
     Files.writeString(order, "\u0007 no order");
 
@@ -272,7 +272,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aStatementsTransactionIsItsOwnUnlessTheProgramSaysOtherwise() throws Exception {
+  void statementsAutocommitUnlessTheProgramBeginsATransaction() throws Exception {
     Result result =
         Setup.in(dir)
             .run(
@@ -284,7 +284,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void anErrorAmongTheRowsHasItsOwnMessageAndPlace() throws Exception {
+  void anErrorWhileFetchingHasItsOwnMessageAndPosition() throws Exception {
     String rows = "create table t as from range(700000) r(i);\n";
     String query = "select 1 as a,\n  cast(if(i > 600000, 'x' || i, '1') as int) from t";
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Statements that come as a program's input. */
+/** Tests interactive sessions, in which the SQL process reads statements from its input. */
 @Timeout(120)
 @Tag("slow")
 class SqlSessionTest {
@@ -29,7 +29,7 @@ class SqlSessionTest {
   }
 
   @Test
-  void allIsOnOneConnectionAndAnIdleSessionHoldsNobodyUp() throws Exception {
+  void aSessionUsesOneConnectionAndDoesNotBlockOthersWhileIdle() throws Exception {
     Setup setup = Setup.in(dir);
     SqlChild session = setup.session();
     session.ask("create schema shop");
@@ -38,7 +38,7 @@ class SqlSessionTest {
     session.ask("create temp table mine as select 7 as i");
     session.ask("set variable v = 5");
     session.ask("create sequence numbers");
-    // Looks as if it only read.
+    // This query looks read-only, but advances a sequence.
     assertThat(rows(session.ask("select nextval('numbers')::int as n"))).isEqualTo(one(1));
 
     assertThat(setup.run("insert into shop.orders values (1)").exitCode()).isZero();
@@ -66,7 +66,7 @@ class SqlSessionTest {
   }
 
   @Test
-  void aFailureEndsItsStatementAloneAndIsToldBeforeItsEnd() throws Exception {
+  void aFailureEndsOnlyItsStatementAndIsReportedBeforeTheEndFrame() throws Exception {
     SqlChild session = Setup.in(dir).session();
     Result failed = session.ask("select 1 +\n nothing");
     assertThat(failed.exitCode()).isEqualTo(1);
@@ -84,7 +84,7 @@ class SqlSessionTest {
   }
 
   @Test
-  void cancellingEndsWhatRunsAndTheSessionGoesOn() throws Exception {
+  void cancellingStopsTheStatementButKeepsTheSession() throws Exception {
     SqlChild session = Setup.in(dir).session();
     session.ask("create temp table mine as select 7 as i");
     session.send(SqlMessage.CANCEL);

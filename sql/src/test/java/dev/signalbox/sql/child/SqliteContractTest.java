@@ -58,7 +58,7 @@ class SqliteContractTest extends DatabaseContract {
   }
 
   @Test
-  void theDeclaredTypeSaysWhatAValueStandsFor() throws Exception {
+  void theDeclaredColumnTypeDeterminesTheValueType() throws Exception {
     Result result =
         run(
             "create table d (b boolean, d date, t time, ts timestamp, j json, u uuid, n int);"

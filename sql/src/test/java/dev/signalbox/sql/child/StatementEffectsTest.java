@@ -38,7 +38,7 @@ class StatementEffectsTest {
     "use shop, false",
     "delete from transactions, false"
   })
-  void transactionsAreSuspected(String sql, boolean expected) {
+  void detectsStatementsThatMayBeginATransaction(String sql, boolean expected) {
     assertThat(effects(sql, Dialect.MYSQL).mayBeginTransaction()).isEqualTo(expected);
   }
 

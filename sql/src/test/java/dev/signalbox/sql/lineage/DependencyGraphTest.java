@@ -66,7 +66,7 @@ class DependencyGraphTest {
     "select * from a to train b label c",
     "select from from",
   })
-  void whatIsNotAboutTablesOrNotUnderstoodIsSaidToBe(String statement) {
+  void reportsStatementsThatUseNoTablesOrCannotBeParsed(String statement) {
     assertThat(graph(statement).nodes().getFirst().access()).isEmpty();
   }
 
@@ -81,14 +81,14 @@ class DependencyGraphTest {
           select * from a; insert into a values (1)                                  | 2:1
           select 1; select 2; set x = 1; select 3; select 4                          | 3:1,2 4:3 5:3
           """)
-  void aStatementDependsOnWhatSharesATableThatOneOfThemWrites(String program, String edges) {
+  void statementsDependOnEachOtherIfOneWritesASharedTable(String program, String edges) {
     assertThat(edges(graph(program))).isEqualTo(edges == null ? "" : edges);
   }
 
-  /** Each of these takes the parser for ever, or off its stack, if it is let. */
+  /** Without limits, each of these statements hangs the parser or overflows its stack. */
   @Test
   @Timeout(60)
-  void hostileStatementsAreNotUnderstoodInGoodTime() {
+  void parsingGivesUpQuicklyOnHostileStatements() {
     List<String> hostile =
         List.of(
             "select " + "(".repeat(100_000),

@@ -13,11 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A program of {@code resources/split/DIALECT.txt}. In the file brackets stand around what a
- * database is to be sent, {@code ⟦SELECT 1⟧;}, perhaps with the statement's kind behind them; a
- * case begins with {@code === its name}.
- *
- * @param runs whether an empty database of this dialect runs it without a failure
+ * A test program from {@code resources/split/DIALECT.txt}. Each case starts with {@code === name}.
+ * Brackets mark the expected statement bodies, as in {@code ⟦SELECT 1⟧;}, optionally followed by
+ * the statement's kind.
+ * @param runs whether the program succeeds on an empty database of this dialect
  */
 record SplitCase(
     Dialect dialect, String name, boolean runs, String program, List<Marked> statements) {

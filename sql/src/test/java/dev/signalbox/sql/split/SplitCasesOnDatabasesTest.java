@@ -13,9 +13,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The databases themselves as the judges: each takes every piece of its programs as a whole one.
- */
+/** Checks that real databases accept each piece from the splitter as one complete statement. */
 @Tag("slow")
 class SplitCasesOnDatabasesTest {
   @Test
@@ -32,14 +30,14 @@ class SplitCasesOnDatabasesTest {
   void postgres() throws Exception {
     String url = "jdbc:postgresql://localhost:" + RealServers.postgresPort() + "/";
     runAll(Dialect.POSTGRES, created(url, "postgres", "postgres", ""));
-    // Its driver has a splitter of its own, which does not know this; the server does.
+    // The server accepts this syntax, but the JDBC driver's own splitter does not.
     try (Connection connection = DriverManager.getConnection(url + "postgres", "postgres", "");
         Statement run = connection.createStatement()) {
       run.execute("DO $d$ BEGIN EXECUTE $e$ SELECT E'a'\n 'b\\';c' $e$; END $d$");
     }
   }
 
-  /** It refuses a text of two statements, too. */
+  /** MariaDB also rejects a text with two statements, so a missed split fails too. */
   @Test
   void mariaDb() {
     String url = "jdbc:mariadb://127.0.0.1:" + RealServers.mariaDbPort() + "/";
@@ -48,7 +46,7 @@ class SplitCasesOnDatabasesTest {
     }
   }
 
-  /** Databases of a server, each created by way of one that is there. */
+  /** Creates each new database through a connection to the existing database {@code from}. */
   private static Fresh created(String url, String from, String user, String password) {
     String prefix = "case_" + UUID.randomUUID().toString().replace("-", "") + "_";
     return number -> {
@@ -60,7 +58,7 @@ class SplitCasesOnDatabasesTest {
     };
   }
 
-  /** An empty database for the case of a number. */
+  /** Opens an empty database for the test case with the given number. */
   private interface Fresh {
     Connection database(int number) throws SQLException;
   }
@@ -91,7 +89,7 @@ class SplitCasesOnDatabasesTest {
         try {
           run.execute(sql);
           while (run.getMoreResults() || run.getUpdateCount() >= 0) {
-            // A routine may have several.
+            // Drain the results: a routine may return several.
           }
         } catch (SQLException e) {
           throw new SQLException(sql + "\n" + e.getMessage(), e);

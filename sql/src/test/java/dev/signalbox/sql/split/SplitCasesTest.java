@@ -34,7 +34,7 @@ class SplitCasesTest {
   }
 
   @Test
-  void thereAreEnoughForEachDialect() {
+  void eachDialectHasEnoughCases() {
     assertThat(cases()).hasSizeGreaterThan(200);
     assertThat(Dialect.values()).allMatch(d -> SplitCase.of(d).count() >= 10);
   }

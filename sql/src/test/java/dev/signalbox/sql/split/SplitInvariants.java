@@ -50,7 +50,7 @@ final class SplitInvariants {
         "offsets point at the text");
   }
 
-  /** Not AssertJ: it is asked millions of times. */
+  /** Avoids AssertJ's overhead, because this is called millions of times. */
   private static void require(boolean condition, String what) {
     if (!condition) {
       throw new AssertionError(what);

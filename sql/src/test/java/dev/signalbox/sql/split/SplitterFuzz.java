@@ -5,8 +5,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Splits programs that nobody would write: pieces of all test programs, cut and shuffled, between
- * shards of syntax, for a given time. {@code main SECONDS [SEED]}; a finding ends it with its seed.
+ * Fuzzes the splitter with shuffled pieces of the test programs and syntax fragments. Usage: {@code
+ * main SECONDS [SEED]}. Stops at the first failure and reports its seed.
  */
 public final class SplitterFuzz {
   static final List<String> SHARDS =
@@ -128,7 +128,7 @@ public final class SplitterFuzz {
     return program.length();
   }
 
-  /** Extended statements have a place in their part; what has no defect does not open anything. */
+  /** Checks that exactly the extended statements have a clause, and that it is inside the body. */
   private static void checkAgain(SplitProgram split, Dialect dialect) {
     StringBuilder program = new StringBuilder();
     split.statements().forEach(s -> program.append(s.part().text()));
@@ -164,7 +164,7 @@ public final class SplitterFuzz {
     return program.toString();
   }
 
-  /** Half a surrogate pair is in no program: these are read from UTF-8. */
+  /** Trims lone surrogates, which real programs cannot contain because they are read as UTF-8. */
   private static String wholePairs(String cut) {
     String text = cut;
     if (!text.isEmpty() && Character.isLowSurrogate(text.charAt(0))) {

@@ -16,12 +16,12 @@ class SplitterPropertyTest {
   @Test
   @Tag("slow")
   @Tag("exhaustive")
-  void anyTextComesBackWhole() {
+  void partsConcatenateToTheOriginalText() {
     checkTexts(SEEDS);
   }
 
   @Test
-  void anyTextComesBackWholeInASample() {
+  void partsConcatenateToTheOriginalTextInASample() {
     checkTexts(300);
   }
 
@@ -30,9 +30,9 @@ class SplitterPropertyTest {
     seeds(count).forEach(fuzz::check);
   }
 
-  /** Statements made of whole tokens, joined by semicolons, come apart as they were. */
+  /** Joining statements of complete tokens with semicolons and splitting them is a round trip. */
   @Test
-  void joinedStatementsComeApartAgain() {
+  void splittingRecoversJoinedStatements() {
     for (long seed : seeds(SEEDS)) {
       Random random = new Random(seed);
       Dialect dialect = Dialect.values()[random.nextInt(Dialect.values().length)];

@@ -105,7 +105,7 @@ class SplitterTest {
   }
 
   @Test
-  void aCommentBeforeAStatementIsItsOwn() {
+  void aLeadingCommentBelongsToItsStatement() {
     SplitProgram split = Splitter.split("-- one\nselect 1; -- two\nselect 2;\n-- end\n", DUCKDB);
 
     assertThat(split.statements())
@@ -115,7 +115,7 @@ class SplitterTest {
   }
 
   @Test
-  void linesAreThoseOfTheProgram() {
+  void lineNumbersAreRelativeToTheProgram() {
     SplitProgram split = Splitter.split("\n-- x\na\n;\n\n\nb;'c\n\n';\nd", DUCKDB);
 
     assertThat(split.statements()).extracting(s -> s.part().line()).containsExactly(1, 4, 7, 9);
@@ -145,7 +145,7 @@ class SplitterTest {
   }
 
   @Test
-  void theKindOfOneStatementDoesNotColourTheNext() {
+  void theKindOfOneStatementDoesNotAffectTheNext() {
     assertThat(Splitter.split("select 1; drop table t; from t", DUCKDB).statements())
         .extracting(Statement::kind)
         .containsExactly(Kind.QUERY, Kind.STATEMENT, Kind.QUERY);
@@ -160,7 +160,7 @@ class SplitterTest {
     assertThat(split.defects()).hasSize(1);
   }
 
-  /** It takes half a second; a splitter that goes back over what it has read would need an hour. */
+  /** This takes half a second in linear time. A splitter that rescans would need an hour. */
   @Test
   @Tag("slow")
   void tenMegabytesAreSplit() {
@@ -195,7 +195,7 @@ class SplitterTest {
   }
 
   @Test
-  void linesBehindACopyAreItsData() {
+  void linesAfterACopyAreItsData() {
     SplitProgram split =
         Splitter.split(
             """

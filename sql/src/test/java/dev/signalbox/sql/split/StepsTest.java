@@ -34,7 +34,7 @@ class StepsTest {
   }
 
   @Test
-  void theLastStepOfALongProgramHasItsRest() {
+  void theLastStepOfALongProgramGetsTheRemainingStatements() {
     assertThat(Steps.of("select 1;".repeat(1_000), "mysql")).hasSize(Steps.STEPS_MAX);
   }
 }

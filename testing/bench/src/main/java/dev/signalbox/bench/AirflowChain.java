@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A DAG of Python tasks that is imported to Signalbox, beside the same DAG on Airflow's
+ * Compares a DAG of Python tasks imported into Signalbox with the same DAG on Airflow's
  * LocalExecutor.
  */
 final class AirflowChain {

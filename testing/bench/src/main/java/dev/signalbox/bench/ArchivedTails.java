@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** The end of a log of 1 GB in a bucket, compared with that of a tiny log there. */
+/** Compares the time to read the tail of a 1 GB log and of a tiny log from an S3 bucket. */
 final class ArchivedTails {
   private static final int PORT = Integer.getInteger("signalbox.s3Port", 19_900);
   private static final int TINY_LINES = 200;

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A million live jobs of Armada in a thousand job sets: absorbed, asked about, read again. */
+/** Measures ingesting, querying and reloading a million live Armada jobs in a thousand job sets. */
 final class ArmadaStates {
   private static final int SETS = 1_000;
   private static final int JOBS = 1_000_000;
@@ -65,7 +65,7 @@ final class ArmadaStates {
         figure("armada_memory", bytes, "bytes/job", "<= 150", bytes <= 150));
   }
 
-  /** What is still to be written is no part of a job. */
+  /** Waits until the heap stops shrinking, so that pending writes do not count as job memory. */
   private static double settledHeap(BenchServer server) throws Exception {
     double last = Double.MAX_VALUE;
     double now = Memory.heapBytes(server.pid());
@@ -135,7 +135,7 @@ final class ArmadaStates {
         polls >= 0.7 * empty);
   }
 
-  /** From Armada's word to the first answer that has it, for 99 of 100 events. */
+  /** The p99 latency from an Armada event to the first response that reflects it. */
   private static Figure visible(BenchServer server, ScriptedArmada armada) {
     JobsGrpc.JobsBlockingStub stub = JobsGrpc.newBlockingStub(server.channel());
     double[] took = new double[EVENTS_TIMED];

@@ -75,7 +75,7 @@ public final class BareServer {
     return String.join(File.pathSeparator, entries);
   }
 
-  /** Starts one with the flags that our own server gets. */
+  /** Starts a bare server with the same JVM flags as a Signalbox server. */
   static Process spawn(String... more) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

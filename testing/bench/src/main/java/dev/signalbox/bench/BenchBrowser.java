@@ -19,8 +19,9 @@ import java.util.Optional;
 /** The system's Chromium, with a new profile. It times page loads from inside the page. */
 final class BenchBrowser implements AutoCloseable {
   /**
+   * The result of a page load.
    * @param ms from the start of the navigation until the content has been painted
-   * @param content what the tab's probe has returned
+   * @param content the value that the tab's probe returned
    */
   record Painted(double ms, String content) {}
 
@@ -67,7 +68,7 @@ final class BenchBrowser implements AutoCloseable {
     LaunchPersistentContextOptions options =
         new LaunchPersistentContextOptions()
             .setExecutablePath(executable)
-            // Chromium's sandbox refuses to run as root.
+            // Chromium's sandbox does not run as root.
             .setChromiumSandbox(false)
             .setViewportSize(WIDTH, HEIGHT)
             .setLocale("en-US");

@@ -31,20 +31,19 @@ final class BenchCluster implements AutoCloseable {
   }
 
   /**
-   * One after the other.
-   *
-   * @param more arguments of each
+   * Starts the servers one at a time.
+   * @param more extra arguments for each server
    */
   static BenchCluster start(String... more) throws IOException {
     return startFrom(Build.current(), more);
   }
 
-  /** The same with more options for their JVMs. */
+  /** Starts a cluster with extra JVM options. */
   static BenchCluster startWith(String options, String... more) throws IOException {
     return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), more);
   }
 
-  /** The same for any build. */
+  /** Starts a cluster from the given build. */
   static BenchCluster startFrom(Build build, String... more) throws IOException {
     BenchCluster cluster = new BenchCluster(build, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
@@ -76,7 +75,7 @@ final class BenchCluster implements AutoCloseable {
     return BenchServer.startFrom(build, dataDirs.get(index), arguments.toArray(String[]::new));
   }
 
-  /** Kills all, as a power cut does, and starts them at once; until each has said it is ready. */
+  /** Kills all servers, restarts them concurrently, and returns the time until all are ready. */
   double coldStartMs() throws Exception {
     for (BenchServer server : servers) {
       server.kill();
@@ -106,7 +105,7 @@ final class BenchCluster implements AutoCloseable {
     return List.copyOf(servers);
   }
 
-  /** The one that leads; waits for it. */
+  /** Waits for a leader, and returns it. */
   BenchServer leader() throws InterruptedException {
     while (true) {
       for (BenchServer server : servers) {
@@ -121,7 +120,7 @@ final class BenchCluster implements AutoCloseable {
     }
   }
 
-  /** Kills a follower and starts it again; until it has so many live runs. */
+  /** Kills and restarts a follower, and returns the time until it has {@code liveRuns} runs. */
   double followerRestartMs(long liveRuns) throws Exception {
     int follower = (servers.indexOf(leader()) + 1) % SERVERS;
     servers.get(follower).kill();
@@ -135,7 +134,7 @@ final class BenchCluster implements AutoCloseable {
     return (System.nanoTime() - beganNs) / 1e6;
   }
 
-  /** Kills the leader; until another server has acknowledged a submission. */
+  /** Kills the leader, and returns the time until another server acknowledges a submission. */
   double failoverMs(RunRequest request) throws Exception {
     BenchServer leader = leader();
     int killed = servers.indexOf(leader);

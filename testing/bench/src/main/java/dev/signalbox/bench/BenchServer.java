@@ -54,12 +54,12 @@ final class BenchServer implements AutoCloseable {
     return Files.createTempDirectory("signalbox-bench");
   }
 
-  /** Starts one and waits for its ready line. */
+  /** Starts a server and waits for its ready line. */
   static BenchServer start(Path dataDir, String... more) throws IOException {
     return startFrom(Build.current(), dataDir, more);
   }
 
-  /** The warm-up would compete with a load that submits no runs. */
+  /** Waits for the server's JIT warm-up, which would compete with a load that submits no runs. */
   BenchServer afterWarmUp() throws IOException, InterruptedException {
     long beganNs = System.nanoTime();
     Thread.sleep(2_000);
@@ -90,12 +90,12 @@ final class BenchServer implements AutoCloseable {
     return Build.output(new ProcessBuilder(line));
   }
 
-  /** The same with more options for its JVM. */
+  /** Starts a server with extra JVM options. */
   static BenchServer startWith(String options, Path dataDir, String... more) throws IOException {
     return startFrom(Build.current().with("SIGNALBOX_SERVER_OPTS", options), dataDir, more);
   }
 
-  /** The same for any build. */
+  /** Starts a server from the given build. */
   static BenchServer startFrom(Build build, Path dataDir, String... more) throws IOException {
     List<String> command = new ArrayList<>(List.of("server"));
     command.addAll(List.of("--data-dir", dataDir.toString(), "--listen", "127.0.0.1:0"));
@@ -109,11 +109,9 @@ final class BenchServer implements AutoCloseable {
     return new BenchServer(dataDir, process, address, readyMs);
   }
 
-  /**
-   * Waits for the line that begins with "ready"; a JVM may have said something of its own before.
-   */
+  /** Waits for the line that begins with "ready", skipping any messages from the JVM. */
   static String readyLine(Process process) throws IOException {
-    // Not closed: the process goes on, and a closed pipe would end it at its next word.
+    // Left open, because a closed pipe would end the process at its next write.
     BufferedReader out = process.inputReader();
     String line = out.readLine();
     while (line != null && !line.startsWith("ready")) {
@@ -163,10 +161,9 @@ final class BenchServer implements AutoCloseable {
   }
 
   /**
-   * Fetches page by page.
-   *
+   * Fetches a run's output page by page.
    * @param submitted the token to begin with
-   * @return the first page that is enough, or the run's last one
+   * @return the first page that matches {@code enough}, or the run's last page
    */
   FetchResponse fetchUntil(String submitted, Predicate<FetchResponse> enough) {
     FetchRequest.Builder request =
@@ -181,7 +178,7 @@ final class BenchServer implements AutoCloseable {
     }
   }
 
-  /** Fetches to the run's end; its last page. */
+  /** Fetches until the run ends, and returns the last page. */
   FetchResponse fetchAll(String submitted) {
     return fetchUntil(submitted, page -> false);
   }
@@ -202,18 +199,18 @@ final class BenchServer implements AutoCloseable {
         .build();
   }
 
-  /** A queue in which nothing moves, because one run holds its only place for good. */
+  /** Blocks a queue of concurrency 1 with a run that never ends. */
   void park(String queue) {
     blocking().run(command(queue, "sleep", "100000"));
   }
 
-  /** Ends it at once, and leaves the directory. */
+  /** Kills the server, and keeps its data directory. */
   void kill() throws InterruptedException {
     channel.shutdownNow();
     process.destroyForcibly().waitFor();
   }
 
-  /** Stops it, if need be by force, and leaves the directory. */
+  /** Stops the server, forcibly if necessary, and keeps its data directory. */
   void stop() {
     channel.shutdownNow();
     process.destroy();
@@ -259,10 +256,7 @@ final class BenchServer implements AutoCloseable {
     return (argument + "/").startsWith(directory + "/");
   }
 
-  /**
-   * What a server leaves running goes on by design; the keeper of a directory that goes away must
-   * not.
-   */
+  /** Kills the directory's task supervisor and its tasks, which outlive the server by design. */
   private static void endWhatRuns(Path directory) {
     processesOf(directory)
         .forEach(

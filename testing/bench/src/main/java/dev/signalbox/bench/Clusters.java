@@ -4,7 +4,7 @@ import dev.signalbox.api.v1.GetServerInfoRequest;
 import java.util.Arrays;
 import java.util.List;
 
-/** What three servers do beside one, with all of them and the client on this machine. */
+/** Compares a three-server cluster with a single server. All processes run on this machine. */
 final class Clusters {
   private static final int KILLS = Integer.getInteger("signalbox.kills", 20);
   private static final int STARTS = 5;
@@ -14,7 +14,10 @@ final class Clusters {
 
   private Clusters() {}
 
-  /** From a kill -9 of the leader to the next acknowledged submission; and after a power cut. */
+  /**
+   * Measures the time from a kill -9 of the leader to the next acknowledged submission, and the
+   * restart time after all servers are killed.
+   */
   static List<Figure> failover() throws Exception {
     try (BenchCluster cluster = BenchCluster.start("--queues.parked.concurrency", "1")) {
       double[] ms = new double[KILLS];
@@ -33,7 +36,7 @@ final class Clusters {
     }
   }
 
-  /** What a million runs that wait cost each server. */
+  /** Measures the cost of a million queued runs for each server. */
   static List<Figure> liveRuns() throws Exception {
     try (BenchCluster cluster =
         BenchCluster.startWith("-Xmx4g", "--queues.parked.concurrency", "1")) {
@@ -61,7 +64,7 @@ final class Clusters {
     return new Figure(name, ms, "ms", 0, "none", "<= " + aimMs + " ms", ms <= aimMs);
   }
 
-  /** Submissions and runs, to the server that leads. */
+  /** Measures submissions and runs that are sent to the leader. */
   static List<Figure> runs() throws Exception {
     double alone;
     try (BenchServer server = Submissions.parked()) {

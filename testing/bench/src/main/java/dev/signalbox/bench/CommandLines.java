@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The time of single commands, from start to exit, beside {@code nomad --help}. */
+/** Times CLI commands from start to exit, with {@code nomad --help} as the baseline. */
 final class CommandLines {
   private static final Rounds ROUNDS = Main.SHORT ? new Rounds(0, 1) : new Rounds(2, 21);
 

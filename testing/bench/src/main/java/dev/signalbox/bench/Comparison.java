@@ -3,7 +3,7 @@ package dev.signalbox.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One figure of this build beside that of a release. */
+/** One measurement of this build compared with that of a release. */
 record Comparison(String name, String unit, Better better, double current, double release) {
   private static final int TOLERANCE_PERCENT = 10;
 

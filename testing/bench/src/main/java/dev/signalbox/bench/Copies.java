@@ -2,7 +2,7 @@ package dev.signalbox.bench;
 
 import java.util.List;
 
-/** A million rows between databases, beside their own export and import. */
+/** Compares copying a million rows between databases with their native export and import. */
 final class Copies {
   private Copies() {}
 

@@ -3,7 +3,7 @@ package dev.signalbox.bench;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A million rows into pandas, compared with SQLFlow's released client . */
+/** Times loading a million rows into pandas, compared with SQLFlow's released client. */
 final class DataFrames {
   private static final int TRIES = 5;
   private static final int SPEEDUP_AIM = 50;
@@ -21,7 +21,7 @@ final class DataFrames {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
       double ours = seconds(client, "signalbox", server, TRIES);
 
-      // It takes minutes, so it runs once, on the server that is warm by now.
+      // SQLFlow's client takes minutes, so it runs once, on the already warm server.
       double released = seconds(sqlflow, "sqlflow", server, 1);
       return List.of(
           new Figure(

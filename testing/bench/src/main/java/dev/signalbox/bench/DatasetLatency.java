@@ -41,8 +41,8 @@ final class DatasetLatency {
   }
 
   /**
-   * Each sample gives both figures, because each process prints the time. The trigger's includes
-   * the producer's exit.
+   * Measures submit-to-start and trigger latency from the times that producer and consumer print.
+   * The trigger latency includes the producer's exit.
    */
   private static Figure trigger(BenchServer server, String name) throws InterruptedException {
     double[] submittedMs = new double[SAMPLES];
@@ -80,7 +80,10 @@ final class DatasetLatency {
         ms <= 2 * baselineMs);
   }
 
-  /** Each consumer lacks its second input. The two datasets are updated in turns. */
+  /**
+   * Times alternating updates of two datasets, with few and with many pending time windows. The
+   * windows stay pending because each consumer lacks its second input.
+   */
   private static Figure besidePendingWindows(BenchServer server) {
     apply(
         server,

@@ -7,13 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** What the disk can do by itself. */
+/** Measures raw disk performance as a baseline. */
 final class Disk {
   private static final int BYTES = 4096;
 
   private Disk() {}
 
-  /** Appends of 4 KiB, each followed by an fdatasync, a second. */
+  /** Measures 4 KiB appends per second, each followed by an fdatasync. */
   static double fsyncsPerSecond(double seconds) throws IOException {
     Path directory = Files.createTempDirectory("signalbox-bench");
     Path file = directory.resolve("fsync");

@@ -3,14 +3,12 @@ package dev.signalbox.bench;
 import java.util.Locale;
 
 /**
- * One measured figure.
- *
- * @param value what was measured
- * @param limit what nothing on this machine could better, measured in the same run; 0 if there is
- *     none
- * @param limitIs what the limit is
- * @param aim what we want, in words
- * @param met whether we have it
+ * One benchmark result.
+ * @param value the measured value
+ * @param limit the baseline: the best possible on this machine, measured in the same run; 0 if none
+ * @param limitIs a description of the baseline
+ * @param aim the target, as text
+ * @param met whether the target was met
  */
 record Figure(
     String name, double value, String unit, double limit, String limitIs, String aim, boolean met) {

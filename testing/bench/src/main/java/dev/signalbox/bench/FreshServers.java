@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the users of a new three-server cluster get over REST, at once and after its warm-up, with
- * Nomad as the baseline.
+ * Benchmarks a new three-server cluster over REST, before and after its warm-up, with Nomad as the
+ * baseline.
  */
 final class FreshServers {
   private static final int SERVERS = Integer.getInteger("signalbox.freshServers", 3);

@@ -97,7 +97,7 @@ final class HistoryQueries {
     }
   }
 
-  /** A text that no run has, so that the page searches as many runs as it may. */
+  /** Searches for an error that no run has, so that the request scans as many runs as allowed. */
   private static Figure errorSearch(BenchServer big, BenchServer small) {
     ListRequest search = request().setError("no such error").build();
     double ms = ms(() -> big.blocking().list(search));

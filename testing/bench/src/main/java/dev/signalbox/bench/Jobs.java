@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Many jobs that are kept, and runs with many tasks. */
+/** Benchmarks many registered jobs, and runs with many tasks. */
 final class Jobs {
   private static final int KEPT = 10_000;
   private static final int WIDTH = 10_000;
@@ -21,7 +21,7 @@ final class Jobs {
 
   private Jobs() {}
 
-  /** A directory of job files, as a repository has them: new to the server, then as they are. */
+  /** Times applying a directory of job files twice: first as new jobs, then unchanged. */
   static List<Figure> apply() throws Exception {
     Path directory = Files.createTempDirectory("signalbox-bench-jobs");
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
@@ -93,7 +93,7 @@ final class Jobs {
     return TaskSpec.newBuilder().setName(name).setCommand(Command.newBuilder().addArgv("true"));
   }
 
-  /** From the submission until a reader has seen all of it. */
+  /** The time from submitting the job until its whole run has been fetched. */
   private static double seconds(BenchServer server, JobSpec.Builder job) throws IOException {
     long beganNs = System.nanoTime();
     Job submitted = server.blocking().run(RunRequest.newBuilder().setSpec(job).build());

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/**
- * A dbt task with 2,000 models beside {@code dbt build}, and its page beside that of a small run.
- */
+/** Compares a dbt task of 2,000 models with {@code dbt build}, and its page with a small run's. */
 final class LargeDbtProject {
   private static final int MODELS = 2_000;
   private static final int SMALL_MODELS = 20;

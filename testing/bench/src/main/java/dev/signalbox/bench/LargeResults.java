@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A million rows into pandas, CSV and another table, beside the fastest ways without Signalbox. */
+/** Times moving a million rows into pandas, CSV and another table, with and without Signalbox. */
 final class LargeResults {
   private static final String QUERY =
       "select i::bigint as id, (i %% 1000)::int as k, i * 1.5::float8 as x, 'row ' || i as s,"
@@ -66,7 +66,7 @@ final class LargeResults {
         ours <= aim * peer);
   }
 
-  /** The most resident memory of the server and of a SQL process, up to the end of this result. */
+  /** The peak resident memory of the server and of a SQL process while a result is fetched. */
   private static double[] peakMb(BenchServer server, int rows) {
     String token = server.blocking().run(SqlPrograms.sql(QUERY.formatted(rows))).getToken();
     FetchResponse page = FetchResponse.newBuilder().setToken(token).build();

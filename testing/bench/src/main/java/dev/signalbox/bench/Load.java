@@ -25,14 +25,13 @@ final class Load {
     return run(callers, call, () -> System.nanoTime() - endNs < 0);
   }
 
-  /** Makes so many calls; calls answered a second. */
+  /** Makes {@code count} calls, and returns the calls per second. */
   static double calls(int callers, long count, Supplier<ListenableFuture<?>> call)
       throws Exception {
     AtomicLong left = new AtomicLong(count);
     return run(callers, call, () -> left.getAndDecrement() > 0);
   }
 
-  /** Whether another call is to be made. */
   private interface More {
     boolean more();
   }
@@ -67,7 +66,7 @@ final class Load {
     try {
       made = call.get();
     } catch (RuntimeException | Error e) {
-      // Thrown from a callback it would be lost, and this caller would be waited for in vain.
+      // An exception thrown from a callback would be lost, and the latch would never open.
       failure.set(e);
       callersLeft.countDown();
       return;

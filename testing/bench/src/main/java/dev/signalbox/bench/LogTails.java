@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The end of a log of 1 GB compared with that of a tiny log, and the speed of a search. */
+/** Times reading the tail of a 1 GB log and of a tiny log, and searching a log. */
 final class LogTails {
   static final long LINES = Long.getLong("signalbox.logLines", 10_000_000);
   private static final int LINE_BYTES = 100;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * {@code ./dev bench [--only NAME,…] [--json FILE]}. Exit code 0 when it could measure, met or not.
+ * Runs {@code ./dev bench [--only NAME,…] [--json FILE]}. Exits with 0 even if targets are missed.
  */
 public final class Main {
   /** A smoke test of {@code release} and {@code cli}, whose figures mean nothing. */

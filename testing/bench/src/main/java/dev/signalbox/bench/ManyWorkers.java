@@ -106,7 +106,7 @@ final class ManyWorkers {
     double failoverMs = (BootClock.nanos() - killedNs) / 1e6;
     BenchServer survivor =
         cluster.servers().stream().filter(each -> !each.equals(leader)).findFirst().orElseThrow();
-    // A lost attempt ends its run, even if its worker has not heard of it.
+    // A lost attempt ends its run, even if its worker has not been notified.
     long ended = RUNNING - liveRuns(survivor);
     SimulatedWorker.Counts counts = fleet.counts();
     long lostAttempts = Math.max(ended, counts.lostAttempts().sum());

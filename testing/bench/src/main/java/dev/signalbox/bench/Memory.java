@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Scanner;
 
-/** What the server takes in memory. */
+/** Measures the server's memory use. */
 final class Memory {
   private static final int RUNS = 100_000;
   private static final int BATCH = 500;
@@ -85,7 +85,7 @@ final class Memory {
   static double heapBytes(long pid) throws IOException, InterruptedException {
     String text = BenchServer.jcmd(pid, "GC.class_histogram");
     String total = text.lines().filter(l -> l.startsWith("Total")).findFirst().orElseThrow();
-    // "Total", the number of objects, their bytes.
+    // The line has the form "Total OBJECTS BYTES".
     Scanner words = new Scanner(total);
     words.next();
     words.next();

@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
 
-/** Status polls against an empty method on the same stack. */
+/** Compares the rate of status polls with that of an empty gRPC method. */
 final class Polls {
   private static final int CALLERS = 64;
   private static final double SECONDS = 6;

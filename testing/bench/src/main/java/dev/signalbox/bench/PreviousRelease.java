@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Three servers of this build beside three of {@link Build#release a release}: first unsecured
- * through gRPC, then secured through REST. Each list of two has this build first.
+ * Compares three servers of this build with three of {@link Build#release a release}: first
+ * unsecured through gRPC, then secured through REST. In each pair, this build comes first.
  */
 final class PreviousRelease {
   private static final int CALLERS = 64;
@@ -59,7 +59,7 @@ final class PreviousRelease {
   }
 
   private void unsecured(List<BenchCluster> both) throws Exception {
-    // First, because each killed server replays its whole log.
+    // Measure failover while the log is short, because each killed server replays all of it.
     time("release_failover", new Rounds(0, KILLS).medians(both, each -> each.failoverMs(PARKED)));
     for (BenchCluster cluster : both) {
       awaitWarmUp(cluster.servers());

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** Python and dbt tasks with a cached environment, beside the same work from a shell. */
+/** Compares Python and dbt tasks in a cached environment with the same work run from a shell. */
 final class PythonTasks {
   private PythonTasks() {}
 

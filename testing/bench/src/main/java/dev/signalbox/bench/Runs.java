@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Runs from end to end. */
+/** Measures the end-to-end throughput and latency of runs. */
 final class Runs {
   private static final int COUNT = 4_000;
 
-  /** What a server has compiled by then, it has for the rest of its life. */
+  /** The number of runs after which the server's JIT compilation has settled. */
   private static final int WARM_UP = 12_000;
 
   private static final int FLAT_COUNT = 2_000;
@@ -43,19 +43,19 @@ final class Runs {
     }
   }
 
-  /** Of a server that has run some thousands before; runs a second. */
+  /** Returns the runs per second after a warm-up of {@link #COUNT} runs. */
   static double warmRate(BenchServer server) {
     endToEnd(server, COUNT);
     return endToEnd(server, COUNT);
   }
 
-  /** From the submission to the start of its task, p50. */
+  /** The median time from a submission to the start of its task. */
   static double warmStartMs(BenchServer server) throws InterruptedException {
     double[] ms = latenciesMs(server, 500);
     return ms[ms.length / 2];
   }
 
-  /** Submits in batches and waits until none is live any more; runs a second. */
+  /** Submits runs in batches, waits until all have ended, and returns the runs per second. */
   static double endToEnd(BenchServer server, int count) {
     return endToEnd(server, count, BenchServer.command("default", "true"));
   }
@@ -71,7 +71,7 @@ final class Runs {
             .setQueue("default")
             .setPageSize(1)
             .build();
-    // They start in order, so the newest live one is about the last to end.
+    // Runs start in order, so the newest live run is among the last to end.
     List<Run> newest = server.blocking().list(live).getRunsList();
     while (!newest.isEmpty()) {
       server.fetchAll(Objects.requireNonNull(tokens.get(newest.getFirst().getId())));
@@ -115,7 +115,7 @@ final class Runs {
     return count / ((System.nanoTime() - beganNs) / 1e9);
   }
 
-  /** From before the call until the task's own first act, which is to say what time it is. */
+  /** Measures the time from submission until the task starts and prints the current time. */
   static List<Figure> submitToStart() throws Exception {
     try (BenchServer server = Submissions.parked()) {
       latenciesMs(server, 200);
@@ -149,14 +149,14 @@ final class Runs {
       double began = nowMs();
       Job job = server.blocking().run(BenchServer.command("default", "date", "+%s%N"));
       ms[i] = dated(server, job) - began;
-      // Idle means that the one before is over and done with.
+      // Let the previous run finish completely, so that the server is idle.
       Thread.sleep(10);
     }
     Arrays.sort(ms);
     return ms;
   }
 
-  /** What the run says, once it has ended. */
+  /** Waits for the run to end, and returns the time that it printed. */
   static double dated(BenchServer server, Job job) {
     FetchResponse page =
         server.fetchUntil(
@@ -187,7 +187,7 @@ final class Runs {
     return now.getEpochSecond() * 1e3 + now.getNano() / 1e6;
   }
 
-  /** The cost of a run beside 1,000 live ones and beside 100,000. */
+  /** Compares the cost of a run with 1,000 and with 100,000 other live runs. */
   static List<Figure> flat() throws Exception {
     try (BenchServer server = Submissions.parked()) {
       endToEnd(server, FLAT_COUNT);

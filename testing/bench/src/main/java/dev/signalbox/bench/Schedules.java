@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Jobs that run by themselves: how late, how many, and what it costs to have them. */
+/** Measures the start lag, throughput and idle cost of scheduled jobs. */
 final class Schedules {
-  /** Of the full size; figures of a smaller one are for whoever works on this. */
+  /** The percentage of the full benchmark size. Smaller sizes are only for development. */
   private static final int PERCENT = Integer.getInteger("signalbox.bench.percent", 100);
 
   private static final int BATCH = 5_000;
@@ -62,7 +62,7 @@ final class Schedules {
     }
   }
 
-  /** Many jobs are due at the same moment, again and again: each time has its run. */
+  /** Makes many jobs due at once, repeatedly, and checks that each scheduled time gets a run. */
   static List<Figure> burst() throws Exception {
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
       Instant first = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 30);
@@ -138,7 +138,7 @@ final class Schedules {
     return sorted[(int) (sorted.length * part)];
   }
 
-  /** From when each was due until its task had started. */
+  /** The delay from each run's scheduled time to the start of its task. */
   private static double[] lagsMs(BenchServer server, Instant from, Instant to) {
     List<Double> lags = new ArrayList<>();
     for (Run run : runs(server)) {

@@ -34,7 +34,7 @@ final class SecuredPolls {
   private static final int ROUNDS = 9;
   private static final double SECONDS = 2;
 
-  /** The rates of two consecutive turns. */
+  /** The poll rates of the unsecured and the secured server in one round. */
   private record Round(double open, double secured) {
     double ratio() {
       return secured / open;

@@ -37,7 +37,7 @@ final class SimulatedWorker implements WorkerPort {
   private static final long PAUSE_MS_MIN = 50;
   private static final long PAUSE_MS_MAX = 1_000;
 
-  /** What all workers of a fleet count together. */
+  /** Counters shared by all simulated workers. */
   record Counts(LongAdder started, LongAdder ended, LongAdder lostAttempts, LongAdder lostLeases) {
     Counts() {
       this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());

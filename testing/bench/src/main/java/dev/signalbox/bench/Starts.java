@@ -60,7 +60,7 @@ final class Starts {
     Process training = BareServer.spawn("-XX:AOTCacheOutput=" + cache);
     BenchServer.readyLine(training);
     training.destroy();
-    // The cache is written at the end, by a JVM that this one starts and waits for.
+    // At exit, the training JVM starts another JVM to write the AOT cache, and waits for it.
     training.waitFor();
     double best = Double.MAX_VALUE;
     for (int i = 0; i < TRIES; i++) {
@@ -76,7 +76,7 @@ final class Starts {
 
   static List<Figure> restartWithHistory() throws Exception {
     Path dataDir = BenchServer.newDataDir();
-    // The log must be as long as the history says it is.
+    // The Raft log must reach the index that the synthetic history records.
     BenchServer first = BenchServer.start(dataDir, "--queues.parked.concurrency", "1");
     for (int i = 0; i < 40; i++) {
       first.blocking().run(BenchServer.command("parked", "true"));

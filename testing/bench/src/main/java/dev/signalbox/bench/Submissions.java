@@ -6,10 +6,7 @@ import dev.signalbox.api.v1.RunRequest;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * How many submissions a second become durable. Nothing of them runs: they wait in a queue that
- * stands still.
- */
+/** Measures durable submissions per second. The runs wait in a blocked queue and never start. */
 final class Submissions {
   private static final String QUEUE = "parked";
   private static final int CALLERS = 64;
@@ -34,7 +31,7 @@ final class Submissions {
     }
   }
 
-  /** To a server whose queue stands still. */
+  /** Measures unbatched submissions per second. The server's queue must be blocked. */
   static double singleRate(BenchServer server) throws Exception {
     RunRequest request = BenchServer.command(QUEUE, "true");
     Supplier<ListenableFuture<?>> call = () -> server.async().run(request);

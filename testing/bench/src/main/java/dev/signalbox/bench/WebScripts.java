@@ -47,7 +47,7 @@ final class WebScripts {
     }
   }
 
-  /** From the server's jar, because the HTML does not name the scripts that load on demand. */
+  /** Lists the scripts in the server's jar, because the HTML omits those that load on demand. */
   private static List<String> names() throws IOException {
     return ClassPath.from(ClassLoader.getSystemClassLoader()).getResources().stream()
         .map(ClassPath.ResourceInfo::getResourceName)

@@ -51,7 +51,7 @@ final class WebUi {
     return figures;
   }
 
-  /** The pages of two runs, until their graphs are drawn. Empty without a browser. */
+  /** Times two run pages until their graphs are drawn. Empty if no browser is installed. */
   static Optional<Figure> compareRuns(String name, BenchServer server, String large, String small)
       throws Exception {
     Optional<Path> chromium = BenchBrowser.executable();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The directions of the design, and core's purity. */
+/** Checks the dependencies between modules and layers, and that core is deterministic. */
 final class ArchitectureTest {
   private static final String ROOT = "dev.signalbox.";
 
@@ -44,7 +44,7 @@ final class ArchitectureTest {
           .withImportOption(location -> !location.contains("/dev/signalbox/api/"))
           .importPackages("dev.signalbox");
 
-  /** What each module may use of ours. A module that is not here may be used by nobody. */
+  /** The modules that each module may depend on. No module may depend on an unlisted one. */
   private static final Map<String, List<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("core", List.of()),
@@ -82,7 +82,7 @@ final class ArchitectureTest {
                   "wire",
                   "worker")));
 
-  /** What a package must not know, as the first lines of each say. */
+  /** The forbidden dependencies of each package, as stated in its package-info. */
   private static final Map<String, List<String>> MUST_NOT_KNOW =
       Map.of(
           "core.job",
@@ -154,7 +154,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void canaryOfLayersTrips() {
+  void layerRuleDetectsADeliberateViolation() {
     JavaClasses one = new ClassFileImporter().importClasses(CallsUpward.class);
     assertThat(usesOnlyLowerLayers("raft").evaluate(one).hasViolation()).isTrue();
   }
@@ -165,7 +165,7 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("packages")
-  void packageKnowsNothingOfWhatItMustNotKnow(String name) {
+  void packageHasNoForbiddenDependency(String name) {
     String[] others =
         MUST_NOT_KNOW.getOrDefault(name, List.of()).stream()
             .map(other -> ROOT + other + "..")
@@ -224,7 +224,7 @@ final class ArchitectureTest {
           "java.util.WeakHashMap",
           "java.security.SecureRandom");
 
-  /** Ordered, or bytes that somebody else moves. */
+  /** Allowed exceptions: these classes have a defined order, or do no I/O themselves. */
   private static final Set<String> PURE_CLASSES =
       Set.of(
           "java.io.ByteArrayInputStream",
@@ -288,7 +288,7 @@ final class ArchitectureTest {
                       call.getName(),
                       call.getTarget().getRawParameterTypes().size()));
 
-  /** Map.of() and Set.of() of several are iterated in an order with a salt of the JVM's. */
+  /** With several elements, Map.of() and Set.of() iterate in an order that varies between JVMs. */
   private static boolean isUnorderedOf(JavaClass owner, String method, int parameters) {
     return method.equals("of")
         && ((owner.isEquivalentTo(Map.class) && parameters > 2)
@@ -301,7 +301,7 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void moduleUsesOnlyWhatItsDirectionAllows(String module) {
+  void moduleUsesOnlyAllowedModules(String module) {
     usesOnlyItsDirections(module).check(product());
   }
 
@@ -310,7 +310,7 @@ final class ArchitectureTest {
     corePurity().check(product());
   }
 
-  /** It outlives servers of other versions and must stay small. */
+  /** The supervisor keeps running across server upgrades, and must stay small. */
   @Test
   void theSupervisorUsesOnlyTheJdkCoreAndRows() {
     String[] own = {ROOT + "worker.supervisor..", ROOT + "worker.posix", ROOT + "worker.output"};
@@ -355,7 +355,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void canaryOfSchedulersTrips() {
+  void schedulerRuleDetectsADeliberateViolation() {
     JavaClasses one = new ClassFileImporter().importClasses(HidesFailures.class);
     assertThat(schedulersReportFailures().evaluate(one).hasViolation()).isTrue();
   }
@@ -393,13 +393,13 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @MethodSource("impure")
-  void canaryOfCorePurityTrips(Class<?> canary) {
+  void corePurityRuleDetectsDeliberateViolations(Class<?> canary) {
     JavaClasses one = new ClassFileImporter().importClasses(canary);
     assertThat(corePurity().evaluate(one).hasViolation()).isTrue();
   }
 
   @Test
-  void canaryOfDirectionsTrips() {
+  void moduleRuleDetectsADeliberateViolation() {
     JavaClasses one = new ClassFileImporter().importClasses(TouchesFiles.class);
     assertThat(usesOnlyItsDirections("core").evaluate(one).hasViolation()).isTrue();
   }

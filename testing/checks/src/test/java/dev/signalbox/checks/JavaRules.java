@@ -51,7 +51,7 @@ final class JavaRules {
     List<Finding> findings = new ArrayList<>();
     try {
       for (CompilationUnitTree tree : task.parse()) {
-        // The compiler wraps the objects that it was given; the name stays.
+        // The compiler wraps the source objects, so look them up by name.
         String file = tree.getSourceFile().getName().substring(1);
         String text = sources.getOrDefault(file, "");
         new Scan(file, text, Trees.instance(task), findings).scan(new TreePath(tree), null);
@@ -143,7 +143,9 @@ final class JavaRules {
       return line(positions.getEndPosition(unit(), tree)) - lineOf(tree) + 1;
     }
 
-    /** A text block is data: its lines are no code, however many. */
+    /**
+     * Counts the lines in text blocks, which are data and do not count toward a method's length.
+     */
     private long linesOfTexts(MethodTree method) {
       long[] lines = {0};
       new TreeScanner<@Nullable Void, @Nullable Void>() {
@@ -168,7 +170,7 @@ final class JavaRules {
       return getCurrentPath().getParentPath().getLeaf().getKind() == Tree.Kind.RECORD;
     }
 
-    /** What a foreign signature demands cannot be helped. */
+    /** Overrides are exempt, because the supertype dictates their signature. */
     private static boolean isOverride(MethodTree method) {
       return method.getModifiers().getAnnotations().stream()
           .anyMatch(a -> a.getAnnotationType().toString().equals("Override"));

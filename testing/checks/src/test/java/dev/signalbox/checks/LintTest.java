@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The repository keeps its own rules, and each rule would notice if it did not. */
+/** Checks that the repository passes its lint rules, and that each rule detects a violation. */
 final class LintTest {
   private static final String JAVA = "core/src/main/java/a/A.java";
   private static final String INFO = "core/src/main/java/a/package-info.java";
@@ -22,7 +22,7 @@ final class LintTest {
           "package a;\n\nfinal class A {}\n");
 
   @Test
-  void repositoryKeepsItsRules() {
+  void repositoryPassesAllRules() {
     assertThat(RepositoryRules.check(Repository.here()))
         .as("broken rules: fix the code rather than the rule")
         .isEmpty();
@@ -69,7 +69,7 @@ final class LintTest {
 
   @ParameterizedTest
   @MethodSource("canaries")
-  void everyRuleTripsOverItsCanary(String rule, String file, String text) {
+  void everyRuleDetectsADeliberateViolation(String rule, String file, String text) {
     Map<String, String> tree = new java.util.TreeMap<>(CLEAN);
     tree.put(file, text);
     List<Finding> found = RepositoryRules.check(new Repository(tree));

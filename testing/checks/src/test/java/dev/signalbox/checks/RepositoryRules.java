@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class RepositoryRules {
   static final int FILE_LINES_MAX = 500;
 
-  // Spelled in parts, so that this file keeps the rules that it makes.
+  // The words are split, so that this file does not match its own patterns.
   private static final Pattern UNFINISHED =
       Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
   private static final Pattern MACHINE_PATH =

@@ -1,8 +1,7 @@
 /**
- * What the whole repository must keep to and a compiler cannot see: directions between modules,
- * purity of core, sizes, names, and error codes that have their line in docs/reference/errors.md.
- * Every rule has a canary that must trip it. It knows no module's inside; a rule about one module's
- * behaviour is a test of that module.
+ * Repository-wide rules that the compiler cannot check: module dependencies, determinism of core,
+ * sizes, names, and error codes in docs/reference/errors.md. Each rule has a canary, a deliberate
+ * violation that it must detect. Tests of one module's behaviour belong in that module.
  */
 @NullMarked
 package dev.signalbox.checks;

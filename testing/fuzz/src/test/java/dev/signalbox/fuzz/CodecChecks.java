@@ -35,7 +35,7 @@ final class CodecChecks {
 
   private CodecChecks() {}
 
-  /** The input as a token's text, and as its signed content: no fuzzer finds a signature. */
+  /** Decodes the input as a token, then signs it and decodes that: a fuzzer cannot guess a MAC. */
   static void token(byte[] input) {
     require(TOKENS.decode(TOKEN_PREFIX + new String(input, US_ASCII)).isEmpty(), "no forgery");
     TOKENS
@@ -65,7 +65,7 @@ final class CodecChecks {
         input,
         bytes -> FrameCodec.read(new ByteReader(bytes)),
         frame -> {
-          // Rows that passed the check on reading are unpacked later, without another one.
+          // Unpack the rows too, because readers do so later without validating them again.
           return withoutLength(
               frame instanceof Frame.Rows rows
                   ? new Frame.Rows(FrameCodec.unpackRows(rows.packed()))
@@ -83,7 +83,7 @@ final class CodecChecks {
     roundTrip(input, Entry::decode, Entry::encode);
   }
 
-  /** Includes runs, jobs, ticks, backfills and alerts. */
+  /** Round-trips a snapshot, including runs, jobs, scheduled times, backfills and alerts. */
   static void snapshot(byte[] input) {
     roundTrip(input, CodecChecks::readState, CodecChecks::writeState);
   }

@@ -22,7 +22,7 @@ class FuzzTest {
   static final Path ROOT = Path.of(System.getProperty("signalbox.test.root", "../.."));
   static final int BYTES_MAX = 4096;
 
-  /** 0 is the short run, which tries the same inputs for the same seed. */
+  /** The fuzzing time. 0 selects a short run, which tries the same inputs for the same seed. */
   private static final long SECONDS = Long.getLong("signalbox.fuzz.seconds", 0);
 
   private static final int SHORT_RUN_INPUTS = 20_000;
@@ -120,7 +120,7 @@ class FuzzTest {
     return command;
   }
 
-  /** A list instead of a directory, whose order depends on the file system. */
+  /** Writes the seeds and a list of them, because directory order depends on the file system. */
   private static Path writeSeeds(Path directory) throws IOException {
     Files.createDirectories(directory);
     List<String> files = new ArrayList<>();

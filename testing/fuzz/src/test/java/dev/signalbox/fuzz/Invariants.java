@@ -1,6 +1,6 @@
 package dev.signalbox.fuzz;
 
-/** Instead of AssertJ, which would take most of the time of each input. */
+/** Cheap assertions. AssertJ would take most of the time spent on each input. */
 final class Invariants {
   private Invariants() {}
 

@@ -58,7 +58,7 @@ final class TextChecks {
     }
   }
 
-  /** Ticks come in order, and looking back from one finds the same tick as looking ahead did. */
+  /** Checks that scheduled times increase, and that forward and backward searches agree. */
   static void cron(byte[] input) {
     var schedule =
         new Schedule(

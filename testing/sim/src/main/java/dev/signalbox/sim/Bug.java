@@ -3,10 +3,7 @@ package dev.signalbox.sim;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Deliberate bugs in the node's context. The checkers must find each: a checker that finds nothing
- * proves nothing.
- */
+/** Bugs that can be injected around the simulated server, to prove that the checkers find them. */
 public enum Bug {
   NONE,
   /** A stale report counts for whatever attempt of the task is live now. */
@@ -15,23 +12,23 @@ public enum Bug {
   ACK_BEFORE_COMMIT,
   /** The executor forgets an attempt when it ends, not when its end is recorded. */
   FORGET_EARLY,
-  /** History takes runs again when the log is replayed. */
+  /** The run history stores runs a second time when the log is replayed. */
   HISTORY_REPLAYED,
-  /** Old runs are deleted by whatever the wall clock says. */
+  /** Retention trusts the wall clock, even after it has jumped. */
   CLOCK_BELIEVED,
   /** The log replays the last entry that the snapshot already holds. */
   APPLY_TWICE,
-  /** A snapshot cannot be read back when a run in it has grown long, as by its messages. */
+  /** A snapshot is unreadable if it has a very large run, such as one with many messages. */
   LONG_RUN_UNREADABLE,
-  /** After a reboot every later start of the server is taken for the first one after it. */
+  /** After a reboot, every server start is mistaken for the first since that reboot. */
   REBOOT_REMEMBERED,
   /** The leader gives a worker's attempts to others before the worker's own lease is over. */
   LEASE_MARGIN_NEGATIVE,
-  /** A new leader does not wait for the leases that the one before it gave. */
+  /** A new leader does not wait for its predecessor's leases to expire. */
   LEASES_FORGOTTEN,
-  /** Who was deposed and does not know it goes on renewing leases. */
+  /** A deposed leader keeps renewing leases until it notices the new term. */
   DEPOSED_LEADER_RENEWS,
-  /** A worker tells of an end before the attempt's output has a copy on another machine. */
+  /** A worker reports an attempt's end before its output is copied to another machine. */
   END_BEFORE_COPY,
   /** A server resends a forwarded command without its number. */
   FORWARDED_TWICE,
@@ -42,14 +39,14 @@ public enum Bug {
   /** A worker's report sometimes lacks the updates that its task has announced. */
   ANNOUNCEMENT_DROPPED;
 
-  /** The workload in which it shows. */
+  /** The workload that exposes this bug. */
   Workload workload() {
     return (this == UPDATE_WITHOUT_ID || this == ANNOUNCEMENT_DROPPED)
         ? Workload.DATASETS
         : Workload.RUNS;
   }
 
-  /** Whether it takes several members. */
+  /** Whether this bug occurs only with several servers. */
   boolean ofCluster() {
     return this == LEASE_MARGIN_NEGATIVE
         || this == LEASES_FORGOTTEN
@@ -59,7 +56,7 @@ public enum Bug {
         || this == READ_WITHOUT_BARRIER;
   }
 
-  /** As it is written on the command line, e.g. {@code fence-off}. */
+  /** The bug's name on the command line, such as {@code fence-off}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -41,8 +41,8 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the world. Applies every entry, once and in order, to a state of its own, and holds
- * everything that the node, its clients and its executor show against it.
+ * Checks the simulation's invariants. Applies each log entry once, in order, to a reference state,
+ * and compares the behaviour of the server, clients and executor with it.
  */
 final class Checker implements SimLog.Witness {
   private final World world;
@@ -59,7 +59,7 @@ final class Checker implements SimLog.Witness {
   private final Map<RunId, Run> ended = new LinkedHashMap<>();
   private final Map<RunId, Submission> acknowledged = new LinkedHashMap<>();
 
-  /** Of the state at each entry, if there are members to compare; null if not. */
+  /** The reference state's hash by log index. Null unless a cluster is simulated. */
   private @Nullable Map<Long, Long> hashes;
 
   /** The attempts whose outputs have a copy on another machine. */
@@ -104,12 +104,12 @@ final class Checker implements SimLog.Witness {
     return outputs;
   }
 
-  /** From now on members are asked for their states. */
+  /** Starts recording state hashes for {@link #sameState}. */
   void compareStates() {
     hashes = new HashMap<>();
   }
 
-  /** What a member holds at an entry: all have the same there. */
+  /** Checks that a server's snapshot equals the reference state at the same log index. */
   void sameState(long at, Path dir) {
     if (hashes != null) {
       try {
@@ -176,7 +176,8 @@ final class Checker implements SimLog.Witness {
   }
 
   /**
-   * A command in a trace: short, and with a hash of its kind, since the entry's bytes are in it.
+   * A command's short form for the trace. Only its type is hashed, because the trace already covers
+   * the entry's bytes.
    */
   private record Told(Command command) {
     @Override
@@ -227,7 +228,10 @@ final class Checker implements SimLog.Witness {
     }
   }
 
-  /** Its job may be paused by now, but not by the same command. */
+  /**
+   * Checks pauses and limits for a run that has just started. The same command cannot also have
+   * paused its job.
+   */
   private void begins(Run run) {
     boolean ofAKeptJob = run.submission().origin().version() > 0;
     Violation.unless(
@@ -236,7 +240,7 @@ final class Checker implements SimLog.Witness {
         run.id(),
         " begins, and its job is paused");
     if (run.state() == RunState.RUNNING) {
-      // A limit may be lowered below what runs: that goes on, and no other begins.
+      // Checked only when a run starts, because lowering a limit does not stop running runs.
       QueueLine queue = reference.queue(run.spec().queue()).orElseThrow();
       Violation.unless(
           queue.running() <= queue.concurrency(),
@@ -245,7 +249,7 @@ final class Checker implements SimLog.Witness {
           queue.name(),
           " runs ",
           queue.running());
-      // A namespace at its quota is rightly passed over.
+      // Fair share does not apply with quotas, because a namespace at its quota is skipped.
       if (workload != Workload.QUOTAS) {
         limits.begun(
             run, reference.runs().values().stream().filter(r -> !reference.held(r)).toList());
@@ -295,7 +299,7 @@ final class Checker implements SimLog.Witness {
     rules.fetched(id);
   }
 
-  /** Somebody fetches this run often enough from now on. */
+  /** Records that a client will fetch this run often enough to avoid its fetch timeout. */
   void fetchedWell(RunId id) {
     rules.fetchedWell(id);
   }
@@ -326,12 +330,12 @@ final class Checker implements SimLog.Witness {
     Violation.unless(assigned, "I6", key, " starts, and was never assigned or is lost");
   }
 
-  /** The loss of one machine loses nothing any more of what this attempt has written. */
+  /** Records that the attempt's output has a copy on another machine. */
   void copied(AttemptKey key) {
     copied.add(key);
   }
 
-  /** The key of the attempt that is live now in the task of this one; itself if none is. */
+  /** Returns the live attempt of the same task, or {@code key} if there is none. */
   AttemptKey liveKey(AttemptKey key) {
     if (reference.run(key.run()).isEmpty()) {
       return key;
@@ -354,12 +358,11 @@ final class Checker implements SimLog.Witness {
         || (workload == Workload.DATASETS && datasets.expectsRuns());
   }
 
-  /** How many runs have ended. */
   int endedRuns() {
     return ended.size();
   }
 
-  /** How many jobs have run within them. */
+  /** The number of nested jobs in the finished runs. */
   int endedSubJobs() {
     return ended.values().stream()
         .mapToInt(
@@ -380,7 +383,7 @@ final class Checker implements SimLog.Witness {
             .orElseThrow(() -> new Violation("I1", id + " is told of, and in no durable entry"));
   }
 
-  /** With all faults over and time enough: nothing hangs, and nothing is forgotten. */
+  /** Checks, after the fault-free final phase, that no run hangs and none is lost. */
   void atEnd(Served node) {
     for (Run run : reference.runs().values()) {
       throw new Violation("liveness", run.id() + " hangs: " + describe(run));
@@ -411,7 +414,7 @@ final class Checker implements SimLog.Witness {
     return text.toString();
   }
 
-  /** Raising the level marks the live runs. */
+  /** Clears the flag that raising the feature level sets on live runs. */
   private static Submission unmarked(Submission run) {
     return run.withFormOf(run.spec().with(TaskOption.PREDATES_LEVEL_5, false));
   }

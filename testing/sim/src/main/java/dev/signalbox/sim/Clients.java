@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Those who submit, submit again, cancel, fetch and read; they believe only what they are told. */
+/**
+ * Simulated clients that submit, resubmit, cancel, fetch and read runs, relying only on responses.
+ */
 final class Clients {
   private static final long PAUSE_MS = 60;
   private static final int PAGE = 50;
@@ -36,13 +38,13 @@ final class Clients {
   private final Map<RunId, Run> read = new HashMap<>();
   private final LargestSpecs largest;
 
-  /** Whether some runs are given up when nobody fetches them. */
+  /** Whether some runs get a fetch timeout, which cancels them if no client fetches them. */
   private final boolean fetching;
 
-  /** Whether there is still to be a run that fails again and again: one in some worlds. */
+  /** Whether a repeatedly failing run is yet to be submitted. Some seeds have one. */
   private boolean unlucky;
 
-  /** Nobody cancels that one: it shall grow. */
+  /** The repeatedly failing run. It is never cancelled, so that its record grows large. */
   private @Nullable RunId spared;
 
   private int requests;
@@ -54,7 +56,10 @@ final class Clients {
     unlucky = world.chance(0.15);
   }
 
-  /** They ask one server and then another; who fetches a run is told to the leader too late. */
+  /**
+   * Clients for a cluster. They use no fetch timeouts, because they switch servers and the leader
+   * would learn of their fetches too late.
+   */
   static Clients ofCluster(World world, Checker checker, Supplier<? extends Served> node) {
     return new Clients(world, checker, node, false);
   }
@@ -79,7 +84,7 @@ final class Clients {
         });
   }
 
-  /** They ask for nothing more; whoever fetches goes on. */
+  /** Stops new requests. Ongoing fetch loops continue. */
   void leave() {
     gone = true;
   }
@@ -129,7 +134,7 @@ final class Clients {
       submission = specs.submission(requestId, fetchTimeoutMs, fetched);
     }
     if (!SubmissionCheck.check(submission).isEmpty()) {
-      return; // As the API would.
+      return; // The API would reject it too.
     }
     if (!requestId.isEmpty()) {
       withIds.add(submission);
@@ -179,7 +184,7 @@ final class Clients {
     }
   }
 
-  /** One request id, one run. */
+  /** Checks that a request id always maps to the same run. */
   private void same(Submission submission, RunId id) {
     if (!submission.requestId().isEmpty()) {
       RunId before = byRequest.putIfAbsent(submission.requestId(), id);

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One world of three members with a worker each: faults for so many steps, then peace, in which
- * everything must come to an end, though one member may stay away for good.
+ * Simulates three servers with a worker each. Faults are injected for a set number of steps. In the
+ * fault-free phase that follows, all runs must end, even if one server is permanently lost.
  */
 final class ClusterSimulation implements Living {
-  /** So much more happens in the same time than with one server. */
+  /** Scales the step count, because a cluster has more events per second than one server. */
   private static final long STEPS_EACH = 8;
 
   private static final long PEACE_MS = 10 * 60_000;
@@ -27,15 +27,15 @@ final class ClusterSimulation implements Living {
   private final List<SimMember> members = new ArrayList<>();
   private final Clients clients;
 
-  /** Never comes back after the faults; -1 for none. */
+  /** The server that stays down after the faults end; -1 for none. */
   private final int lostForGood;
 
   private int asked;
 
   /**
-   * What all members have in common.
-   *
-   * @param output of all of them: an output has a copy elsewhere before its end is told
+   * The objects that all simulated servers share.
+   * @param output one directory for all, because output is replicated before an attempt's end is
+   * reported
    */
   record Shared(World world, SimGroup group, Checker checker, Bug bug, Path output) {}
 
@@ -92,7 +92,7 @@ final class ClusterSimulation implements Living {
     members.forEach(member -> member.archive().close());
   }
 
-  /** Clients go from one server to another. */
+  /** Moves the clients to a random server at random intervals. */
   private void changeServer() {
     world.after(
         world.below(500),

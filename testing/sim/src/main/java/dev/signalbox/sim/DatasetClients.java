@@ -173,7 +173,7 @@ final class DatasetClients {
     return world.chance(windowProbability) ? Optional.of(day(world.below(DAYS))) : Optional.empty();
   }
 
-  /** A day in the past, from midnight or one hour later: the two must match. */
+  /** A past day's window, starting at midnight or 01:00. Both must count as the same day. */
   private Tick day(int number) {
     long fromMs = (10_000 + number) * DAY_MS + world.below(2) * 3_600_000L;
     return new Tick(fromMs + DAY_MS, fromMs, 0);

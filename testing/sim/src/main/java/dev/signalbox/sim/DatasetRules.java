@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Checks the first half of I14: each success and each outside request records its updates once.
- * {@link DatasetTriggerRules} follows them from there.
+ * Checks that each task success and each external request records its dataset updates once
+ * (invariant I14). {@link DatasetTriggerRules} checks their delivery.
  */
 final class DatasetRules {
   private static final long REQUEST_MEMORY_MS = 24 * 3_600_000L;
@@ -63,7 +63,7 @@ final class DatasetRules {
     this.runs = runs;
   }
 
-  /** The situations that have occurred, so that a test can tell that the checks had work. */
+  /** The situations that have occurred, so that tests can verify coverage. */
   Set<String> cases() {
     return cases;
   }
@@ -234,7 +234,7 @@ final class DatasetRules {
     return task.split("\\.", -1)[0];
   }
 
-  /** Empty without a window. */
+  /** The date of the run's data window, or an empty string if it has none. */
   static String day(Run run) {
     return run.submission().params().getOrDefault("window_date", "");
   }

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks the second half of I14 with its own model of triggers: an update is pending until exactly
- * one run of the job gets it. All windows are days in the past.
+ * Checks with an independent model of triggers that a dataset update stays pending until exactly
+ * one run of the job gets it (invariant I14). All windows are days in the past.
  */
 final class DatasetTriggerRules {
   private static final Pattern UPDATE =
@@ -159,7 +159,7 @@ final class DatasetTriggerRules {
           " has an update that is not pending for its window: ",
           id);
     }
-    // The run only counts the updates beyond the limit of its list.
+    // A run lists a limited number of updates, and only counts the rest.
     int omitted = Math.toIntExact(facts.omitted());
     List<Update> unlisted =
         subscriber.pending.stream()

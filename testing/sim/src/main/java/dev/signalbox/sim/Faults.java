@@ -1,15 +1,13 @@
 package dev.signalbox.sim;
 
 /**
- * How bad this world is; each seed has its own mixture, so that some faults meet long calms of the
- * others.
- *
- * @param unknown an append's outcome stays unknown
- * @param refused an append is refused as too much
- * @param slowAppend an append takes long
- * @param lostReport a worker's report, or the answer to it, is lost
- * @param lateReport a report arrives late, or twice
- * @param perSecond crashes, changes of leader, full disks and clock steps in a second
+ * Fault rates. Each seed has its own mix, so that some faults occur without the others.
+ * @param unknown the probability that an append's outcome is unknown
+ * @param refused the probability that an append is rejected for overload
+ * @param slowAppend the probability that an append is slow
+ * @param lostReport the probability that a worker's report, or its response, is lost
+ * @param lateReport the probability that a report arrives late or twice
+ * @param perSecond crashes, leader changes, full disks and clock jumps per second
  */
 record Faults(
     double unknown,

@@ -256,7 +256,10 @@ final class FlowRules {
         };
   }
 
-  /** The approvals whose success the task needs. Those before a marked task were checked then. */
+  /**
+   * The approvals that must succeed before the task runs. Those upstream of a manually marked task
+   * were checked when it was marked.
+   */
   private Stream<Ref> guards(Ref ref) {
     return spec(ref).when().rule() != TriggerRule.ALL_SUCCEEDED || marked.contains(ref)
         ? Stream.empty()

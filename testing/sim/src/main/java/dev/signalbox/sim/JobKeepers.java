@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Those who keep jobs, change, pause and run them, and say how much goes on at a time; some run by
- * themselves. When they leave, no job stays paused, and none that runs by itself stays.
+ * Simulated users who register, change, pause, run and schedule jobs, and set concurrency limits.
+ * At the end, they leave no job paused or scheduled.
  */
 final class JobKeepers {
   static final int JOBS = 3;
@@ -73,7 +73,7 @@ final class JobKeepers {
     List<RegisteredJob> kept = List.copyOf(node.get().node().jobs().all());
     if (gone) {
       if (kept.stream().anyMatch(job -> !job.schedule().isNone())) {
-        // All at once: one that others run cannot go alone.
+        // Delete all jobs in one command, because a job that others call cannot be deleted alone.
         List<JobChange> away =
             kept.stream()
                 .map(job -> new JobChange(job.name(), job.latest().number(), null))
@@ -113,7 +113,7 @@ final class JobKeepers {
     ask(new ChangeSettings(known.isPresent() ? List.of(known.get()) : List.of(), List.of(next)));
   }
 
-  /** Begins one, or does something with one that goes on. */
+  /** Starts a backfill, or changes the state of a live one. */
   private void backfill(RegisteredJob job) {
     List<Backfill> live = node.get().node().backfills().live();
     if (!live.isEmpty() && world.chance(0.5)) {
@@ -137,7 +137,7 @@ final class JobKeepers {
     ask(new ScheduleCommand.ControlBackfill(backfill.number(), action));
   }
 
-  /** One or two jobs at once; sometimes what is expected of one is not so. */
+  /** Changes one or two jobs in one command, sometimes with a wrong expected version. */
   private void change() {
     List<JobChange> changes = new ArrayList<>();
     boolean late = world.chance(0.2);
@@ -181,7 +181,7 @@ final class JobKeepers {
             .about(Window.OF_TICKS, after());
   }
 
-  /** Of two jobs that come after each other the second is refused. */
+  /** Picks a random upstream job, or none. The server rejects a change that closes a cycle. */
   private After after() {
     return world.chance(0.6)
         ? After.NOTHING
@@ -189,8 +189,8 @@ final class JobKeepers {
   }
 
   /**
-   * With rules as chance has it. What runs always is stopped by its own timeout alone, and so is
-   * what another job runs.
+   * Adds random trigger rules and task timeouts. Only its own timeout can stop a task with the rule
+   * ALWAYS, or a task of a nested job.
    */
   private JobSpec ruled(JobSpec spec) {
     List<TaskSpec> tasks = new ArrayList<>();

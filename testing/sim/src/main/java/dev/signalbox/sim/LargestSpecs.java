@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Submissions in which one thing is as long, or there as often, as it may be. */
+/** Generates submissions in which one size or count is at its limit. */
 final class LargestSpecs {
   private static final List<String> CHARACTERS = List.of("x", "é", "€", "😀");
   private static final JobSpec PLAIN = JobSpec.of("plain", TaskSpec.of("t0", fake("exit 0")));
@@ -45,7 +45,7 @@ final class LargestSpecs {
     return new Action.Fake(script);
   }
 
-  /** So many bytes, in characters of any width. */
+  /** A text of exactly this many UTF-8 bytes, in characters of a random width. */
   private String text(int bytes) {
     String character = world.pick(CHARACTERS);
     int width = Bounds.bytes(character);
@@ -71,7 +71,7 @@ final class LargestSpecs {
     return params;
   }
 
-  /** All texts together are as long as they may be, to the byte. */
+  /** Parameters that bring the submission's total text size exactly to its limit. */
   private Map<String, String> longParams(String requestId) {
     Map<String, String> params = new TreeMap<>();
     String whole = text(Bounds.VALUE_BYTES_MAX);
@@ -94,7 +94,7 @@ final class LargestSpecs {
     return params;
   }
 
-  /** The first fails, and the others need it. */
+  /** A job with the maximum number of tasks. The first fails, and the others depend on it. */
   private static JobSpec manyTasks() {
     List<TaskSpec> tasks = new ArrayList<>(List.of(TaskSpec.of("t0", fake("exit 1"))));
     while (tasks.size() < Bounds.TASKS_MAX) {

@@ -4,7 +4,7 @@ import dev.signalbox.server.raft.replica.Timers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One life of a process: what it has still to do, until it dies. While it is stopped it waits. */
+/** A simulated process from start to death. Its scheduled work is deferred while it is paused. */
 final class Life implements Timers {
   private final World world;
   private final List<Runnable> due = new ArrayList<>();
@@ -20,7 +20,7 @@ final class Life implements Timers {
     return alive;
   }
 
-  /** Whether it does anything now. */
+  /** Whether the process is alive and not paused. */
   boolean awake() {
     return alive && !stopped;
   }
@@ -29,12 +29,12 @@ final class Life implements Timers {
     alive = false;
   }
 
-  /** As SIGSTOP does. */
+  /** Pauses the process, like SIGSTOP. */
   void stop() {
     stopped = true;
   }
 
-  /** As SIGCONT does: all that became due happens now. */
+  /** Resumes the process, like SIGCONT, and runs the work that became due meanwhile. */
   void goOn() {
     stopped = false;
     List<Runnable> missed = List.copyOf(due);
@@ -73,12 +73,12 @@ final class Life implements Timers {
         });
   }
 
-  /** The worker's one thread does nothing for a while. */
+  /** Stalls the simulated worker thread for the given time. */
   void delayOrders(long ms) {
     lastOrderNs = world.nanos() + 1_000_000L * ms;
   }
 
-  /** The worker's one thread: in order, a little later, or much when the keeper is slow. */
+  /** Queues work on the simulated worker thread. A long delay models a slow task supervisor. */
   void order(Runnable what) {
     int delayNs = world.below(world.fault(0.08) ? 1_500_000_000 : 3_000_000);
     lastOrderNs = Math.max(lastOrderNs, world.nanos() + delayNs);

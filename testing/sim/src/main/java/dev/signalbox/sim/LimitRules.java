@@ -9,21 +9,20 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** No more runs of a job go on than it allows, and no namespace is passed over again and again. */
+/** Checks the concurrency limits of jobs, and that fair share starves no namespace. */
 final class LimitRules {
-  /** The greatest weight that somebody gives a namespace here. */
+  /** The largest fair-share weight that the simulation gives a namespace. */
   static final int WEIGHT_MAX = 3;
 
-  /** More than the turns that one namespace has for one of another. */
+  /** How often a waiting namespace may be skipped. This exceeds the largest ratio of weights. */
   private static final int PASSED_MAX = 3 * WEIGHT_MAX;
 
-  /** By queue and namespace, how many runs of others have begun while one of its own waited. */
+  /** By queue and namespace, how many runs of other namespaces started while it had one waiting. */
   private final Map<String, Integer> passed = new TreeMap<>();
 
   /**
-   * A run has begun.
-   *
-   * @param live all runs as they are now, but for those whose job is paused
+   * Checks a run that has just started.
+   * @param live all live runs, except those of paused jobs
    */
   void begun(Run run, Collection<Run> live) {
     atMost(run, live);

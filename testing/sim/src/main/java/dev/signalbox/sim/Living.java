@@ -1,8 +1,8 @@
 package dev.signalbox.sim;
 
-/** What lives in a world: one server, or several as one cluster. */
+/** The simulated system: one server or a cluster. */
 interface Living {
-  /** Throws when something does not hold. */
+  /** Runs the simulation. Throws if an invariant is violated. */
   void live();
 
   void close();

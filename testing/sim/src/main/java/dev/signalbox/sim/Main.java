@@ -125,7 +125,7 @@ public final class Main {
       runs += result.runs();
       subJobs += result.subJobs();
       if (!result.passed()) {
-        // The same once more, to see how it came to be.
+        // Rerun the failing seed with tracing on.
         var told = settings(seed + i, true);
         report(Simulation.run(told));
         return false;

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The log of a {@link SimGroup} as one life of a member has it. */
+/** One server process's view of the {@link SimGroup} log. */
 final class MemberLog implements Log, Group {
   private static final long HEARTBEAT_MS = 200;
 
@@ -105,7 +105,7 @@ final class MemberLog implements Log, Group {
     }
   }
 
-  // ---- lives and terms -----------------------------------------------------------------------
+  // ---- startup and leadership ----
 
   void open(SimDisk disk) {
     SimDisk.Snapshot from = disk.snapshot;
@@ -117,7 +117,7 @@ final class MemberLog implements Log, Group {
     }
   }
 
-  /** It was elected: it leads when it has applied all that was before. */
+  /** Called after an election win. The server leads once it has applied all committed entries. */
   void lead(long term) {
     member
         .life()
@@ -138,7 +138,7 @@ final class MemberLog implements Log, Group {
             });
   }
 
-  /** Another leads, or nobody answers. */
+  /** Steps down, after another server was elected or the quorum stopped responding. */
   void follow() {
     world.trace("following", member.number());
     leading = false;
@@ -155,7 +155,7 @@ final class MemberLog implements Log, Group {
     left.forEach(each -> each.fail(world.chance(0.5) ? Kind.NOT_LEADER : Kind.OUTCOME_UNKNOWN));
   }
 
-  /** Another was elected, and has some of what this one could not commit. */
+  /** Returns a random prefix of the uncommitted entries, which the new leader inherits. */
   List<byte[]> handOver() {
     List<byte[]> survivors = new ArrayList<>();
     for (int count = world.below(pending.size() + 1); count > 0; count--) {
@@ -166,7 +166,7 @@ final class MemberLog implements Log, Group {
     return survivors;
   }
 
-  /** Takes a copy now and writes it later; every member's state at an entry is the same. */
+  /** Copies the state now, then later writes it and compares it with the reference state. */
   void takeSnapshot(SimDisk disk) {
     long index = applied;
     if (index == 0) {
@@ -227,7 +227,7 @@ final class MemberLog implements Log, Group {
     return confirmed;
   }
 
-  /** Repeated while the check is pending, unless a later check has its own. */
+  /** Sends heartbeats until the leadership check completes or a later check replaces it. */
   private void heartbeat(long check) {
     if (check != checks.latest() || !checks.startedAfter(check - 1)) {
       return;

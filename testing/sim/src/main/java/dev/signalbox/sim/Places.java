@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Everywhere that attempts run: what truly lives, and how it truly ended. */
+/** The ground truth about attempts on all simulated machines: which run, and how each ended. */
 final class Places {
   private final List<SimProcesses> all = new ArrayList<>();
 
@@ -18,7 +18,7 @@ final class Places {
     return all.stream().anyMatch(place -> place.lives(key));
   }
 
-  /** Empty if it has not ended, or never was anywhere. */
+  /** The attempt's real outcome. Empty if it is still running or never started. */
   Optional<Outcome> outcome(AttemptKey key) {
     return all.stream().flatMap(place -> place.outcome(key).stream()).findFirst();
   }
@@ -31,7 +31,7 @@ final class Places {
     return all.stream().flatMap(place -> place.living().stream()).toList();
   }
 
-  /** Lets the next thing happen, of the world or in one of these places. */
+  /** Advances to the next event of the simulation or of a simulated task process. */
   void next(World world) {
     long dueMs = nextDueMs();
     if (dueMs <= world.nextMs()) {

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.LoggerFactory;
 
-/** The product's own log is silent here: what it says of faults is true, and of no use. */
+/** Turns off the product's logging, which would only report the injected faults. */
 final class Quiet {
   private Quiet() {}
 

@@ -3,7 +3,7 @@ package dev.signalbox.sim;
 import dev.signalbox.sim.Simulation.Settings;
 import java.util.Locale;
 
-/** How to see a failure again. */
+/** Builds the command that reproduces a failed simulation. */
 final class Repeat {
   private Repeat() {}
 

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** What must hold of every version of a run, beside what its attempts truly do. */
+/** Checks each change of a run against the invariants, and against what its attempts really did. */
 final class RunInvariants {
   private static final long NS_PER_MS = 1_000_000;
 
@@ -44,9 +44,8 @@ final class RunInvariants {
   }
 
   /**
-   * A run has just come into this version.
-   *
-   * @param workerLost because the lease of a worker is over: then nobody knows how attempts ended
+   * Checks a run that has just changed.
+   * @param workerLost whether a worker's lease expired, so that its attempts' outcomes are unknown
    */
   void changed(Run run, boolean workerLost) {
     Run before = seen.put(run.id(), run);
@@ -57,7 +56,7 @@ final class RunInvariants {
     }
     boolean sameJob = before != null && Objects.equals(before.spec(), run.spec());
     for (int task = 0; task < run.tasks().size(); task++) {
-      // What held of an unchanged task still does: what it needed had ended, and stays so (I4).
+      // Skip unchanged tasks: their dependencies had ended, and terminal states never change.
       if (sameJob && Objects.equals(before.task(task), run.task(task))) {
         continue;
       }
@@ -80,7 +79,7 @@ final class RunInvariants {
     return task.attempts().stream().mapToLong(attempt -> attempt.message().length()).sum();
   }
 
-  /** However often it fails, and with whatever words. */
+  /** Checks that a run's messages stay within their size limit, however many attempts fail. */
   private void bounded(Run run) {
     int attempts = run.attemptsTotal();
     if (attempts > Bounds.WHOLE_MESSAGES_MAX) {
@@ -96,7 +95,7 @@ final class RunInvariants {
     }
   }
 
-  /** The story of a run only grows. */
+  /** Checks that a run's history is append-only. */
   static void grown(Run before, Run after) {
     storyGrown(before, after);
     for (int task = 0; task < before.tasks().size(); task++) {
@@ -108,7 +107,7 @@ final class RunInvariants {
     List<Change> old = before.changes();
     boolean kept =
         after.changes().size() >= old.size() && after.tasks().size() >= before.tasks().size();
-    // Versions share their changes, which Objects.equals sees at once and List.equals does not.
+    // Both versions share their elements, so the identity check in Objects.equals is fast.
     for (int i = 0; kept && i < old.size(); i++) {
       kept = Objects.equals(old.get(i), after.changes().get(i));
     }
@@ -171,7 +170,10 @@ final class RunInvariants {
     return run.taskSpec(task).action() instanceof Action.NestedJob job && job.begun();
   }
 
-  /** It does nothing itself, and ends after all tasks of its job: well only if none has failed. */
+  /**
+   * Checks a nested job's parent task: it has no attempts, ends after all nested tasks, and
+   * succeeds only if no required one has failed.
+   */
   private static void withinRun(Run run, int index) {
     TaskSpec spec = run.taskSpec(index);
     Task task = run.task(index);
@@ -210,7 +212,7 @@ final class RunInvariants {
         : Optional.of(before.task(task).attempts().get(attempt));
   }
 
-  /** Nothing of an ended attempt is alive, and what is said of its end is true. */
+  /** Checks that an ended attempt has no live process, and that its recorded outcome is true. */
   private void ended(AttemptKey key, Attempt attempt, boolean workerLost) {
     Violation.unless(!places.lives(key), "I3", key, " is ", attempt.state(), " and lives");
     Optional<Outcome> truth = places.outcome(key);
@@ -236,12 +238,12 @@ final class RunInvariants {
   }
 
   /**
-   * A step of the wall clock times nothing out, counted from when the entry that assigned the
-   * attempt was made.
+   * Checks that a wall clock jump did not time the attempt out early. Time counts from the log
+   * entry that assigned the attempt.
    */
   private void timedOut(AttemptKey key, long timeoutMs) {
     long assigned = assignedNs.getOrDefault(key, 0L);
-    // A new life of the node takes its time from the wall: a step then counts.
+    // Skip the check after a restart, because a new server process starts from the wall clock.
     if (leadsSinceNs >= 0 && leadsSinceNs <= assigned) {
       long ranMs = (world.nanos() - assigned) / NS_PER_MS;
       Violation.unless(
@@ -285,7 +287,7 @@ final class RunInvariants {
     }
   }
 
-  /** How long there has been a leader in all: the time that counts against clients. */
+  /** The total time with a leader. Only this time counts toward fetch timeouts. */
   private long ledNs() {
     return leadsSinceNs < 0 ? ledNs : ledNs + world.nanos() - leadsSinceNs;
   }

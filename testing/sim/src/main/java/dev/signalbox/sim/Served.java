@@ -4,7 +4,7 @@ import dev.signalbox.server.raft.replica.ReadBarrier;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.store.output.OutputStore;
 
-/** One life of a server, as clients and checkers see it. */
+/** A simulated server process, as clients and checkers see it. */
 interface Served {
   Replica node();
 
@@ -12,7 +12,7 @@ interface Served {
 
   OutputStore output();
 
-  /** Whether clients can ask it for something. */
+  /** Whether the server accepts requests. */
   boolean ready();
 
   /** Runs a client's read as the dispatcher would, unless its response would be stale. */

@@ -22,17 +22,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The real history of one life of a node. Its thread writes only while the world waits for it, so
- * that the same seed gives the same files. A crash leaves of them what a disk may leave.
+ * Wraps the real run history for one simulated server process. Its thread writes only while the
+ * simulation waits, so the same seed gives the same files. A crash may lose unsynced data.
  */
 final class SimArchive implements Archive {
   private static final int SEGMENT_RUNS = 20;
 
-  /** Nothing is written for its own sake: there is always company to wait for. */
+  /** The batch thresholds are so high that the history writes only when flushed. */
   private static final HistoryConfig CONFIG =
       new HistoryConfig(SEGMENT_RUNS, 1_000_000, 1L << 40, 100, Duration.ofDays(1).toMillis());
 
-  /** When its log is so long SQLite moves it into the file, and syncs both. */
+  /** The write-ahead log size at which SQLite checkpoints and syncs. */
   private static final long MOVED_BYTES = 8_000_000;
 
   private static final String LOG = ".db-wal";
@@ -45,7 +45,7 @@ final class SimArchive implements Archive {
   private long appended;
   private boolean full;
 
-  /** SQLite's log of the segment that is being written. */
+  /** The name and size of SQLite's write-ahead log for the current history segment. */
   record Written(String file, long bytes) {
     static final Written NOTHING = new Written("", 0);
   }
@@ -74,7 +74,7 @@ final class SimArchive implements Archive {
     replayed.clear();
   }
 
-  /** The history's thread gets its turn, if it can write. */
+  /** Writes the pending runs, unless the disk is full. */
   void write() {
     if (!full && history.durableIndex() < appended) {
       try {
@@ -98,7 +98,7 @@ final class SimArchive implements Archive {
     full = now;
   }
 
-  /** Deletes what ended before then, as the server does. */
+  /** Deletes the runs that ended before the given time, as the server's retention does. */
   void expire(long endedBeforeMs, History.Dropping dropping) {
     try {
       boolean more = true;
@@ -115,9 +115,8 @@ final class SimArchive implements Archive {
   // ---- crashes -------------------------------------------------------------------------------
 
   /**
-   * The process dies; what it had not written is lost.
-   *
-   * @param powerLost of what it had written and not synced only the beginning is left
+   * Simulates a crash, which loses all unwritten data.
+   * @param powerLost whether only a prefix of the written but unsynced data survives
    */
   void crash(boolean powerLost) {
     Path left = disk.newDir();
@@ -142,7 +141,7 @@ final class SimArchive implements Archive {
     try (Stream<Path> all = Files.walk(disk.history)) {
       for (Path path : all.skip(1).toList()) {
         Path relative = disk.history.relativize(path);
-        // What several processes share of SQLite's log is made anew; the library is no data.
+        // Skip SQLite's native library, and its shared-memory file, which it recreates.
         if (!relative.startsWith("lib") && !relative.toString().endsWith("-shm")) {
           Files.copy(path, left.resolve(relative));
         }

@@ -2,7 +2,7 @@ package dev.signalbox.sim;
 
 /** A machine's monotonic clock, which may run a little fast or slow. */
 record SimClock(World world, double rate) {
-  /** Two clocks run unlike by so much at most, as a lease's margin allows. */
+  /** The maximum clock drift, which the safety margin of a lease allows for. */
   private static final double DRIFT_MAX = 0.03;
 
   static SimClock exact(World world) {
@@ -17,7 +17,7 @@ record SimClock(World world, double rate) {
     return (long) (world.nanos() * rate);
   }
 
-  /** When this clock will say so. */
+  /** Converts a reading of this clock to simulation time. */
   long worldNs(long nanos) {
     return (long) (nanos / rate) + 1;
   }

@@ -14,16 +14,16 @@ final class SimDisk {
   /** A snapshot that was written to its end. */
   record Snapshot(long index, Path dir) {}
 
-  /** Entries by index; those of the log itself are empty. */
+  /** Log entries by index. The log's internal entries are empty arrays. */
   final TreeMap<Long, byte[]> entries = new TreeMap<>();
 
-  /** Where the history of this life lies; the next gets what the crash leaves of it. */
+  /** The run history's directory. A crash replaces it with a copy of the surviving data. */
   Path history;
 
-  /** As it was when all of it was synced last. */
+  /** The history's write-ahead log at its last sync. */
   SimArchive.Written historySynced = SimArchive.Written.NOTHING;
 
-  /** What the last node saw of the wall clock; null before the first. */
+  /** The wall clock reading that the previous server process saved; null before the first. */
   RetentionClock.@Nullable Seen clock;
 
   @Nullable Snapshot snapshot;
@@ -36,9 +36,7 @@ final class SimDisk {
     history = newDir();
   }
 
-  /**
-   * A directory for a world, in memory if the machine has a place for that: the real stores sync.
-   */
+  /** Creates a simulation's directory, in memory if possible, because the real stores fsync. */
   static Path newRoot() throws IOException {
     Path memory = Path.of("/dev/shm");
     return Files.isWritable(memory)
@@ -74,7 +72,7 @@ final class SimDisk {
     return below(root, Integer.toString(dirs++));
   }
 
-  /** A snapshot is complete: what it holds may leave the log. */
+  /** Records a complete snapshot, and purges the log entries before it. */
   void snapshot(Snapshot newest) {
     Snapshot before = snapshot;
     snapshot = newest;

@@ -7,19 +7,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three members that share one log: what is committed, who leads, and who hears whom. It keeps what
- * consensus promises (an entry that most have is never lost, one leader a term, no vote for another
- * while the leader is heard) and nothing more: a deposed leader may take long to notice.
+ * Models a three-member Raft group: its committed log, leader and connectivity. It gives only the
+ * consensus guarantees: an entry on a quorum is never lost, each term has one leader, and a member
+ * in contact with the leader votes for no other. A deposed leader may notice late.
  */
 final class SimGroup {
   static final int SIZE = 3;
 
   private static final long ROUND_MS = 50;
 
-  /** Who hears nothing of a leader for so long stands for election. */
+  /** A member starts an election after this long without contact with a leader. */
   private static final long ELECTION_NS = 400_000_000;
 
-  /** Who leads and is not answered for so long may notice. */
+  /** A leader may step down after this long without responses from a quorum. */
   private static final long LONELY_NS = 1_000_000_000;
 
   private final World world;
@@ -27,19 +27,19 @@ final class SimGroup {
   private final @Nullable SimMember[] members = new SimMember[SIZE];
   private final boolean[][] cut = new boolean[SIZE][SIZE];
 
-  /** When this member was answered by that one last, in its term. */
+  /** At {@code [a][b]}, when member a last got a response from member b in a's term. */
   private final long[][] answeredNs = new long[SIZE][SIZE];
 
-  /** When each heard last of whoever was elected last. */
+  /** When each member last had contact with the most recently elected leader. */
   private final long[] heardNs = new long[SIZE];
 
-  /** How many entries each has on its disk. */
+  /** The number of entries on each member's disk. */
   private final long[] stored = new long[SIZE];
 
   private final long[] terms = new long[SIZE];
   private long term;
 
-  /** The life of a member that was elected last. */
+  /** The most recently elected server process. */
   private @Nullable SimMember elected;
 
   SimGroup(World world) {
@@ -55,14 +55,14 @@ final class SimGroup {
         });
   }
 
-  // ---- who hears whom ------------------------------------------------------------------------
+  // ---- connectivity ----
 
   void join(SimMember member) {
     look();
     members[member.number()] = member;
   }
 
-  /** Messages from one to the other are lost from now on, or no longer. */
+  /** Starts or stops dropping messages from one member to another. */
   void cut(int from, int to, boolean now) {
     look();
     cut[from][to] = now;
@@ -81,7 +81,7 @@ final class SimGroup {
     return reaches(one, other) && reaches(other, one);
   }
 
-  /** Notes who hears whom; to be called before anything of that changes. */
+  /** Updates the last-contact times. Call it before any change of connectivity. */
   void look() {
     for (int from = 0; from < SIZE; from++) {
       for (int to = 0; to < SIZE; to++) {
@@ -98,7 +98,7 @@ final class SimGroup {
     }
   }
 
-  /** Whether most have answered this member within that time. */
+  /** Whether a quorum has responded to this member within the given time. */
   private boolean answered(int number, long withinNs) {
     look();
     int count = 0;
@@ -108,7 +108,7 @@ final class SimGroup {
     return 2 * count > SIZE;
   }
 
-  /** Whom a member takes for the leader; -1 for nobody. */
+  /** The leader according to this member, or -1 if it knows none. */
   int leaderFor(int number) {
     look();
     SimMember leader = elected;
@@ -116,7 +116,7 @@ final class SimGroup {
     return leader != null && heard ? leader.number() : -1;
   }
 
-  /** A message: late at times, or lost. */
+  /** Sends a message, which may be delayed or lost. */
   void send(int from, int to, Consumer<SimMember> what) {
     if (!reaches(from, to) || world.fault(0.03)) {
       return;
@@ -141,7 +141,7 @@ final class SimGroup {
     return entries.get((int) index - 1);
   }
 
-  /** Whether what this life appends is committed now. */
+  /** Whether this member can commit entries: it is the leader and reaches a quorum. */
   boolean commits(SimMember member) {
     if (!leads(member)) {
       return false;
@@ -162,7 +162,7 @@ final class SimGroup {
     return elected == member;
   }
 
-  /** It leads no more, and nobody does before the next election. */
+  /** Ends this member's leadership, leaving no leader until the next election. */
   void resign(SimMember member) {
     if (elected == member) {
       look();
@@ -176,7 +176,7 @@ final class SimGroup {
     return entries.size();
   }
 
-  /** All whom the leader reaches get what they lack, and apply it in their own time. */
+  /** Replicates missing entries to the reachable followers, which apply them later. */
   private void spread(SimMember leader) {
     for (int to = 0; to < SIZE; to++) {
       SimMember follower = members[to];
@@ -240,7 +240,7 @@ final class SimGroup {
     }
     SimMember before = elected;
     if (before != null) {
-      // What it had sent to one of the voters may live on; it cannot know.
+      // Some of the old leader's uncommitted entries may have reached a voter, and so survive.
       entries.addAll(before.log().handOver());
     }
     term++;
@@ -252,12 +252,12 @@ final class SimGroup {
     member.log().lead(term);
   }
 
-  /** Whether it is awake and has heard of no leader for long. */
+  /** Whether the member is running and its election timeout has passed. */
   private boolean deaf(int number) {
     return awake(number) && world.nanos() - heardNs[number] >= ELECTION_NS;
   }
 
-  /** As any member sees who is in it. */
+  /** The group's fixed membership. */
   static Group.Members all() {
     List<Group.Member> voters = new ArrayList<>();
     for (int number = 0; number < SIZE; number++) {

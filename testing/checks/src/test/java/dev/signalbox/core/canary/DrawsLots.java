@@ -2,7 +2,7 @@ package dev.signalbox.core.canary;
 
 import java.util.Random;
 
-/** Breaks: core has no randomness; jitter is given from outside. */
+/** Deliberately breaks the rule that core has no randomness. */
 public final class DrawsLots {
   private final Random random = new Random(1);
 

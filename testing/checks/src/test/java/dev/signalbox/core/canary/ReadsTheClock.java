@@ -2,7 +2,7 @@ package dev.signalbox.core.canary;
 
 import java.time.Instant;
 
-/** Breaks: time comes with the entry. */
+/** Deliberately breaks the rule that core gets the time only from log entries. */
 public final class ReadsTheClock {
   public Instant now() {
     return Instant.now();

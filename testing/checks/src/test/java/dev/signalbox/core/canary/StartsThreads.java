@@ -1,6 +1,6 @@
 package dev.signalbox.core.canary;
 
-/** Breaks: core has no threads. */
+/** Deliberately breaks the rule that core has no threads. */
 public final class StartsThreads {
   public void go(Runnable work) {
     new Thread(work).start();

@@ -4,7 +4,7 @@ import dev.signalbox.api.v1.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Breaks: core does no I/O, and uses no other module. */
+/** Deliberately breaks the rules that core does no I/O and uses no other module. */
 public final class TouchesFiles {
   public boolean exists(Run run) {
     return Files.exists(Path.of(run.getId()));

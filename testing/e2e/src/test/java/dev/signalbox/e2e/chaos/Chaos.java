@@ -46,7 +46,7 @@ record Chaos(
   static final String WORKER_FULL = "starts that filled a worker";
   private static final String SNAPSHOTS = "snapshots installed";
 
-  /** A run with all faults in which one of these stays 0 has not tested what it claims to. */
+  /** Counters that must be nonzero after a run with all faults, to prove its coverage. */
   private static final List<String> REQUIRED =
       List.of(
           SCHEDULED,
@@ -65,7 +65,7 @@ record Chaos(
     this(seed, duration, faults, bug, Launcher.root(), false);
   }
 
-  /** A longer lease allows a longer stall. The other faults need one that they outlast. */
+  /** A longer lease allows a longer supervisor stall. All other faults must outlast the lease. */
   int leaseMs() {
     return faults.equals(List.of(Kind.STALLED_SUPERVISOR)) ? 6_000 : 4_000;
   }

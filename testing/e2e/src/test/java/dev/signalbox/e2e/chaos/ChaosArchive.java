@@ -34,7 +34,9 @@ final class ChaosArchive implements AutoCloseable {
   private final ChaosReport report;
   private final S3Server s3;
 
-  /** The S3 server listens only on the laptop's loopback address. */
+  /**
+   * Relays connections to the S3 server, which listens only on the test host's loopback address.
+   */
   private final ServerSocket relay;
 
   private final Path nextCa;
@@ -139,7 +141,7 @@ final class ChaosArchive implements AutoCloseable {
     assertThat(call(auth -> auth.replaceCa(request)).getFormerIdsList()).hasSize(1);
   }
 
-  /** Forced, because of the earlier tokens and the identities of replaced servers. */
+  /** Retires the old CA by force, because earlier tokens and replaced servers still use it. */
   private void retireCa() throws InterruptedException {
     report.progress("retiring the former CA");
     assertThat(

@@ -272,7 +272,7 @@ final class ChaosChecks {
     if (!attempt.getState().equals("LOST")) {
       return before.equals(printed) && after.equals(printed);
     }
-    // The output of a lost attempt has one copy, which goes with the disk of a replaced server.
+    // A lost attempt's output has only one copy, which is lost if its server is replaced.
     return startsWith(printed, before)
         && startsWith(printed, after)
         && (startsWith(after, before) || !members.contains(attempt.getWorker()));

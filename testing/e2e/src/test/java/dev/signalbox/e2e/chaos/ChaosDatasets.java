@@ -30,9 +30,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Checks I14. Tasks update the dataset "made", a client updates "sent", and two consumers tell the
- * witness which updates they got. An update is known by its run, such as r7, or its request, such
- * as u7.
+ * Checks that each dataset update reaches each consumer once (invariant I14). Tasks update the
+ * dataset "made", a client updates "sent", and two consumers record their updates in {@link
+ * ChaosWitness}. An update is identified by its run, such as r7, or its request, such as u7.
  */
 final class ChaosDatasets {
   static final String PRODUCED = "dataset updates by tasks";
@@ -203,7 +203,7 @@ final class ChaosDatasets {
     }
   }
 
-  /** {@link ChaosChecks} has compared these successes with the witness. */
+  /** The runs whose producer task succeeded. {@link ChaosChecks} has verified these successes. */
   private static List<String> produced(List<Run> runs) {
     return runs.stream()
         .filter(

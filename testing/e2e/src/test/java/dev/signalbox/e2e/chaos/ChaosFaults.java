@@ -154,7 +154,7 @@ final class ChaosFaults {
     done++;
   }
 
-  /** Returns what ends the fault. */
+  /** Injects a fault. Closing the result ends it. */
   private AutoCloseable inject(Kind kind, int index) throws Exception {
     Machine victim = server(index);
     report.progress(kind + (kind.combines() || kind == Kind.REPLACEMENT ? " " + victim : ""));
@@ -242,9 +242,7 @@ final class ChaosFaults {
     };
   }
 
-  /**
-   * Takes the leadership from one server again and again. It hears late of its successor's writes.
-   */
+  /** Repeatedly moves leadership away from one server, which gets its successor's writes late. */
   private AutoCloseable transferLeadership() throws Exception {
     Machine old = server(machines.leaderIndex());
     List<Machine> others = others(old);
@@ -285,7 +283,7 @@ final class ChaosFaults {
     return victim::restart;
   }
 
-  /** They run no tasks, so that no output has both of its copies on them. */
+  /** Adds voters that run no tasks, so that they never hold both copies of an output. */
   private AutoCloseable addVoters() throws Exception {
     if (machines.servers().size() == 3) {
       machines.startServers(spares, chaos.serverOptions(0));

@@ -42,7 +42,7 @@ final class ChaosHistory implements AutoCloseable {
   /** Longer than a server tries to forward a write. */
   private static final int DEADLINE_S = 12;
 
-  /** The checker's time grows exponentially with the writes of a key whose outcome is open. */
+  /** The checker's time grows exponentially with a key's writes whose outcome is unknown. */
   private static final int OPEN_WRITES_MAX = 6;
 
   private static final int BACKOFF_MS_MAX = 400;
@@ -145,7 +145,8 @@ final class ChaosHistory implements AutoCloseable {
       try {
         while (true) {
           Thread.sleep(1 + Chaos.CLIENT_RANDOM.nextInt(2 * meanPauseMs));
-          // Without a connection, a write would fail at once and yet stay open.
+          // Without a connection, a write would fail at once but be recorded with an unknown
+          // outcome.
           boolean reachable = machines.servers().contains(server) && server.isConnected();
           long startNs = System.nanoTime();
           boolean answered = reachable && step.call();
@@ -208,7 +209,7 @@ final class ChaosHistory implements AutoCloseable {
       long returnNs = System.nanoTime() + clockOffsetNs;
       boolean stale = ChaosClient.isStale(headers.get()) || ChaosClient.isStale(trailers.get());
       if (!stale && (status.isOk() || status.getCode() == Status.Code.NOT_FOUND)) {
-        // A write that finds nothing to change has only read.
+        // A write that finds nothing to change is recorded as a read.
         String name = status.isOk() ? call.name() : ChaosWorkload.READ;
         add(key, name, value, callNs, returnNs);
         missing.remove(workload + " " + name);
@@ -244,7 +245,7 @@ final class ChaosHistory implements AutoCloseable {
     }
   }
 
-  /** Stops the clients. An interrupted write stays open. */
+  /** Stops the clients. The outcome of an interrupted write stays unknown. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(1_500)
 class ChaosTest {
-  /** 936 adds servers early, when they have few runs to fetch, and partitions the five voters. */
+  /** Seed 936 adds servers early, with few runs to fetch, and partitions the five voters. */
   static final long SEED = Long.getLong("signalbox.seed", 936);
 
   @Test

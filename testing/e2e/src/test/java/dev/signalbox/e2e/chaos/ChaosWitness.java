@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What really ran. Tasks append to one file while they live, so the order of its lines is the order
- * of events on all machines. No clock and no server is involved.
+ * Independently records which tasks ran. Running tasks append to one file, so its lines order the
+ * events on all machines without relying on a clock or a server.
  */
 final class ChaosWitness {
   /** An attempt. {@code task} has the form RUN/TASK. */
@@ -57,7 +57,7 @@ final class ChaosWitness {
     return directory.resolve("chaos-task");
   }
 
-  /** The {@code run.updates} that an attempt got, if it came so far. */
+  /** The {@code run.updates} that an attempt received, if it ran long enough to record them. */
   Optional<String> updates(String run, int attempt) throws IOException {
     Path file = directory.resolve(run + "." + attempt + ".updates");
     return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();

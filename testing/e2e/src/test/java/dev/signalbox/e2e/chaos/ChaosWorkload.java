@@ -46,7 +46,7 @@ enum ChaosWorkload {
   @Immutable
   record Pace(int writers, int writePauseMs, int readPauseMs, int writesPerKey) {}
 
-  /** A variable, job, token or run. Its creation sets what only the server can choose. */
+  /** A variable, job, token or run under test. The server assigns id and token on creation. */
   static final class Key {
     final String name;
     private volatile String id = "";
@@ -58,11 +58,10 @@ enum ChaosWorkload {
   }
 
   /**
-   * One call.
-   *
-   * @param value what the history has if the outcome is unknown
-   * @param token sent instead of the admin's, unless it is empty
-   * @param send returns what the history has otherwise
+   * One API call.
+   * @param value the value to record if the outcome is unknown
+   * @param token sent instead of the admin's token, unless empty
+   * @param send makes the call, and returns the value to record
    */
   record Call(String name, String value, String token, Function<Channel, String> send) {
     private static Call write(String name, String value, Consumer<Channel> send) {
@@ -183,7 +182,10 @@ enum ChaosWorkload {
     key.token = created.getToken();
   }
 
-  /** A read checks the token after the barrier, and this write checks it in the log. */
+  /**
+   * Tests the token with a read (checked after the read barrier) or a write (checked when its log
+   * entry is applied).
+   */
   private static String useToken(Channel to) {
     try {
       if (Chaos.CLIENT_RANDOM.nextBoolean()) {

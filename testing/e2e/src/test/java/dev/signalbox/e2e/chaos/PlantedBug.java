@@ -75,7 +75,7 @@ enum PlantedBug {
       },
       """);
 
-  /** Without the AOT caches: the JVM would load the original class from them. */
+  /** Copies the build without its AOT caches, from which the JVM would load the original class. */
   private static final String COPY_BUILD =
       """
       set -e

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Notices a change of the product that breaks a planted bug, without the time to run it. */
+/** Checks that each planted bug still applies to the sources, without a slow chaos run. */
 @Tag("slow")
 class PlantedBugTest {
   @ParameterizedTest

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks of three servers are full. Needs the right to mount. */
+/** Tests a three-server cluster with full disks. Requires permission to mount. */
 @Tag("slow")
 @Tag("root")
 class ClusterDiskFullTest {
@@ -42,9 +42,9 @@ class ClusterDiskFullTest {
     }
   }
 
-  /** Ratis leaves an empty file in place of the vote that it has no room for. */
+  /** On a full disk, Ratis leaves an empty file instead of its persisted vote. */
   @Test
-  void aMemberThatHadNoRoomForItsVoteComesBack() throws Exception {
+  void aMemberRecoversAfterAFullDiskPreventedSavingItsVote() throws Exception {
     List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
     try (ThreeServers servers = ThreeServers.spawn(dataDirs)) {
       String before = servers.submit(Client.command("before", "true"), "before").getToken();

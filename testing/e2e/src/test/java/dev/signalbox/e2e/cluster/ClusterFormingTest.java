@@ -60,7 +60,7 @@ class ClusterFormingTest {
   }
 
   @Test
-  void theyFormOneClusterAndFindEachOtherAfterAllHaveMoved() throws Exception {
+  void serversFormOneClusterAndReconnectAfterAllAddressesChange() throws Exception {
     startAll(newAddresses(), true);
     assertThat(servers.stream().map(ClusterClient::id)).doesNotHaveDuplicates().contains("n1");
     String token = servers.getFirst().api().run(Client.command("a", "echo", "hello")).getToken();

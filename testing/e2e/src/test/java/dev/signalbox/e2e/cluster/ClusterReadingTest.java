@@ -34,16 +34,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What readers get from three servers while some of them are away. */
+/** Tests reads from a three-server cluster while some servers are down. */
 @Tag("slow")
 @Timeout(180)
 class ClusterReadingTest {
   private static final int COUNT = 100_000;
 
-  /** Small, so that there are many. */
+  /** Small, so that the output spans many pages. */
   private static final int PAGE_BYTES = 100_000;
 
-  /** The first server has the default database, and a label for itself. */
+  /** Selects the first server, which has the default database. */
   private static final String FIRST = "worker=n1";
 
   @TempDir Path temp;
@@ -77,7 +77,7 @@ class ClusterReadingTest {
     return request.build();
   }
 
-  /** Each page from another server than the one before; one that is away is left out. */
+  /** Fetches each page from the next server, skipping servers that are down. */
   private final class Alternating {
     private final List<Response> read = new ArrayList<>();
     private String token;
@@ -89,7 +89,7 @@ class ClusterReadingTest {
       this.token = token;
     }
 
-    /** Reads so many pages, or to the end. */
+    /** Reads up to {@code count} pages. */
     private void read(int count) {
       for (int last = pages + count; pages < last && !end; server++) {
         try {
@@ -115,7 +115,7 @@ class ClusterReadingTest {
   }
 
   @Test
-  void pagesFromAlternatingServersAreWhatOneServerHasThoughItIsKilledMeanwhile() throws Exception {
+  void pagesFromAlternatingServersMatchOneServerDespiteAKill() throws Exception {
     servers = ThreeServers.spawnFirst(temp);
     Job job = servers.submit(linesAndRows(), "large");
     Alternating reader = new Alternating(job.getToken());
@@ -131,10 +131,10 @@ class ClusterReadingTest {
     assertSame(output(reader.read), output(straight));
   }
 
-  /** It goes on there without its server, which comes back and reads its log first. */
+  /** The task keeps running while its server restarts and replays the Raft log. */
   @Test
   @Tag("exhaustive")
-  void linesAreWholeThoughTheServerWhereTheyAreWrittenIsStartedAgain() throws Exception {
+  void linesAreCompleteAfterTheTasksServerRestarts() throws Exception {
     servers = ThreeServers.spawnFirst(temp);
     Path begun = temp.resolve("begun");
     String script = "touch " + begun + "; for i in $(seq 150); do echo $i; sleep 0.1; done";
@@ -155,7 +155,7 @@ class ClusterReadingTest {
     }
   }
 
-  /** Nobody has read it there: what has ended has a copy by itself. */
+  /** Finished output is replicated even if no client has read it through another server. */
   @Test
   void outputIsReadThoughItsServerIsKilledAsSoonAsItsRunHasEnded() throws Exception {
     servers = ThreeServers.spawnFirst(temp);
@@ -182,12 +182,12 @@ class ClusterReadingTest {
     }
   }
 
-  /** Who reads while a task begins may get its first lines before the word that it runs. */
+  /** Drops status responses, because a task's first lines may arrive before its running status. */
   private static List<Response> output(List<Response> responses) {
     return responses.stream().filter(response -> !response.hasStatus()).toList();
   }
 
-  /** Tells of the first difference, not of all that there is. */
+  /** Reports only the first difference, instead of both whole lists. */
   private static void assertSame(List<Response> read, List<Response> straight) {
     for (int i = 0; i < Math.min(read.size(), straight.size()); i++) {
       assertThat(read.get(i)).as("response %d", i).isEqualTo(straight.get(i));
@@ -197,7 +197,7 @@ class ClusterReadingTest {
 
   @Test
   @Tag("exhaustive")
-  void whoReadsLogsIsToldOfAServerThatMayHaveMore() throws Exception {
+  void logReadersAreWarnedOfAServerThatMayHaveMoreOutput() throws Exception {
     servers = ThreeServers.spawnFirst(temp);
     Path begun = temp.resolve("begun");
     RunRequest.Builder request =
@@ -228,10 +228,10 @@ class ClusterReadingTest {
     }
   }
 
-  /** Whatever order they come up in, they wait for each other. */
+  /** The servers wait for each other, in whatever order they start. */
   @Test
   @Tag("exhaustive")
-  void afterAPowerCutAllThreeStartAtOnceAndKnowWhatTheyKnew() throws Exception {
+  void allThreeServersRecoverTheirStateAfterAPowerCut() throws Exception {
     servers = ThreeServers.spawn(temp);
     Job job = servers.submit(Client.script("before", "echo one"), "before");
     Client.fetchAll(servers.get(1), job.getToken());
@@ -260,12 +260,12 @@ class ClusterReadingTest {
 
   @Test
   @Tag("exhaustive")
-  void withoutAMajorityReadsGoOnAndSayThatTheyMayBeOldAndNothingNewIsAccepted() throws Exception {
+  void withoutAQuorumReadsAreMarkedStaleAndWritesAreRejected() throws Exception {
     servers = ThreeServers.spawn(temp);
     RunRequest.Builder request = Client.script("before", "echo one").toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).addRunsOn(FIRST);
     Job job = servers.submit(request.build(), "before");
-    // What is read here has a copy here from then on.
+    // Reading output through a server leaves a copy on that server.
     TestServer last = servers.get(2);
     Client.fetchAll(last, job.getToken());
     servers.get(0).kill();
@@ -284,7 +284,7 @@ class ClusterReadingTest {
     assertThatThrownBy(() -> last.api().run(Client.script("after", "true")))
         .hasMessageContaining("SB-NODE-503")
         .hasMessageContaining("it rejects changes");
-    // As if nobody had read it here: what is elsewhere is not taken for empty.
+    // Delete the local copy. Unreachable output must cause an error instead of appearing empty.
     assertThat(Shell.run("rm -r \"$0\"/output/*", last.dataDir().toString()).exitCode()).isZero();
     FetchRequest fetch = FetchRequest.newBuilder().setToken(job.getToken()).build();
     assertThatThrownBy(() -> last.api().fetch(fetch)).hasMessageContaining("SB-OUTPUT-503");

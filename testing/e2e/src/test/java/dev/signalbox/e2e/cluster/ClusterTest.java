@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 class ClusterTest {
-  /** Of four tasks each; {@code -Dsignalbox.runs=250} for over a thousand tasks. */
+  /** The number of runs, of four tasks each. Use {@code -Dsignalbox.runs=250} for a larger test. */
   private static final int RUNS = Integer.getInteger("signalbox.runs", 50);
 
   private static final int TASKS = 4;
 
-  /** Each server and each worker runs so many at a time. */
+  /** The number of concurrent tasks on each server and worker. */
   private static final int SLOTS = 3;
 
   @TempDir Path temp;
@@ -86,7 +86,7 @@ class ClusterTest {
     return request.build();
   }
 
-  /** A task, two that need it, and one that needs both: submitted again and again. */
+  /** Repeatedly submits a job whose four tasks form a diamond. */
   private CompletableFuture<List<Job>> submitGraphs(ThreeServers servers, String id, int runs) {
     String script = witness.script(2);
     RunRequest graph =
@@ -134,7 +134,7 @@ class ClusterTest {
     Await.until(tasks + " tasks have begun", () -> witness.begun() >= tasks);
   }
 
-  /** The leader three times, then each follower, and then both, which leaves no quorum. */
+  /** Kills the leader three times, then each follower, then both followers, losing the quorum. */
   @Test
   void eachTaskRunsOnceThoughServersAreKilled() throws Exception {
     ThreeServers servers = start("60s");
@@ -166,7 +166,7 @@ class ClusterTest {
     jobs.addAll(submitted.get());
   }
 
-  /** What it had has ended before others begin it again, and when it wakes it harms nothing. */
+  /** The paused leader's tasks end before they restart elsewhere, and resuming it does no harm. */
   @Test
   @Tag("exhaustive")
   void onlyTheTasksOfALeaderThatSleepsLongerThanItsLeaseRunAgain() throws Exception {

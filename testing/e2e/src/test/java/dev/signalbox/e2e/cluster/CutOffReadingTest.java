@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reader moves from the leader to a server that is cut off, and therefore knows less. */
+/** A reader moves from the leader to a partitioned server, whose state is stale. */
 @Tag("slow")
 @Tag("machines")
 class CutOffReadingTest {

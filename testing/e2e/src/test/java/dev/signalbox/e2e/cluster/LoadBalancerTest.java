@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The configurations in deploy/, on real proxies, with an idle timeout of 6 seconds. */
+/** Tests the load balancer configurations in deploy/ on real proxies, with a 6 s idle timeout. */
 @Tag("slow")
 @Tag("proxy")
 public class LoadBalancerTest {
@@ -124,7 +124,7 @@ public class LoadBalancerTest {
     assertThat(backup.get()).startsWith("Wrote");
   }
 
-  /** Also before the health check has noticed it. */
+  /** Requests must succeed even before the health check notices that the server has stopped. */
   private void requestsAvoidAStoppedServer(ThreeServers servers) throws Exception {
     servers.get(2).kill();
     for (int i = 0; i < 6; i++) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Planned maintenance of a cluster's machines, and how an outage shows. */
+/** Tests planned maintenance of a cluster's machines, and how an outage is reported. */
 @Tag("slow")
 class MaintenanceTest {
   @TempDir Path temp;

@@ -55,7 +55,7 @@ class PollerFailoverTest {
 
   @Test
   @Tag("long")
-  void thatHoldsForTenThousandItems() throws Exception {
+  void eachOfTenThousandItemsStartsOneRun() throws Exception {
     deliver(10_000, 8);
   }
 

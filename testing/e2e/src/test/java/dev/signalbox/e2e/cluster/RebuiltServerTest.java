@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server of three that holds something else than the others, or nothing at all any more. */
+/** Tests rebuilding one of three servers after its state has diverged or its data is lost. */
 @Tag("long")
 @Timeout(300)
 class RebuiltServerTest {
-  /** So many of them have each member write a snapshot. */
+  /** Enough large runs to make each server write a snapshot. */
   private static final int LARGE_RUNS = 70;
 
   private static final int LARGE = 1_000_000;
@@ -52,7 +52,7 @@ class RebuiltServerTest {
   @TempDir Path temp;
 
   @Test
-  void whoDiffersFromTheOthersStopsAndCanBeginAgainFromNothing() throws Exception {
+  void aDivergedServerStopsAndCanRejoinEmpty() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       Job large = submitLarge(servers);
       TestServer third = servers.get(2);
@@ -75,7 +75,7 @@ class RebuiltServerTest {
       third.restart();
       Await.until("three vote again", () -> survives(servers.get(0)));
 
-      // Most of it came as a snapshot, for the log of before is gone.
+      // The rebuilt server got most of its state from a snapshot, because the old log is purged.
       servers.leader().kill();
       Job after = servers.submit(echo("after"), "after");
       assertThat(state(third, large)).isEqualTo(JobStatus.Code.SUCCEEDED);
@@ -84,7 +84,7 @@ class RebuiltServerTest {
   }
 
   @Test
-  void anotherTakesThePlaceOfOneThatIsGoneForGood() throws Exception {
+  void aNewServerReplacesAPermanentlyLostOne() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       String gone = ThreeServers.info(servers.get(2)).getNode();
       // Until its own log names it as a member, a restart would join the cluster as a new server.
@@ -107,9 +107,9 @@ class RebuiltServerTest {
     }
   }
 
-  /** One at a time, as machines are replaced over the years; the log begins after these runs. */
+  /** Replaces the machines one at a time, after the runs have been purged from the Raft log. */
   @Test
-  void runsAndTheirOutputsOutliveOneMachineAfterTheOther() throws Exception {
+  void runsAndOutputSurviveReplacingEachMachineInTurn() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       RunRequest.Builder request = echo("precious").toBuilder();
       String third = ThreeServers.info(servers.get(2)).getNode();
@@ -144,9 +144,9 @@ class RebuiltServerTest {
     }
   }
 
-  /** Its command has no --join: clients that name all three would find two clusters. */
+  /** The first server has no --join, so it could start a second cluster at a known address. */
   @Test
-  void aFounderWhoseDirectoryIsLostDoesNotBeginAnew() throws Exception {
+  void aFounderWhoseDirectoryIsLostDoesNotStartANewCluster() throws Exception {
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       TestServer founder = servers.get(0);
       founder.kill();
@@ -170,7 +170,7 @@ class RebuiltServerTest {
     }
   }
 
-  /** More than a log holds before its beginning is dropped. */
+  /** Writes enough data that the start of the Raft log is purged. */
   private static void fillLog(TestServer server) throws Exception {
     RunManyRequest.Builder many = RunManyRequest.newBuilder();
     for (int i = 0; i < 50; i++) {
@@ -242,7 +242,7 @@ class RebuiltServerTest {
         .toList();
   }
 
-  /** As if a bit had tipped in its memory: a worker more, and all checksums are right. */
+  /** Simulates memory corruption: adds a worker to the snapshot, with valid checksums. */
   private static void falsify(Path snapshot) throws IOException {
     Path file = snapshot.resolve("state.bin");
     State state;
@@ -274,7 +274,7 @@ class RebuiltServerTest {
         server.dataDir().resolveSibling(server.dataDir().getFileName() + ".out"));
   }
 
-  /** What it says when it refuses to start. */
+  /** Starts a server that is expected to fail, and returns its output. */
   private static String startAgain(TestServer server) throws Exception {
     Process process =
         new ProcessBuilder(

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A laptop, servers and a worker, none of which sees another's files. */
+/** Tests file transfer between a client, servers and a worker that share no file system. */
 @Tag("slow")
 @Tag("machines")
 class RemoteFilesTest {
@@ -160,7 +160,7 @@ class RemoteFilesTest {
           second: {needs: first, runs-on: late, script: cat n}
         """);
     ClusterClient cli = machines.cli();
-    // Its disk takes no blob, so it must pass the upload on.
+    // Leave the first server no room for blobs, so that it must forward the upload.
     servers
         .getFirst()
         .succeeds(
@@ -186,7 +186,7 @@ class RemoteFilesTest {
   }
 
   @Test
-  void whatNeedsOneMachineRunsThereOrIsReported() throws Exception {
+  void workTiedToOneMachineRunsThereOrIsReported() throws Exception {
     onLaptop("echo 'echo backed up' >backup.sh; echo 'script: ./backup.sh' >nightly.yaml");
     ClusterClient cli = machines.cli();
     assertThat(cli.run("job", "apply", "nightly.yaml").err()).contains("assets: [backup.sh]");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that know several servers of a cluster, when the one that they talk to is killed. */
+/** Tests client failover when the connected server is killed. */
 @Tag("slow")
 @Timeout(300)
 class SeveralServersTest {
@@ -29,7 +29,7 @@ class SeveralServersTest {
   @Test
   void noLineIsLostOrDoubledWhenTheServerThatAClientTalksToIsKilled() throws Exception {
     try (TestServer first = TestServer.embedded(temp.resolve("a"));
-        // Its own tasks would be lost with it for as long as it is away.
+        // This server runs no tasks, because they would be unavailable while it is down.
         TestServer second =
             TestServer.spawn(temp.resolve("b"), "--join", first.address(), "--worker.slots", "0");
         TestServer third = TestServer.embedded(temp.resolve("c"), "--join", first.address())) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three servers go on at their own pace when the disk of the third is slow. */
+/** Checks that a slow disk on one of three servers does not slow the other two. */
 @Tag("slow")
 @Timeout(300)
 @Tag("root")
@@ -31,7 +31,7 @@ class SlowDiskTest {
   @TempDir Path temp;
 
   @Test
-  void aSlowDiskHoldsUpNobodyElse() throws Exception {
+  void aSlowDiskDoesNotDelayTheOtherServers() throws Exception {
     assumeThat(Shell.run("strace -V").exitCode()).as("strace makes a disk slow").isZero();
     try (ThreeServers servers = ThreeServers.spawn(temp)) {
       TestServer leader = servers.leader();
@@ -65,7 +65,7 @@ class SlowDiskTest {
         .count();
   }
 
-  /** Until the process that is returned ends. */
+  /** Delays the server's fsync calls until the returned strace process ends. */
   private Process slowDown(TestServer server) throws Exception {
     String calls = "fdatasync,fsync";
     Path said = temp.resolve("strace.err");

@@ -80,9 +80,9 @@ class WorkersTest {
     return servers.get(0).api().get(GetRequest.newBuilder().setRun(job.getId()).build());
   }
 
-  /** The server that its worker sends them to is killed, and then the worker itself. */
+  /** Kills the server that receives the worker's output, and then the worker itself. */
   @Test
-  void linesAreTheSameFromEveryServerWhoeverWasKilledMeanwhile() throws Exception {
+  void everyServerReturnsTheSameLinesAfterServerAndWorkerKills() throws Exception {
     Path progress = temp.resolve("progress");
     Job job =
         servers
@@ -124,7 +124,7 @@ class WorkersTest {
   }
 
   @Test
-  void noTwoAttemptsLiveAtOnceThoughTheWorkerOfOneOnlySleeps() throws Exception {
+  void attemptsDoNotOverlapWhenAWorkerIsPaused() throws Exception {
     Path witness = temp.resolve("witness");
     Job job =
         servers
@@ -132,7 +132,7 @@ class WorkersTest {
             .api()
             .run(
                 script(
-                    // The first would go on long after its lease.
+                    // Unless it is killed, the first attempt runs long past its lease.
                     "[ $SIGNALBOX_ATTEMPT_NUMBER = 1 ] && n=300 || n=20; for i in $(seq $n); do"
                         + " echo $SIGNALBOX_ATTEMPT_NUMBER >>"
                         + witness
@@ -141,7 +141,7 @@ class WorkersTest {
     WorkerProcess holder = attempts(job).getFirst().getWorker().equals(gpu.id()) ? gpu : plain;
     holder.signal("STOP");
     Await.until("it runs elsewhere", () -> Files.readAllLines(witness).contains("2"));
-    // What both write now would not be in order.
+    // If the first attempt were still running, the lines of both would now interleave.
     int there = Files.readAllLines(witness).size();
     Await.until("it goes on", () -> Files.readAllLines(witness).size() > there + 5);
     holder.signal("CONT");
@@ -153,7 +153,7 @@ class WorkersTest {
     assertThat(attempts(job).getFirst().getMessage()).startsWith("worker w").endsWith("was lost");
   }
 
-  /** One of the two servers is not the one that the worker is connected to. */
+  /** Sends input through two servers, so at least one is not connected to the worker. */
   @Test
   void aCommandReadsWhatItsClientSendsThroughAnyServer() throws Exception {
     RunRequest.Builder request = script("cat", "gpu").toBuilder();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Runs as workflows, on a database that their pods reach. */
+/** Tests runs that execute as Argo workflows, with a database that their pods can reach. */
 @SharesCluster
 public abstract class ArgoContract {
   private static final String HOSTILE = "`a` \"b\" $(HOME) $$ \\n {{workflow.name}} {{=1}} é";
@@ -92,7 +92,7 @@ public abstract class ArgoContract {
     return Client.fetchAll(server(), run.getToken());
   }
 
-  /** What it gives when it runs on the server itself. */
+  /** Runs a query on the server itself instead of on Argo, and returns the result. */
   private List<Long> query(String program) throws Exception {
     RunRequest.Builder request = Client.sql("query", program, database.url()).toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).addRunsOn("server");
@@ -106,7 +106,7 @@ public abstract class ArgoContract {
         .getResponsesList();
   }
 
-  /** Its name, from the link that comes first. */
+  /** Returns the run's workflow name, from the link in its first log line. */
   private String workflow(Job run) throws Exception {
     argo.await("there is a link", () -> soFar(run).stream().anyMatch(Response::hasLog));
     String link =
@@ -146,7 +146,7 @@ public abstract class ArgoContract {
     assertThat(fetched.lines()).contains("mysql://tester:***");
   }
 
-  /** One kill comes within a result that no log holds; another lasts while steps go on. */
+  /** Kills the server during a result too large for a pod's log, and again while steps continue. */
   @Test
   void killsOfTheServerRunNoStepTwiceAndLoseNoRow() throws Exception {
     Job run =
@@ -258,10 +258,10 @@ public abstract class ArgoContract {
     assertThat(field(run, ".metadata.annotations")).contains("r2 was retried as r4");
   }
 
-  /** The rest of what they are tested with is in {@code SqlFlowOnArgoTest}. */
+  /** The other tests of SQLFlow's clients on Argo are in {@code SqlFlowOnArgoTest}. */
   @Test
   @ResourceLock("sqlflow-clients")
-  void sqlFlowsClientsKeepTheirSessionAndAreRefusedTheServersOwnDatabase() throws Exception {
+  void sqlFlowClientsKeepTheirSessionAndCannotUseTheServersOwnDatabase() throws Exception {
     SqlFlowClients.install();
     for (String client : SqlFlowClients.ALL) {
       String program = "set @a = 5; create temporary table t as select @a as a; select a from t";
@@ -292,9 +292,9 @@ public abstract class ArgoContract {
     assertThat(fetch(server().api().run(Client.document(job))).lines()).endsWith("42");
   }
 
-  /** Their files and their database lie in a volume that all pods have. */
+  /** The examples' files and database are on a volume that all pods mount. */
   @Test
-  void theExamplesGiveWhatTheyGiveOnTheServer() throws Exception {
+  void theExamplesGiveTheSameResultsAsOnTheServer() throws Exception {
     Path examples = temp.resolve("examples");
     Shell.run(
         "cp -r \"$0\" \"$1\"", Launcher.root().resolve("examples").toString(), examples.toString());
@@ -403,7 +403,7 @@ public abstract class ArgoContract {
   }
 
   @Test
-  void whatHappensInArgoWhileTheServerIsDownIsFoundAfterwards() throws Exception {
+  void argoChangesDuringServerDowntimeAreFoundAfterwards() throws Exception {
     String job =
         """
     tasks:

@@ -38,7 +38,7 @@ class ContainerTest {
   }
 
   @Test
-  void aContainerRunsOnceAcrossKillsOfServerAndKeeper() throws Exception {
+  void aContainerRunsOnceAcrossKillsOfServerAndSupervisor() throws Exception {
     Path seen = Files.createDirectory(temp.resolve("seen"));
     String job =
         """

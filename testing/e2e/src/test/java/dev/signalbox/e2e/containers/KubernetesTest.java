@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesTest {
   private static final int LINES = 60;
 
-  /** Jobs, and what they come to wherever they run. */
+  /** Job files, each with the result that is expected on every engine. */
   private static final Map<String, String> EXAMPLES =
       Map.of(
           """
@@ -115,7 +115,7 @@ class KubernetesTest {
     }
   }
 
-  /** Pods must not be ended with their worker, nor begun again by the next one. */
+  /** A pod must survive its worker, and the next worker must not restart it. */
   @Test
   void aPodIsAdoptedByAnotherWorkerWhenItsOwnIsKilled() throws Exception {
     Path seen = Files.createDirectory(temp.resolve("seen"));
@@ -152,7 +152,7 @@ class KubernetesTest {
   }
 
   @Test
-  void jobsComeToTheSameAsProcessesOnDockerAndOnKubernetes() throws Exception {
+  void jobsGiveTheSameResultsAsProcessesOnDockerAndOnKubernetes() throws Exception {
     List<String> places =
         List.of(
             "",
@@ -177,7 +177,6 @@ class KubernetesTest {
     }
   }
 
-  /** One task is a process, one a pod; both are of one run. */
   @Test
   void aJobMayMixProcessesAndPodsAndSaysWhatAPodWaitsFor() throws Exception {
     String job =
@@ -214,9 +213,9 @@ class KubernetesTest {
     }
   }
 
-  /** More rows than a pod's log takes, a parameter, an asset, a value, and a failure. */
+  /** Covers more rows than fit in a pod's log, a parameter, an asset, an output and a failure. */
   @Test
-  void sqlComesToTheSameAsAProcessOnDockerAndOnTheDefaultEngineOfAQueue() throws Exception {
+  void sqlGivesTheSameResultsAsAProcessOnDockerAndOnAQueuesDefaultEngine() throws Exception {
     String job =
         """
     queue: %1$s

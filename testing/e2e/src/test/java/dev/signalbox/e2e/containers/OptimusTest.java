@@ -97,7 +97,7 @@ class OptimusTest {
     }
   }
 
-  /** One job waits for an address of the internet. */
+  /** Replaces the public URL that one imported job waits for. */
   private void openGate(TestServer server) throws Exception {
     Path file = temp.resolve("jobs/sales/report/report.yaml");
     Files.writeString(
@@ -135,7 +135,7 @@ class OptimusTest {
     for (String job : OTHER_JOBS) {
       shell("signalbox run --timeout 1m " + job + TICK);
     }
-    // The import has said that it does not know this one's plugin.
+    // The import reported this job's plugin as unknown, so the job has no container.
     assertThat(shell("! signalbox run --timeout 5s ops/odd" + TICK)).contains("set a container");
   }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How long runs take in pods and on Argo, in turn with the same by hand: ./dev test e2e PodsBench.
+ * Times runs in pods and on Argo against the same work submitted directly. Run it with {@code ./dev
+ * test e2e PodsBench}.
  */
 class PodsBench {
   private static final int ROUNDS = 5;

@@ -42,7 +42,7 @@ final class PrivateRegistry implements AutoCloseable {
   }
 
   private void serve(Path config, DockerDaemon daemon) throws Exception {
-    // The daemon has a network of its own: the same files are served there, and here for pods.
+    // Serve the same files in the Docker daemon's network namespace, and on the host for pods.
     String inside = "nsenter -n -t " + Files.readString(daemon.root().resolve("pid")).strip();
     Shell.run(inside + " ip link set lo up");
     for (String where : List.of(inside, "")) {

@@ -4,7 +4,7 @@ import dev.signalbox.worker.engine.argo.RealArgo;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** On a real Argo, if its programs are on the PATH. */
+/** Runs the Argo contract on a real Argo, if its programs are on the PATH. */
 @Tag("slow")
 @Tag("argo")
 final class RealArgoTest extends ArgoContract {

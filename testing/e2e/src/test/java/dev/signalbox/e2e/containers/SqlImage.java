@@ -6,7 +6,7 @@ import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Shell;
 import java.nio.file.Path;
 
-/** The image for SQL in containers, as users make it. */
+/** Builds the container image for SQL tasks with {@code ./dev image}, as users do. */
 final class SqlImage {
   static final String NAME = "signalbox-sql:0.1.0";
 

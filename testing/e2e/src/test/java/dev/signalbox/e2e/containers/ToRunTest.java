@@ -235,7 +235,7 @@ class ToRunTest {
   }
 
   @Test
-  void whatCannotWorkIsRejectedBeforeAnythingRuns() throws Exception {
+  void invalidProgramsAreRejectedBeforeAnythingRuns() throws Exception {
     assertThatThrownBy(() -> submit("select 1;\nbegin; select 1 TO RUN IMAGE", ""))
         .hasMessageContaining("line 2, column 1: SB-TORUN-400");
     String template = "assets: {a.sql.j2: 'select 1; select 2 TO RUN x'}\nsql: {file: a.sql}";

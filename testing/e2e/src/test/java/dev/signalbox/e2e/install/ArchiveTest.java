@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tar.gz, read-only and as the user nobody, on a machine without Java or the checkout. */
+/** Tests the tar.gz, read-only and as the user "nobody", without Java or the checkout. */
 @Tag("slow")
 @Tag("packages")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This machine without Java and without the checkout, as mount and pid namespaces. Commands run as
- * the user nobody. Closing it kills every process that they started.
+ * Simulates a machine without Java or the checkout, using mount and PID namespaces. Commands run as
+ * the user "nobody". Closing it kills every process that they started.
  */
 final class BareMachine implements AutoCloseable {
   private static final String INIT =

@@ -48,13 +48,13 @@ class ColdStartTest {
     return start;
   }
 
-  /** As {@code server --join …} without more says it: the next ports that are free. */
+  /** Joins on the next free ports, as {@code server --join …} does by default. */
   private CompletableFuture<TestServer> join(String name, String founder) {
     return start(name, "--join", founder, "--listen", founder + "+", "--http", founder + "+");
   }
 
   @Test
-  void whoJoinsWaitsForTheServerThatFoundsTheCluster() throws Exception {
+  void joiningServersWaitForTheFoundingServer() throws Exception {
     String founder = TestServer.freeAddress();
     var second = join("b", founder);
     Path said = temp.resolve("b.out");

@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The .deb under real systemd, from installation to purge, as docs/operations/systemd.md has it.
- */
+/** Tests the .deb under real systemd from install to purge, per docs/operations/systemd.md. */
 @Tag("slow")
 @Tag("packages")
 final class DebTest {
@@ -237,7 +235,7 @@ final class DebTest {
                     + "); do cat /proc/$pid/maps; done | grep /usr/lib/signalbox"))
         .contains("libjvm.so")
         .doesNotContain("(deleted)", "next-runtime");
-    // The old supervisors start these.
+    // The task supervisors from before the upgrade start these tasks.
     assertThat(run(USER + "signalbox run " + job("separate", "id, -un")))
         .contains("signalbox-worker");
     assertThat(run(USER + "signalbox sql -e 'select count(*) from seattle_weather'"))
@@ -277,7 +275,7 @@ final class DebTest {
         rm /usr/sbin/policy-rc.d
         """);
     assertThat(property(UNITS, "MainPID")).isEqualTo(pids);
-    // The new one, and the one that the services run. Nothing used the first any more.
+    // Two builds remain: the new one and the running one. The unused first build is deleted.
     assertThat(run("find /usr/lib/signalbox-builds -mindepth 1 -maxdepth 1 -type d").lines())
         .hasSize(2);
     // A task of another user gets a new SQL process, from the server's build.

@@ -74,7 +74,7 @@ class FirstRunTest {
     checkout.edit("touch -d tomorrow pom.xml");
     assertThat(checkout.run(RUN)).isEqualTo(new Launcher.Result(0, "one", ""));
 
-    // Current again: nothing but bash is needed.
+    // The build is up to date again, so the launcher needs only bash.
     checkout.output("mkdir tools; ln -s \"$BASH\" \"$(command -v cat)\" tools");
     assertThat(checkout.run("PATH=$PWD/tools " + RUN)).isEqualTo(new Launcher.Result(0, "one", ""));
     assertThat(checkout.builds()).isOne();
@@ -202,7 +202,10 @@ class FirstRunTest {
     assertThat(checkout.output("cd ../copy; " + build)).isEqualTo("cache\n");
   }
 
-  /** Returns the pid of the recorded server. The command's pipe is also its descriptor 7. */
+  /**
+   * Starts AOT cache training, and returns the training server's PID. The command's output pipe is
+   * also open as descriptor 7.
+   */
   private long startTraining() throws Exception {
     // No delay, and a priority at which a busy machine still runs the training.
     checkout.output(

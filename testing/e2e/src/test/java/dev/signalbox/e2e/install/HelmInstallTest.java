@@ -55,7 +55,7 @@ class HelmInstallTest {
     HostPrograms.requireAsRoot("helm");
     release = new HelmRelease(namespace, temp);
     namespace.enforceRestricted();
-    // The fixture's own role has the release's name.
+    // Delete the fixture's role, whose name collides with the Helm release's.
     namespace.kubectl("delete", "role,rolebinding", "signalbox");
     witness = HttpServer.create(new InetSocketAddress(KubernetesCluster.HOST, 0), 0);
     witness.createContext(
@@ -221,7 +221,7 @@ class HelmInstallTest {
     }
   }
 
-  /** The founder, which could otherwise start a second cluster. */
+  /** Replaces the founding server's volume. That server must not start a second cluster. */
   private void replaceAVolume() throws Exception {
     assertThat(cli("cluster", "status")).containsPattern("n1 +signalbox-0");
     release.addVolume();

@@ -45,7 +45,7 @@ class KubernetesGuideTest {
   void theGuidesCommandsRunACommandAndSqlInPods() throws Exception {
     HostPrograms.requireAsRoot("helm");
     namespace.cluster().load(Packages.image());
-    // The fixture's own role has the release's name.
+    // Delete the fixture's role, whose name collides with the Helm release's.
     namespace.kubectl("delete", "role,rolebinding", "signalbox");
     HelmRelease release = new HelmRelease(namespace, temp);
     for (int i = 0; i < 3; i++) {

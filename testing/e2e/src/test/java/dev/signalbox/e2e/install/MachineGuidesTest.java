@@ -67,7 +67,7 @@ class MachineGuidesTest {
     assertThat(machine("w1").run("ls ~etl-user")).contains("ran");
   }
 
-  /** The other machines would repeat the archive's commands. */
+  /** Sets up one machine only, because the others would repeat the tar.gz test's commands. */
   @Test
   void theDebianPackageGivesASecuredServerWhoseSetUpCanBeCorrected() throws Exception {
     boot(1, Packages.deb());
@@ -184,7 +184,7 @@ class MachineGuidesTest {
     }
   }
 
-  /** The installer then finds m1's version with its start-up caches, which take a minute of CPU. */
+  /** Copies m1's installation, so that the installer skips a minute of building start-up caches. */
   private void shareCaches(String name) throws Exception {
     String lib = "/usr/local/lib";
     Shell.run(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is in the tree that all packages are made of. */
+/** Checks the contents of the directory tree from which all packages are built. */
 @Tag("slow")
 @Tag("packages")
 @Timeout(800)

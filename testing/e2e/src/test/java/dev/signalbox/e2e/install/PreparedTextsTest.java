@@ -67,7 +67,7 @@ class PreparedTextsTest {
     "TERM=xterm, true, true",
     "TERM=xterm NO_COLOR=1, true, false"
   })
-  void everyCommandsTextIsTheClis(String variables, boolean onTerminal, boolean colours)
+  void everyCommandsPreparedTextMatchesTheCli(String variables, boolean onTerminal, boolean colours)
       throws Exception {
     List<String> lines = new ArrayList<>(List.of("--help", "-h", "help", "help help", "--version"));
     lines.addAll(List.of("completion bash", "completion zsh", "completion fish"));

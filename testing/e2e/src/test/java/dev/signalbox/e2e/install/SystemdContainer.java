@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Assumptions;
 final class SystemdContainer {
   private static final Path SCRIPTS = Launcher.root().resolve("testing/e2e/systemd");
 
-  /** Outside the checkout, whose owner could neither read nor delete it. CI creates it early. */
+  /**
+   * The cached Debian image, which CI creates early. It is outside the checkout, whose owner could
+   * neither read nor delete it.
+   */
   private static final String CACHE = "/opt/signalbox-debian";
 
   private static final String PATH = "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -64,7 +67,10 @@ final class SystemdContainer {
     return Files.readString(Path.of(root + ".pid")).strip();
   }
 
-  /** Gives it an address on a bridge in the hub, which is connected first. The host has none. */
+  /**
+   * Attaches this container to a bridge in {@code hub}, which must be connected first. The host has
+   * no address on the bridge.
+   */
   void connect(SystemdContainer hub, String address) throws Exception {
     String script =
         """

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that warms up. */
+/** Tests the JIT warm-up that a server runs after it starts. */
 @Tag("slow")
 @Timeout(300)
 final class WarmUpTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program's wheels, as the user nobody on a machine without Java; and the client for macOS. */
+/** Tests the Python wheels as the user "nobody" without Java, and the macOS client. */
 @Tag("slow")
 @Tag("packages")
 @Timeout(840)
@@ -68,7 +68,7 @@ class WheelsTest {
       Path caches =
           Path.of(all + directory.toRealPath().toString(), "home/my env/libexec/signalbox");
       Path orphan = all.resolve("gone/libexec/signalbox");
-      // At the lowest priority, the recording would starve beside the other tests.
+      // At the lowest priority, AOT cache training would get no CPU while other tests run.
       String first =
           """
           sed -i '/autogroup/d; s/nice -n 19/nice -n 1/' 'my env/libexec/signalbox/aot.sh'

@@ -25,11 +25,10 @@ final class Airflow implements AutoCloseable {
   }
 
   /**
-   * Starts one.
-   *
-   * @param environment of Python, where it is installed
-   * @param home for all its files
-   * @param variables that the DAG wants
+   * Starts the Airflow scheduler.
+   * @param environment the Python environment that has Airflow
+   * @param home the directory for Airflow's files
+   * @param variables the variables that the DAG needs
    */
   static Airflow start(Path environment, Path home, Map<String, String> variables)
       throws IOException {
@@ -64,12 +63,11 @@ final class Airflow implements AutoCloseable {
             + " (SELECT * FROM task_instance ORDER BY task_id)");
   }
 
-  /** What became of a task so far. */
   String state(String task) throws SQLException {
     return ask("SELECT state FROM task_instance WHERE task_id = '" + task + "'");
   }
 
-  /** A value in its database. */
+  /** Queries one value from Airflow's database. */
   private String ask(String query) throws SQLException {
     try (Connection database =
             DriverManager.getConnection("jdbc:sqlite:" + home.resolve("airflow.db"));

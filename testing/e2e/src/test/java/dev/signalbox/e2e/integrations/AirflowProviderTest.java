@@ -21,7 +21,7 @@ final class AirflowProviderTest {
     return Pytest.run(environment(), temp, TESTS, "--ignore-glob=*/test_import_*");
   }
 
-  /** The lower bound in pyproject.toml, with the files that use Airflow through the provider. */
+  /** Runs the provider's Airflow tests on the oldest version that pyproject.toml allows. */
   @TestFactory
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   Stream<DynamicTest> lowestAirflow(@TempDir Path temp) throws Exception {

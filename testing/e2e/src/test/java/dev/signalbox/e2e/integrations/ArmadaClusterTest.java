@@ -77,7 +77,7 @@ class ArmadaClusterTest {
   }
 
   @Test
-  void aJobSetIsFollowedOnceWhicheverServerIsAskedAndLost() throws Exception {
+  void aJobSetIsFollowedOnceAcrossServersAndFailovers() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         ThreeServers servers = ThreeServers.spawn(temp, "--armada.target", armada.address())) {
       armada.say("etl", "nightly", Events.running("first"));
@@ -100,7 +100,7 @@ class ArmadaClusterTest {
         lost.restart();
         awaitEverywhere(servers, job, "FAILED");
       }
-      // Whoever took over went on where the other had been.
+      // After each failover, the next server resumed from the previous server's cursor.
       assertThat(armada.cursors()).hasSizeGreaterThan(2).filteredOn(String::isEmpty).hasSize(2);
     }
   }

@@ -55,7 +55,7 @@ class ArmadaTest {
   }
 
   @Test
-  void whatWasKnownIsKnownAfterAKillWithoutArmada() throws Exception {
+  void cachedStatesSurviveAKillWhileArmadaIsDown() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         TestServer server = server("data", armada)) {
       server.restartAsProcess();
@@ -82,7 +82,7 @@ class ArmadaTest {
   }
 
   @Test
-  void aJobSetIsFollowedToItsEndAndWhatIsNotKnownIsSaid() throws Exception {
+  void aJobSetIsFollowedToItsEndAndMissingDataIsReported() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         TestServer server = server("data", armada)) {
       armada.say("etl", "nightly", Events.succeeded("a"));
@@ -102,7 +102,7 @@ class ArmadaTest {
               "--json",
               "--server",
               server.address());
-      // It has been told of the job that has ended, and that this is not all.
+      // The CLI has received the finished job, and a warning that the job set is incomplete.
       Await.until("what is wrong is said", () -> Files.readString(err).contains("SB-ARMADA-504"));
       armada.release();
       armada.say("etl", "nightly", Events.succeeded("b"));
@@ -143,8 +143,8 @@ class ArmadaTest {
   }
 
   /**
-   * The tasks of real DAGs, with their options as docs/guides/armada.md has them. Of two servers
-   * one is killed, which some tasks know alone, and it comes back.
+   * Runs real DAGs configured as in docs/guides/armada.md. One of two servers is killed and
+   * restarted; some tasks have only that server's address.
    */
   @Test
   @Timeout(600)
@@ -175,7 +175,7 @@ class ArmadaTest {
         assertThat(submitted.await(200, TimeUnit.SECONDS)).isTrue();
         for (ScriptedJobs.Submitted job : jobs) {
           Airflow airflow = job.queue().equals("old") ? old : today;
-          // Else its task would submit another one.
+          // Wait until Airflow has the job id, or its task would submit a second job.
           Await.until(
               "Airflow knows the job of " + job,
               () -> airflow.log(job.set(), job.namespace()).contains(job.id()));
@@ -184,7 +184,7 @@ class ArmadaTest {
         jobs.stream()
             .filter(job -> List.of("long", "either").contains(job.namespace()))
             .forEach(job -> armada.say(job.queue(), job.set(), Events.succeeded(job.id())));
-        // Longer than the operators try by themselves.
+        // Keep the server down for longer than the operators' built-in retries.
         TimeUnit.SECONDS.sleep(10);
         for (Airflow airflow : List.of(old, today)) {
           Await.until("the other server is asked", () -> airflow.state("either").equals("success"));
@@ -196,7 +196,7 @@ class ArmadaTest {
     }
   }
 
-  /** What becomes of a job at once is in the name of its namespace. */
+  /** Emits a job's first events. The job's namespace selects the outcome. */
   private static void begin(ScriptedArmada armada, ScriptedJobs.Submitted job) {
     armada.say(job.queue(), job.set(), Events.running(job.id()));
     switch (job.namespace()) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /** The released SQLFlow clients, unchanged, each in a virtual environment of its own. */
 public final class SqlFlowClients {
-  /** Distributions by the name of their package. */
+  /** The package names of the clients. */
   public static final List<String> ALL = List.of("sqlflow", "sqlflowcli");
 
   private static final Path DIR = Launcher.root().resolve("testing/e2e/target/python");
@@ -29,13 +29,13 @@ public final class SqlFlowClients {
 
   private SqlFlowClients() {}
 
-  /** What became of one program, and how often the client slept between two fetches. */
+  /** The outcome of one program, and how often the client slept between fetches. */
   public record Answer(List<Result> results, String code, String details, int sleeps) {}
 
   /** A result: each cell as {@code TYPE REPR}, as Python has them. */
   public record Result(List<String> columns, List<List<String>> rows) {}
 
-  /** Installs them if they are not there; skips the test if nothing here could. */
+  /** Installs the clients if necessary. Skips the test if there is no suitable Python. */
   public static void install() throws Exception {
     Shell.Result made =
         Shell.run("exec \"$0\" \"$1\"", script("make-clients").toString(), DIR.toString());
@@ -80,7 +80,7 @@ public final class SqlFlowClients {
           in.write(JsonFormat.printer().print(text) + "\n");
         }
       }
-      // The clients print the log of a program there, too.
+      // Keep only JSON lines, because the clients also print the program's log to stdout.
       process
           .inputReader(StandardCharsets.UTF_8)
           .lines()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** All that SQLFlow's clients are tested with, on a server that runs their programs on Argo. */
+/** Repeats the SQLFlow client tests on a server that runs the programs on Argo. */
 @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
 @Tag("slow")
 @Tag("argo")

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** SQLFlow's service under more rows than any of its clients would like to read. */
+/** Tests the SQLFlow service with a very large result. */
 @Tag("slow")
 @Tag("exhaustive")
 class SqlFlowRowsTest {
-  /** In their answers they take 140 MB. */
+  /** These rows take 140 MB in the responses. */
   private static final int ROWS = 1_000_000;
 
   @TempDir Path temp;

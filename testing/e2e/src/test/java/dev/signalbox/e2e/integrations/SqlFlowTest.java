@@ -41,12 +41,12 @@ class SqlFlowTest {
     return SqlFlowClients.ALL.stream();
   }
 
-  /** Of programs that could run on any DuckDB. */
+  /** The data source for programs that can run on any DuckDB. */
   String source() {
     return "";
   }
 
-  /** This machine, as programs reach it. */
+  /** The address at which SQL programs reach this machine. */
   String host() {
     return "127.0.0.1";
   }
@@ -101,7 +101,7 @@ class SqlFlowTest {
       assertThat(answers.get(3).results().stream().map(SqlFlowClients.Result::columns))
           .containsExactly(List.of("one"), List.of("two", "three"));
       assertThat(answers).allMatch(answer -> answer.code().isEmpty());
-      // The client sleeps for 2 s after an answer that is not the last: only two results need two.
+      // The client sleeps 2 s between fetches. Only the program with two results needs a second.
       assertThat(answers).extracting(Answer::sleeps).containsExactly(0, 0, 0, 1);
     }
   }
@@ -168,7 +168,7 @@ class SqlFlowTest {
 
   @ParameterizedTest
   @MethodSource("clients")
-  void aFailureIsRaisedWithWhatTheDatabaseSaidAndWhere(String client) throws Exception {
+  void aFailureIsRaisedWithTheDatabasesMessageAndPosition(String client) throws Exception {
     try (TestServer server = server()) {
       List<Answer> answers =
           SqlFlowClients.run(
@@ -230,7 +230,7 @@ class SqlFlowTest {
         builder.redirectErrorStream(true).redirectOutput(temp.resolve("client" + i).toFile());
         clients.add(builder.start());
         int wanted = i + 1;
-        // One dies before its run begins, another within it.
+        // Some clients are killed before their run starts, and others during it.
         Await.until("it is submitted", () -> runs(server).size() == wanted);
         if (i % 3 == 0) {
           clients.getLast().destroyForcibly();
@@ -244,13 +244,13 @@ class SqlFlowTest {
               SqlFlowClients.run("sqlflow", server, source(), "select 1 as a").getFirst().results())
           .hasSize(1);
     }
-    // As long as there is a server, some wait for more programs.
+    // Idle SQL processes are kept for reuse only while the server runs.
     Await.until("no child is left", () -> SqlChildren.of(temp.resolve("data")).isEmpty());
   }
 
   @ParameterizedTest
   @MethodSource("clients")
-  void theCommandsExitCodesTellHowItWent(String client) throws Exception {
+  void theCommandsExitCodeReflectsTheOutcome(String client) throws Exception {
     try (TestServer server = server()) {
       assertThat(command(client, "--url", server.address(), "select 42 as answer").output())
           .contains("answer", "42");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Artifacts on one server. Documents without a directory give each attempt its own. */
+/** Tests artifacts on one server. The jobs name no directory, so each attempt gets its own. */
 @Tag("slow")
 class ArtifactsTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
@@ -64,7 +64,7 @@ class ArtifactsTest {
     TestServer server = SHARED.get();
     ClusterClient cli = ClusterClient.of(server);
     String id = runPrinting(server, job, "<b>1", "new");
-    // Also of the task that has failed.
+    // The artifacts of a failed task are available too.
     assertThat(cli.succeeds("artifacts", id, "log", "--print")).isEqualTo("<b>1\nnew\n");
     assertThat(cli.fails("artifacts", id, "v", "--print")).contains("2 match");
     assertThat(cli.fails("artifacts", id, "lgo")).contains("SB-FILE-404", "log");
@@ -131,7 +131,7 @@ class ArtifactsTest {
     String conflicting = runPrinting(server, unrelated);
     assertThat(cli.succeeds("status", conflicting)).contains("SB-FILE-409");
 
-    // In the job's own directory, too.
+    // The same must hold when the tasks run in the job file's directory.
     String inTurn = declared.replace("edit: {needs: fetch", "edit: {needs: drop");
     Path file = Files.writeString(temp.resolve("local.yaml"), inTurn);
     assertThat(cli.succeeds("run", file.toString())).isEqualTo("load  | new\n");
@@ -151,7 +151,7 @@ class ArtifactsTest {
   }
 
   @Test
-  void aTaskThatEndsWhileItsServerIsDownStillPassesOn() throws Exception {
+  void aTaskThatEndsWhileItsServerIsDownStillPassesItsArtifacts() throws Exception {
     String job =
         """
         tasks:

@@ -47,7 +47,7 @@ class AssetsTest {
   }
 
   @Test
-  void whatTheDocumentShowsWorks() throws Exception {
+  void documentedExamplesWork() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/guides/assets.md"));
     List<String> all = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
     assertThat(all).hasSize(9);
@@ -91,7 +91,7 @@ class AssetsTest {
   }
 
   @Test
-  void aKeptJobHasTheFilesOfItsVersion() throws Exception {
+  void aRegisteredJobHasTheFilesOfItsVersion() throws Exception {
     byte[] binary = {0, -1, 10, 13, 0};
     Files.write(work.resolve("lib/data.bin"), binary);
     Files.writeString(work.resolve("lib/settings.yaml"), "no: [job\n");

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Cancelling what does its best to stay. */
+/** Tests cancelling a task whose processes detach or ignore signals. */
 @Tag("slow")
 class CancelTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   @Test
   void everythingThatATaskForkedIsGone() throws Exception {
-    // A number of seconds that nobody else sleeps, to find the sleepers by.
+    // A unique sleep duration, which identifies this test's processes.
     String marker = "98765." + ProcessHandle.current().pid();
     String script =
         """
@@ -64,7 +64,7 @@ class CancelTest {
       byte[] line = Files.readAllBytes(process.resolve("cmdline"));
       return new String(line, StandardCharsets.UTF_8).equals("sleep\0" + marker + "\0");
     } catch (IOException e) {
-      // It has just ended.
+      // The process has just exited.
       return false;
     }
   }

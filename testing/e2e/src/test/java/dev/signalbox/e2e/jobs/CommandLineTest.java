@@ -45,7 +45,7 @@ class CommandLineTest {
   }
 
   @Test
-  void whatOneTaskHandsOnDecidesWhatRunsNext() throws Exception {
+  void aTasksOutputsDecideWhatRunsNext() throws Exception {
     Launcher.Result result =
         Launcher.run(
             "run", "--server", SHARED.get().address(), "examples/storms.yaml", "-p", "wind=8");
@@ -83,7 +83,7 @@ class CommandLineTest {
   }
 
   @Test
-  void outputThatIsGoneIsToldAndNotShownAsEmpty() throws Exception {
+  void missingOutputIsReportedInsteadOfShownAsEmpty() throws Exception {
     Launcher.Result run = Launcher.run("run", "--data-dir", data(), "--", "echo", "one");
     assertThat(run.out()).isEqualTo("one\n");
     stopNode();
@@ -109,7 +109,7 @@ class CommandLineTest {
   }
 
   @Test
-  void runWhoseTerminalAndNodeWereKilledIsFinishedByTheNextUse() throws Exception {
+  void runWhoseTerminalAndServerWereKilledIsFinishedByTheNextCommand() throws Exception {
     Path go = temp.resolve("go");
     String script = "while ! test -e " + go + "; do sleep 0.05; done; echo finished";
     Process run = start("killed", "run", "--data-dir", data(), "--", "sh", "-c", script);
@@ -152,7 +152,7 @@ class CommandLineTest {
   }
 
   @Test
-  void namesAndArgumentsAreExactInALocaleWithoutThem() throws Exception {
+  void namesAndArgumentsSurviveALocaleThatLacksTheirCharacters() throws Exception {
     Path directory = Files.createDirectory(temp.resolve("grüße 日本"));
     Files.writeString(directory.resolve("ü.sql"), "select 'größe' as \"名\";");
     String line =
@@ -188,7 +188,7 @@ class CommandLineTest {
   }
 
   @Test
-  void aClosedPipeEndsQuietlyAndAFullDiskIsTold() throws Exception {
+  void aClosedPipeEndsQuietlyAndAFullDiskIsReported() throws Exception {
     String launcher = Launcher.path().toString();
     Shell.Result closed =
         Shell.run(
@@ -214,7 +214,7 @@ class CommandLineTest {
   }
 
   @Test
-  void secondServerOnADirectoryRefusesToStart() throws Exception {
+  void secondServerOnADirectoryFailsToStart() throws Exception {
     try (TestServer server = TestServer.spawn(Path.of(data()))) {
       Launcher.Result second =
           Launcher.run(
@@ -244,7 +244,7 @@ class CommandLineTest {
     return server.api().get(GetRequest.newBuilder().setRun(run).build()).getState();
   }
 
-  /** It would stay for a minute. */
+  /** Stops the local server, which would otherwise exit only after an idle minute. */
   @AfterEach
   void stopNode() throws Exception {
     stopNode(Path.of(data()));

@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DetailsTest {
-  /** The parameter names the item of load that fails. */
+  /** The parameter "broken" selects which item of the task "load" fails. */
   private static final String PIPELINE =
       """
       params: {broken: none, regions: 'north,south'}

@@ -11,10 +11,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code signalbox diff} compares the whole definitions of two runs on a real server. */
+/**
+ * Tests that {@code signalbox diff} compares the whole definitions of two runs. No worker has the
+ * jobs' label, so the runs stay queued and need no container engine.
+ */
 @Tag("slow")
 class DiffTest {
-  /** No worker has the label, so the runs stay queued and need no container engine. */
   @TempDir Path temp;
 
   @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jobs that these pages show are run as they stand there. */
+/** Runs the example jobs in the documentation as written. */
 @Tag("slow")
 class DocumentedJobsRunTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
@@ -37,7 +37,7 @@ class DocumentedJobsRunTest {
 
   @TempDir Path temp;
 
-  /** What the jobs wait for is there, if not where the pages say. */
+  /** Replaces the files and URLs that the jobs wait for with local ones. */
   @Test
   void eachSucceeds() throws Exception {
     Files.writeString(temp.resolve("2026-01-31.csv"), "12 rows");
@@ -110,7 +110,7 @@ class DocumentedJobsRunTest {
     }
   }
 
-  /** With the scripts that they call, and the jobs that they come after. */
+  /** Also provides the scripts that the documented jobs call, and their upstream jobs. */
   @Test
   void theJobsAndCommandsOfSchedulesAndLimitsWork() throws Exception {
     Path jobs = Files.createDirectory(temp.resolve("work"));

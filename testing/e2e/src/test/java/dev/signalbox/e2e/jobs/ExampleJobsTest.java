@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of example jobs, as somebody would use it who has copied it. */
+/** Tests a copy of the example jobs directory, as a user would run it. */
 @Tag("slow")
 class ExampleJobsTest {
   @TempDir Path temp;

@@ -27,12 +27,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Texts as long as they may be, a byte less and a byte more, in characters of every width. */
+/**
+ * Tests text size limits at, one byte below and one byte above each, with 1- to 4-byte characters.
+ */
 @Tag("slow")
 class LimitsTest {
   private static final List<String> CHARACTERS = List.of("x", "é", "€", "😀");
 
-  /** A request with a text, or with texts together, of so many bytes. */
+  /** Builds a request whose tested text, or all texts together, has the given size in bytes. */
   private interface Filled {
     RunRequest of(IntFunction<String> text, int bytes);
   }
@@ -64,7 +66,7 @@ class LimitsTest {
 
   @Test
   @Timeout(120)
-  void eachIsTakenUpToItsLastByteAndNothingAfterwardsSuffers() throws Exception {
+  void textsAreAcceptedUpToTheirLimitWithoutBreakingLaterCalls() throws Exception {
     assertThat(bounds()).as("bounds that are tried").isEqualTo(BY_BOUND.keySet());
     try (TestServer server = TestServer.spawn(temp.resolve("data"));
         HttpClient http = HttpClient.newHttpClient()) {
@@ -105,8 +107,8 @@ class LimitsTest {
   private static RunRequest ofTextsTogether(IntFunction<String> text, int bytes) {
     RunRequest.Builder request = Client.script("all", "#").toBuilder();
     int rest = bytes;
-    // A task counts with forty bytes, each text with four for its length; those of no bytes are a
-    // request id's and what a task for each item would say.
+    // A task counts 40 bytes, and each text 4 more for its length. The empty texts are the request
+    // id and the for-each settings.
     rest -= 40;
     for (String small : List.of("all", "default", "main", "", "", "")) {
       rest -= small.length() + 4;
@@ -123,7 +125,7 @@ class LimitsTest {
     return request.build();
   }
 
-  /** The refusal, or an empty text. */
+  /** Returns the error, or an empty string if the request is accepted. */
   private static String overGrpc(TestServer server, RunRequest request) {
     try {
       return server.api().run(request).getToken().isEmpty() ? "no token" : "";

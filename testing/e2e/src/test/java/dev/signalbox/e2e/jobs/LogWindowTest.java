@@ -60,7 +60,7 @@ class LogWindowTest {
   void connect(@TempDir Path directory) throws Exception {
     temp = directory;
     cluster = SHARED.get();
-    // Until then, a new server copies every output, and these tests need one without a copy.
+    // A new server copies all output until it has caught up. These tests need one without a copy.
     for (TestServer server : cluster.all()) {
       Await.until(
           "the earlier runs are copied",

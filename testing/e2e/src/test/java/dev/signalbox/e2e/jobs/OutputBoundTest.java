@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A task that never stops talking. {@code -Dsignalbox.outputGb=100} for the whole experiment. */
+/** Tests a task that floods its output. Use {@code -Dsignalbox.outputGb=100} for the full size. */
 @Tag("long")
 class OutputBoundTest {
   private static final long GIGABYTES = Long.getLong("signalbox.outputGb", 2);

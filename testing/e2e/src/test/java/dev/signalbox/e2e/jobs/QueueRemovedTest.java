@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A queue that the configuration loses while runs wait in it. */
+/** Tests removing a queue from the configuration while runs wait in it. */
 @Tag("slow")
 class QueueRemovedTest {
   private static final String QUEUE = "--queues.etl.concurrency";
@@ -28,7 +28,7 @@ class QueueRemovedTest {
   }
 
   @Test
-  void itsRunsWaitSayWhyAndGoOnOnceItIsBack() throws Exception {
+  void runsWaitWithAReasonUntilTheQueueIsRestored() throws Exception {
     Path dataDir = temp.resolve("data");
     Path release = temp.resolve("release");
     Job first;

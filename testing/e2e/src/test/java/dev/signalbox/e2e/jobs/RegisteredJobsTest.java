@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Jobs that a real server keeps, by the command line and over HTTP. */
+/** Tests registered jobs on a real server, through the command line and HTTP. */
 @Tag("slow")
 class RegisteredJobsTest {
   private static final Pattern SHELL = Pattern.compile("(?ms)^```sh\\n(.*?)^```$");
@@ -44,10 +44,10 @@ class RegisteredJobsTest {
   }
 
   @Test
-  void whatTheDocumentShowsWorks() throws Exception {
+  void documentedExamplesWork() throws Exception {
     Shell.assumeInstalled("curl");
     Path jobs = Files.createDirectories(temp.resolve("work/jobs"));
-    // Its first run fails, so that there is something to retry.
+    // The job's first run fails, so that there is something to retry.
     String job =
         """
         params: {day: {type: date, default: 2026-01-30}}
@@ -153,7 +153,7 @@ class RegisteredJobsTest {
         .doesNotContain("team-b");
     assertThat(shell("signalbox logs load --namespace team-b").output()).contains("is team-b");
     assertThat(shell("signalbox job list").output()).contains("team-a/load", "team-b/load");
-    // What is written out says whose it is.
+    // Exported job files include their namespace.
     assertThat(shell("signalbox job export .; signalbox job plan team-a team-b").output())
         .contains("2 jobs written to .", "2 unchanged");
     assertThat(shell("signalbox job apply team-a -n team-b").output())
@@ -163,19 +163,19 @@ class RegisteredJobsTest {
   }
 
   @Test
-  void whatIsExportedCanBeAppliedAndSaysWhatWouldMove() throws Exception {
+  void exportedJobsCanBeAppliedAndExportWarnsOfDirectoryChanges() throws Exception {
     Path work = Files.createDirectories(temp.resolve("work"));
     Files.writeString(work.resolve("a.yaml"), "name: smoke.test\nscript: echo\n");
     assertThat(shell("signalbox job apply a.yaml; signalbox job export out").output())
         .contains("  " + work.toRealPath() + ": smoke.test\n");
-    // A job's name may end as that of a file of tests does.
+    // A job's name may end in ".test", like the name of a test file.
     assertThat(shell("signalbox job apply out --prune").output())
         .contains("0 unchanged", "~ smoke");
     assertThat(shell("signalbox job export out").output()).isEqualTo("1 jobs written to out\n");
   }
 
   @Test
-  void peopleDecideForTasksAndForManyRunsAtOnce() throws Exception {
+  void usersCanMarkTasksAndCancelOrRetryRunsInBulk() throws Exception {
     Path work = Files.createDirectories(temp.resolve("work"));
     Files.writeString(
         work.resolve("m.yaml"), "tasks: {a: {script: 'true'}, b: {needs: a, script: 'true'}}\n");
@@ -201,7 +201,7 @@ class RegisteredJobsTest {
   }
 
   @Test
-  void partsOfARunAreDoneAgain() throws Exception {
+  void partsOfARunCanBeRetried() throws Exception {
     keep(
         "p",
         """
@@ -234,7 +234,7 @@ class RegisteredJobsTest {
   }
 
   @Test
-  void aRetryHasTheWindowOfItsTimeAndTheLimitsOfToday() throws Exception {
+  void aRetryKeepsItsOriginalWindowButUsesCurrentLimits() throws Exception {
     String job =
         """
         schedule: {cron: '0 3 * * *', start: 2090-01-01}

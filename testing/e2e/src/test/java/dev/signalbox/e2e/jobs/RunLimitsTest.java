@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How much goes on at a time, as people say it while the server runs, and in job files. */
+/** Tests concurrency limits that are set on a running server or in job files. */
 @Tag("slow")
 class RunLimitsTest {
   @TempDir Path temp;
@@ -40,7 +40,7 @@ class RunLimitsTest {
   }
 
   @Test
-  void aQueueIsMadeFilledKeptAndDeleted() throws Exception {
+  void aQueueSurvivesARestartAndCanBeDeletedOnlyWhenEmpty() throws Exception {
     Path data = temp.resolve("data");
     try (TestServer server = TestServer.embedded(data, "--queues.etl.concurrency", "9")) {
       assertThat(queue(server, "set", "etl", "--concurrency", "1").out())

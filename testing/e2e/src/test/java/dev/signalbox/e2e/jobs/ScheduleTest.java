@@ -18,7 +18,7 @@ class ScheduleTest {
   @TempDir Path temp;
 
   @Test
-  void eachTimeRunsOnceAcrossAKill() throws Exception {
+  void eachScheduledRunStartsOnceAcrossAKill() throws Exception {
     Path witness = temp.resolve("witness");
     Path job = temp.resolve("beat.yaml");
     Files.writeString(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Resources from the job file to the process, and the usage back to the user. */
+/** Checks that a job file's resources apply to the process, and that usage is reported. */
 @Tag("slow")
 class TaskResourcesTest {
   @TempDir Path temp;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the jobs of a namespace have in common reaches their tasks. */
+/** Checks that a namespace's variables reach the tasks of its jobs. */
 @Tag("slow")
 class VariablesTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(sh|yaml)\\n(.*?)^```$");
@@ -42,7 +42,7 @@ class VariablesTest {
   }
 
   @Test
-  void whatTheDocumentShowsWorks() throws Exception {
+  void documentedExamplesWork() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/guides/variables.md"));
     List<String> blocks = BLOCK.matcher(text).results().map(block -> block.group(2)).toList();
     assertThat(blocks).hasSize(3);
@@ -64,7 +64,7 @@ class VariablesTest {
   }
 
   @Test
-  void aKeptJobIsToldOfWhatItLacks() throws Exception {
+  void aRegisteredJobsMissingVariableIsReported() throws Exception {
     Files.writeString(temp.resolve("a.yaml"), "command: [echo, \"to ${vars.place}\"]\n");
     String set = "signalbox variable set team-a/place";
     assertThat(shell("signalbox job apply -n team-a a.yaml").output()).contains("+ team-a/a", set);

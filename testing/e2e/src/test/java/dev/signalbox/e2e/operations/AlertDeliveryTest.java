@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** People are told of failures by a real server, whatever becomes of it and of the receiver. */
+/** Checks that a real server delivers failure alerts despite server and receiver outages. */
 @Tag("slow")
 class AlertDeliveryTest {
   private record Message(String id, String signature, String body, int answer) {}
@@ -153,7 +153,7 @@ class AlertDeliveryTest {
   }
 
   @Test
-  void whatTheDocumentShowsWorks() throws Exception {
+  void documentedExamplesWork() throws Exception {
     String url = "http://127.0.0.1:" + receiver.getAddress().getPort();
     Path secret = Files.writeString(temp.resolve("secret"), "s3cret");
     Path slack = Files.writeString(temp.resolve("slack"), url + "/slack");

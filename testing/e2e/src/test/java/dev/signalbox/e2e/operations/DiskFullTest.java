@@ -57,7 +57,7 @@ class DiskFullTest {
       assertThatThrownBy(() -> server.api().run(Client.command("refused", "true")))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessageContaining("SB-DISK-507");
-      // It writes on, and ends while nothing can be recorded.
+      // The script keeps writing, and ends while the disk is still full.
       Await.until("the script has ended", () -> !scriptRuns());
       assertThat(server.process().isAlive()).isTrue();
       disk.free();
@@ -70,7 +70,7 @@ class DiskFullTest {
     }
   }
 
-  /** They may be what fills it, and then nothing else makes room. */
+  /** The tasks may be what fills the disk, so stopping them may be the only way to free space. */
   @Test
   void tasksAreEndedByTheirTimeoutAndByACancellationWhileTheDiskIsFull() throws Exception {
     try (TestServer server = TestServer.spawn(disk.root().resolve("data"))) {
@@ -106,7 +106,7 @@ class DiskFullTest {
   }
 
   @Test
-  void aServerThatCannotStartForItSaysSoAndStartsWhenThereIsRoom() throws Exception {
+  void aServerReportsAFullDiskAtStartupAndStartsOnceThereIsRoom() throws Exception {
     Path data = disk.root().resolve("data");
     disk.fill();
     String any = "127.0.0.1:0";
@@ -121,7 +121,7 @@ class DiskFullTest {
     }
   }
 
-  /** Its shell is given a file of the worker's. */
+  /** Finds the script's shell by the worker directory in its command line. */
   private boolean scriptRuns() {
     String file = disk.root().resolve("data/worker/process").toString() + "/";
     return ProcessHandle.allProcesses()

@@ -184,7 +184,7 @@ class DoctorClusterTest {
 
   @Test
   @Order(6)
-  void aFrozenServerIsNamedAndNothingOfItIsOk() throws Exception {
+  void aFrozenServerIsNamedAndNoneOfItsChecksPass() throws Exception {
     TestServer frozen = others.getLast();
     String id = id(frozen);
     frozen.signal("STOP");

@@ -60,7 +60,7 @@ class FullStateTest {
     server.close();
   }
 
-  /** One character doubles the memory of the whole text. */
+  /** One non-Latin-1 character makes the JVM store the whole string at two bytes per char. */
   private static String text(int chars, int n) {
     return "\u20ac" + "x".repeat(chars) + n;
   }
@@ -138,7 +138,7 @@ class FullStateTest {
       case QUEUES -> n -> post("/v1/queues", Map.of("name", "alpha/q" + n, "concurrency", 1));
       case POOLS -> n -> post("/v1/pools", Map.of("name", "alpha/p" + n, "slots", 1));
       case REQUEST_IDS -> {
-        // The heap holds more than a million of them.
+        // Lower the budget, because the heap has room for over a million request ids.
         ok(
             post(
                 "/v1/policies",
@@ -210,7 +210,7 @@ class FullStateTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKENS")
-  void itIsRefusedTheOtherWorksAndTheServerRestarts(StateKind kind) throws Exception {
+  void aFullNamespaceIsRejectedWhileAnotherWorksAndTheServerRestarts(StateKind kind) throws Exception {
     String refusal = fill(filler(kind));
     boolean reachesCountFirst =
         Set.of(StateKind.BACKFILLS, StateKind.QUEUES, StateKind.POOLS).contains(kind);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard, the rules and the reference against the real metrics of a cluster. */
+/** Checks the dashboard, alert rules and metrics reference against a cluster's real metrics. */
 @Tag("slow")
 @Tag("monitoring")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -34,15 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Servers that are killed while they work. */
 @Tag("slow")
 class RestartTest {
-  /** The whole experiment takes 200; {@code -Dsignalbox.kills=200}. */
+  /** Use {@code -Dsignalbox.kills=200} for the full test. */
   private static final int KILLS = Integer.getInteger("signalbox.kills", 8);
 
   private static final int RUNS = 100;
 
-  /** A server starts with them, and has too few for all that it could run. */
+  /** An open-file limit that lets a server start, but is too low for its full load. */
   private static final int FEW_FILES = 200;
 
-  /** A tenth of a second each; {@code -Dsignalbox.lines=300} for a script of half a minute. */
+  /** Each line takes 0.1 s. Use {@code -Dsignalbox.lines=300} for a 30 s script. */
   private static final int LINES = Integer.getInteger("signalbox.lines", 50);
 
   @TempDir Path temp;
@@ -74,7 +74,7 @@ class RestartTest {
   }
 
   @Test
-  void whatOnlyWaitsGoesOnWaitingAcrossAKill() throws Exception {
+  void waitingTasksKeepWaitingAcrossAKill() throws Exception {
     Path data = temp.resolve("data.csv");
     TaskSpec task =
         TaskSpec.newBuilder()
@@ -105,13 +105,13 @@ class RestartTest {
   }
 
   /**
-   * Whatever is killed, the server, the keeper or both, and whatever runs out before: what was
-   * acknowledged ends, what ran ran once, and every start succeeds.
+   * Kills the server, the task supervisor or both, at times after exhausting a resource. Every
+   * acknowledged run must end, no task may run twice, and every restart must succeed.
    */
   @Test
   @Timeout(3600)
   @Tag("root")
-  void nothingIsLostAndNothingRunsTwiceWhateverDiesOrRunsOut() throws Exception {
+  void nothingIsLostOrRunsTwiceAfterKillsAndResourceExhaustion() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temp.resolve("disk"), 512)) {
       assumeThat(disk.mounted()).as("mounting takes root").isTrue();
       killRepeatedly(disk, KILLS);
@@ -121,7 +121,7 @@ class RestartTest {
   /** A shorter form without the full disk, which needs no root. */
   @Test
   @Tag("exhaustive")
-  void nothingIsLostAndNothingRunsTwiceWhateverDies() throws Exception {
+  void nothingIsLostOrRunsTwiceAfterKills() throws Exception {
     killRepeatedly(SmallDisk.unmounted(temp), 3);
   }
 
@@ -149,7 +149,7 @@ class RestartTest {
     }
   }
 
-  /** Kills something at some moment, and starts it again; true if the keeper was killed. */
+  /** Kills and restarts processes at random. Returns whether the task supervisor was killed. */
   private static boolean strike(TestServer server, SmallDisk disk, Random random) throws Exception {
     if (disk.mounted() && random.nextInt(4) == 0) {
       Thread.sleep(random.nextInt(600));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of runs that ended long ago. */
+/** Tests the deletion of old finished runs. */
 @Tag("slow")
 class RetentionTest {
   @TempDir Path temp;
@@ -30,7 +30,7 @@ class RetentionTest {
   }
 
   @Test
-  void runsAndTheirOutputGoAndTheirTokensSaySo() throws Exception {
+  void runsAndOutputExpireAndTheirTokensReportIt() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "2s")) {
       Job live = server.api().run(Client.script("live", "echo here; sleep 600"));
       String token = "";

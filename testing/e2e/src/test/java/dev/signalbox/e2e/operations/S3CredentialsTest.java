@@ -47,7 +47,7 @@ class S3CredentialsTest {
     return all;
   }
 
-  /** Ends TLS in front of a port, with the certificate in ca.pem. */
+  /** Starts a TLS-terminating proxy for a port, with the certificate in ca.pem. */
   private ServerSocket tlsBefore(int port) throws Exception {
     Shell.Result made =
         Shell.run(
@@ -87,7 +87,7 @@ class S3CredentialsTest {
         });
   }
 
-  /** It ends with an exception when its socket is closed. */
+  /** Discards the exception with which the work ends when its socket is closed. */
   private static void inBackground(Callable<Long> work) {
     Thread.startVirtualThread(new FutureTask<>(work));
   }

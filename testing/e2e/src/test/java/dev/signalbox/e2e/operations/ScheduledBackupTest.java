@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that the cluster writes by itself, and what the role backup can get. */
+/** Tests scheduled backups, and the permissions of the "backup" role. */
 @Tag("slow")
 class ScheduledBackupTest {
   @TempDir Path temp;

@@ -225,13 +225,13 @@ class TeamBackupTest {
       for (String each : List.of("one", "two", "alpha/.signalbox", "beta/.signalbox")) {
         Disk.deleteTree(temp.resolve(each));
       }
-      // Closing the cluster looks into it.
+      // Recreate the data directory, because closing the cluster reads it.
       Files.createDirectory(temp.resolve("one"));
       assertThat(out(cli("restore", "s3://signalbox/all/", "--identity=key", "--data-dir=new")))
           .contains("alpha, beta", "revoked after that work again", "The CA is");
       s3.stop();
       try (TestServer restored = start("new")) {
-        // No task has moved them to their homes yet.
+        // Backups must include restored databases that no task has yet moved to their users' homes.
         assertThat(out(cli("backup", "again"))).contains("alpha, beta");
         assertThat(everything(cluster, restored, ids)).isEqualTo(before);
         assertCarriesOn(new PolicyRuns(cluster.channel(restored.address(), cluster.admin)));

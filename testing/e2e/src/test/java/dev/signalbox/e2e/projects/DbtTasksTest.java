@@ -200,7 +200,7 @@ class DbtTasksTest {
         .contains("23");
   }
 
-  /** The failed runs have updated none, and the last one also those that it has reused. */
+  /** Failed runs update no dataset. The last run also updates those of the models it reused. */
   private void assertTablesAreDatasets() throws Exception {
     for (String table : List.of("raw", "orders", "gated", "broken", "after", "prices")) {
       assertThat(project.dataset("warehouse." + table).getUpdatesList()).hasSize(1);

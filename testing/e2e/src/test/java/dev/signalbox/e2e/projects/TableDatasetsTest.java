@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Updates that no job declares: tables and announcements. */
+/** Tests dataset updates that are inferred from tables or announced at run time. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TableDatasetsTest {
@@ -39,9 +39,9 @@ class TableDatasetsTest {
   }
 
   @Test
-  void theExampleNeedsNoClockBetweenItsJobs() throws Exception {
+  void theExampleJobsTriggerEachOtherThroughDatasets() throws Exception {
     for (String file : List.of("load.yaml", "revenue.yaml", "report.yaml")) {
-      // The schedule would add a run at one time of the day.
+      // Move the daily schedule, so that it does not start an extra run during the test.
       project.write(
           "shop/" + file,
           Files.readString(Launcher.root().resolve("examples/datasets").resolve(file))

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The CA changes while clients, servers and a worker go on. */
+/** Replaces the CA while clients, servers and a worker keep running. */
 @Tag("slow")
 @Timeout(600)
 class CaReplacementTest {

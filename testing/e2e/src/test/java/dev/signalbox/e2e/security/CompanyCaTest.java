@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** OpenSSL makes the CAs, and judges the certificates that they issue. */
+/** Uses OpenSSL to create CAs, and to verify the certificates that they issue. */
 class CompanyCaTest {
   private static final NodeName SERVER = new NodeName("n1", true);
   @TempDir Path temp;
@@ -111,7 +111,7 @@ ca() {
     assertThat(next.retired().verify(issue(next), now)).isEqualTo(SERVER);
     assertThatThrownBy(() -> next.retired().verify(issue(old), now))
         .isInstanceOf(CertificateException.class);
-    // Neither an ordinary subordinate CA nor a copy of the public links makes a successor.
+    // Neither a subordinate CA nor copied link certificates may pass as the replacement CA.
     for (List<X509Certificate> rest :
         List.of(
             sub.own().chain(), next.links(), List.of(sub.certificate(), next.links().getLast()))) {

@@ -42,9 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Thousands of requests that are none, from many clients at a time, at a server with little memory.
- */
+/** Sends thousands of malformed requests concurrently to a server with little memory. */
 @Tag("slow")
 class HostileInputTest {
   private static final int CLIENTS = 64;
@@ -55,7 +53,7 @@ class HostileInputTest {
 
   @Test
   @Timeout(180)
-  void eachIsRefusedAndTheServerStaysAsItWas() throws Exception {
+  void malformedRequestsAreRejectedWithoutAffectingTheServer() throws Exception {
     try (TestServer server =
             TestServer.spawnOn("-Xmx256m -XX:MaxDirectMemorySize=256m", temp.resolve("data"));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -139,7 +137,7 @@ class HostileInputTest {
     }
   }
 
-  /** Comes with its last byte only when all the others have come so far, or were refused. */
+  /** Holds back the last byte until all other clients have reached theirs or were rejected. */
   private static String nearlyAllThenTheRest(int port, byte[] body, CountDownLatch nearlyAll)
       throws Exception {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -155,7 +153,7 @@ class HostileInputTest {
         nearlyAll.await(20, TimeUnit.SECONDS);
         out.write(body, body.length - 1, 1);
       } catch (IOException e) {
-        // Refused before it was all there.
+        // The server rejected the request before the body was complete.
         nearlyAll.countDown();
       }
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
@@ -218,7 +216,7 @@ class HostileInputTest {
     byte[] body = new byte[random.nextInt(8) == 0 ? 5 << 20 : random.nextInt(200_000)];
     random.nextBytes(body);
     if (body.length > 8) {
-      // A field that says it goes on beyond the end, or nests into itself.
+      // Starts a protobuf field that overruns the message or nests recursively.
       body[0] = 0x0a;
     }
     try {
@@ -244,7 +242,7 @@ class HostileInputTest {
       try {
         write(socket.getOutputStream(), port, random);
       } catch (IOException refused) {
-        // It has answered before it had heard all, and closed.
+        // The server responded and closed the connection before reading the whole request.
       }
       String answer = answer(socket);
       assertThat(answer).matches("(?s)(HTTP/1.1 (4\\d\\d|501) .*)?");

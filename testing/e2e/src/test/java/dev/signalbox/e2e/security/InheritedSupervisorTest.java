@@ -19,7 +19,7 @@ class InheritedSupervisorTest {
   @TempDir Path temp;
 
   @Test
-  void oneWithoutTheServersCapabilitiesIsReplacedAfterItsLastTask() throws Exception {
+  void aSupervisorWithoutTheServersCapabilitiesIsReplacedAfterItsLastTask() throws Exception {
     try (Machines machines = Machines.create(temp, temp.resolve("project"))) {
       Machine machine =
           machines

@@ -89,7 +89,7 @@ class KeyRotationTest {
         .getValuesList();
   }
 
-  /** A leader decrypts the secrets of all tasks. */
+  /** Makes the server the leader, because the leader decrypts the secrets of all tasks. */
   private static void lead(SecuredServer cluster, TestServer server) throws Exception {
     var maintenance =
         MaintenanceGrpc.newBlockingStub(cluster.channel(server.address(), cluster.admin));
@@ -181,7 +181,7 @@ class KeyRotationTest {
     }
   }
 
-  /** Returns that server. It and another have joined after the first rotation. */
+  /** Returns the server that was down. It and another one join after the first rotation. */
   private TestServer rotateWhileAServerIsDown(SecuredServer cluster) throws Exception {
     TestServer late =
         started(cluster.join(temp.resolve("b"), "--listen", TestServer.freeAddress()));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a machine whose only network interface is loopback. */
+/** Tests a machine whose only network interface is loopback. */
 @Tag("slow")
 @Tag("root")
 class LoopbackOnlyTest {
@@ -22,7 +22,7 @@ class LoopbackOnlyTest {
   void nothingWarnsOfAMissingHardwareAddress(@TempDir Path data) throws Exception {
     Shell.assumeInstalled("ip");
     Assumptions.assumeTrue(Shell.run("unshare --net true").exitCode() == 0, "needs root");
-    // The namespace's other processes end with its first.
+    // When the first process of a PID namespace exits, all others are killed.
     List<String> isolated = List.of("unshare", "--net", "--pid", "--fork", "--mount-proc");
     String output =
         Shell.runIn(isolated, RUN, Launcher.path().toString(), data.toString()).orThrow();

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 record MatrixClient(String token, Channel channel, HttpClient http, String httpAddress) {
   /** The status in gRPC's terms, and the responses or the error as text. */
   record Outcome(Status.Code code, String text) {
-    /** A batch of one counts as its item. */
+    /** For a batch response with one denied item, returns that denial as the outcome. */
     Outcome ofItem() {
       boolean denied = code == Status.Code.OK && text.matches("(?s)\\W*items\\b.*SB-AUTH-403.*");
       return denied ? new Outcome(Status.Code.PERMISSION_DENIED, text) : this;

@@ -50,7 +50,7 @@ record MatrixRow(
     LISTED,
     ALL,
     SECRET,
-    /** The others are derived from the RPC's permission. */
+    /** The following scopes are derived from the RPC's permission. */
     PUBLIC,
     TOKEN,
     BACKUP,
@@ -90,7 +90,7 @@ record MatrixRow(
         cells.length > 4 ? cells[4] : "{}");
   }
 
-  /** The matrix then verifies that an admin's call without a row is only for cluster admins. */
+  /** Derives a row for an RPC that role-matrix.txt omits. Admin RPCs require a cluster admin. */
   private static MatrixRow derived(MethodDescriptor rpc) {
     assertThat(Operation.of(rpc).rule().getResource())
         .as(name(rpc) + " needs a row in role-matrix.txt")

@@ -462,7 +462,7 @@ class NamespaceRolesTest {
   }
 
   @Test
-  @Order(Integer.MAX_VALUE) // The cluster has two servers afterwards.
+  @Order(Integer.MAX_VALUE) // Runs last, because it adds a second server.
   void anotherServerFiltersEarlierRunsAndAcceptsThePermits() throws Exception {
     String run = etl.finished(adHoc("etl/early", "script: echo hello >out\nartifacts: [out]"));
     admin.finished(adHoc("finance/early", "script: 'true'"));

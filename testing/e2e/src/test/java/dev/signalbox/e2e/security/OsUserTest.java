@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tasks as real OS users: of a server that is root, and of workers that are not. */
+/** Tests running tasks as other OS users, on a root server and on non-root workers. */
 @Tag("slow")
 @Tag("root")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

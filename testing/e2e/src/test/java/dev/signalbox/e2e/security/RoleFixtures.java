@@ -39,7 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** One resource of each kind in a namespace, as the variables of role-matrix.txt. */
+/** Creates one resource of each kind in a namespace, for the variables in role-matrix.txt. */
 final class RoleFixtures {
   static final String ARTIFACT = "out.txt";
 
@@ -134,7 +134,7 @@ final class RoleFixtures {
     };
   }
 
-  /** As the caller gets it. A caller who gets none tries the hash alone. */
+  /** The blob reference that the API gives this caller, or the bare hash if it gives none. */
   private String blob(Channel caller) {
     var request = ListArtifactsRequest.newBuilder().setRun(get("run")).build();
     Blob blob;

@@ -66,7 +66,7 @@ class RoleMatrixTest {
           "/openapi.json",
           Scope.ANY);
 
-  /** A caller. One without grants has no token, or a join token. */
+  /** A caller under test. Without grants, it has either no token or a join token. */
   private record Who(String name, Grants grants, MatrixClient client) {}
 
   private interface Protocol {
@@ -172,9 +172,7 @@ class RoleMatrixTest {
     return all;
   }
 
-  /**
-   * Those that can carry the row's request: a path needs a value, and never takes a run's token.
-   */
+  /** The routes that fit the row's request. A path parameter cannot be empty or a run token. */
   private List<HttpRoute> routes(MatrixRow row) throws IOException {
     Message request =
         row.request(
@@ -233,9 +231,7 @@ class RoleMatrixTest {
     return allowed ? OK : PERMISSION_DENIED;
   }
 
-  /**
-   * No response or error names a foreign namespace that the request did not, and lists are whole.
-   */
+  /** Checks that lists are complete, and that no response leaks another namespace's name. */
   private boolean revealsRightly(MatrixRow row, Who who, Message request, Outcome outcome) {
     for (String namespace : NAMESPACES) {
       boolean shown = outcome.text().contains(namespace);

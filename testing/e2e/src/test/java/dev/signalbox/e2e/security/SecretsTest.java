@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Secrets reach the tasks that name them, and nobody else. */
+/** Checks that secrets reach only the tasks that declare them. */
 @Tag("slow")
 class SecretsTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(sh|yaml)\\n(.*?)^```$");
@@ -56,7 +56,7 @@ class SecretsTest {
   }
 
   @Test
-  void whatTheDocumentShowsWorks() throws Exception {
+  void documentedExamplesWork() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/guides/secrets.md"));
     List<String> blocks = BLOCK.matcher(text).results().map(block -> block.group(2)).toList();
     assertThat(blocks).hasSize(2);
@@ -74,7 +74,7 @@ class SecretsTest {
     String set = "signalbox secret set team-a/key";
     assertThat(shell("signalbox job apply -n team-a a.yaml").output()).contains("+ team-a/a", set);
     assertThat(shell("signalbox run team-a/a").output()).contains("SB-SECRET-404", set);
-    // That of another namespace is not its own.
+    // The job cannot use another namespace's secret of the same name.
     assertThat(shell("echo 1 | signalbox secret set key; signalbox run team-a/a").exitCode())
         .isEqualTo(1);
     Shell.Result run = shell("echo 1 | " + set + "; signalbox run team-a/a");
@@ -113,7 +113,7 @@ class SecretsTest {
     return "planted " + Integer.toString(number * 7_919_999, 36) + "/é" + number;
   }
 
-  /** The values as they are and in base64: in a text, or in a file's bytes read as one. */
+  /** Returns the secret values that occur in the text, either plain or base64-encoded. */
   private static List<String> found(String text) {
     List<String> found = new ArrayList<>();
     for (int i = 0; i < COUNT; i++) {
@@ -201,7 +201,7 @@ class SecretsTest {
       sealed |= text.contains("sealed:s49:");
       assertThat(found(text)).as(file.toString()).isEmpty();
     }
-    // So the log was searched, too.
+    // Finding an encrypted secret proves that the search covered the Raft log.
     assertThat(sealed).isTrue();
     List<Path> secretFiles =
         Files.readAllLines(temp.resolve("go.files")).stream().map(Path::of).toList();
@@ -217,7 +217,7 @@ class SecretsTest {
   }
 
   @Test
-  void workersWithoutAServerGetThemToo() throws Exception {
+  void separateWorkersAlsoGetSecrets() throws Exception {
     plant();
     writeJob("defaults: {runs-on: [far]}\n");
     try (WorkerProcess worker =

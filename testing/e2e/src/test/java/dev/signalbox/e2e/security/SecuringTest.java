@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An open cluster becomes a secured one while it works. */
+/** Tests enabling security on a cluster while it runs tasks. */
 @Tag("slow")
 class SecuringTest {
   @TempDir Path temp;

@@ -41,7 +41,7 @@ class SecurityGuideTest {
 
   @Test
   @Tag("packages")
-  void itAlsoDoesWithTheWarmUpAndTheDefaultJvmOptions() throws Exception {
+  void theGuideAlsoWorksWithTheWarmUpAndTheDefaultJvmOptions() throws Exception {
     threeMachines(true);
   }
 
@@ -71,7 +71,7 @@ class SecurityGuideTest {
           () -> machine("m1").log().contains("warm-up-ended"));
       assertThat(machine("m1").log()).contains("event=warm-up-ended outcome=\"complete\"");
 
-      // A member needs no join list, although its address came from there.
+      // After joining, a server needs no join list, even if it took its own address from that list.
       machine("m2").stop();
       run(machine("m2"), "sed -i /^join/d server.yaml");
       machine("m2").restart().awaitReady();

@@ -64,7 +64,7 @@ class TaskIdentityTest {
 
   @Test
   void aTokenIsRenewedAndMaskedAndNamesOnlyItsOwnJob() throws Exception {
-    // Only the task's own namespace decides.
+    // Only the policy of the task's own namespace applies.
     cli("namespace", "policy", "set", "default", "--user", "server", "--audiences", "other");
     runs.apply(
         "a",

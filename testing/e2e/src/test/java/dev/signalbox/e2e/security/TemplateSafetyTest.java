@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No parameter of a template ends the server or becomes SQL. */
+/** Checks that template parameters can neither crash the server nor inject SQL. */
 @Tag("slow")
 class TemplateSafetyTest {
   @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
@@ -63,7 +63,7 @@ class TemplateSafetyTest {
     }
   }
 
-  /** Selects the value under the name, once after each of the settings. */
+  /** Selects {@link #VALUE} as the column {@link #NAME}, once after each of the settings. */
   private void check(TestServer server, String database, String url, List<String> settings)
       throws Exception {
     String select =

@@ -55,7 +55,7 @@ final class Vault implements AutoCloseable {
     return directory.resolve("vault-ca.pem");
   }
 
-  /** As root. */
+  /** Sends a POST with Vault's root token. */
   HttpResponse<String> post(String path, Map<String, ?> body) throws Exception {
     var request =
         HttpRequest.newBuilder(URI.create(url() + "/v1/" + path)).header("X-Vault-Token", "root");
@@ -69,7 +69,7 @@ final class Vault implements AutoCloseable {
         "Vault accepts " + path,
         () -> {
           HttpResponse<String> response = post(path, body);
-          // A new engine of version 2 first upgrades its storage.
+          // A new KV version 2 engine rejects requests while it upgrades its storage.
           assertThat(response.statusCode() < 300 || response.body().matches("(?is).*upgrad.*"))
               .as(response.body())
               .isTrue();

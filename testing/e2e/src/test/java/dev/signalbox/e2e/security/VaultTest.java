@@ -153,7 +153,7 @@ class VaultTest {
     return runs.api().run(RunRequest.newBuilder().setJob(team + "/nightly").build()).getId();
   }
 
-  /** It prints the secret, and copies its tokens and the secret to a place outside the cluster. */
+  /** A task that prints the secret, and copies it and its tokens outside the cluster. */
   private String task(String label) {
     return """
         t:

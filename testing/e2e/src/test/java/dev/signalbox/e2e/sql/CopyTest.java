@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies through a server, which supplies the target's login and the id of an append. */
+/** Tests copy tasks on a server, which supplies the target's login and each append's id. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CopyTest {

@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Data sources with passwords, on a database that asks for them, by a driver that was dropped in.
- */
+/** Tests password-protected data sources with a user-installed JDBC driver. */
 @Tag("slow")
 class DataSourceTest {
   private static final String SECRET = "geheim-4711";
@@ -73,7 +71,7 @@ class DataSourceTest {
   }
 
   @Test
-  void aPasswordIsNowhereToBeReadHoweverItCame() throws Exception {
+  void aPasswordIsNeverExposedHoweverItWasSupplied() throws Exception {
     List<String> told = new ArrayList<>();
     try (TestServer server = server()) {
       told.add(runAndFetch(server, Client.sql("a", "create table t (i int)", "shop"), true));
@@ -101,7 +99,7 @@ class DataSourceTest {
   }
 
   @Test
-  void whatIsSealedStillOpensAfterARestart() throws Exception {
+  void anEncryptedUrlStillDecryptsAfterARestart() throws Exception {
     try (TestServer server = server()) {
       assertThat(runAndFetch(server, Client.sql("a", "create table t (i int)", "shop"), true))
           .isNotEmpty();
@@ -115,7 +113,7 @@ class DataSourceTest {
       server.kill();
       server.restart();
 
-      // The same submission is the same run: what is sealed twice is the same text.
+      // Encryption is deterministic, so a repeated submission is recognized as the same run.
       Job second = server.api().run(request);
       assertThat(second.getExisting()).isTrue();
       assertThat(second.getId()).isEqualTo(first.getId());
@@ -146,7 +144,7 @@ class DataSourceTest {
   }
 
   private List<Path> filesWithTheSecret() throws Exception {
-    // Except the password file that the configuration names.
+    // Only the configured password file may contain the secret.
     return LiveFiles.containing(temp, SECRET).stream()
         .filter(file -> !file.endsWith("password"))
         .toList();

@@ -38,8 +38,8 @@ class MillionRowsTest {
 
   @Test
   @Timeout(600)
-  void stopsAndAKillChangeNoByteOfIt() throws Exception {
-    // A quarter of the heap that it has otherwise: the result passes through, it is not held.
+  void resultIsIdenticalAfterResumesAndAServerKill() throws Exception {
+    // A quarter of the usual heap, to show that the result is streamed instead of buffered.
     try (TestServer server = TestServer.spawnOn("-Xmx256m", temp.resolve("data"))) {
       Job job = server.api().run(Client.sql("million", PROGRAM, "duckdb::memory:"));
       Reading interrupted = new Reading(job.getToken());
@@ -49,7 +49,7 @@ class MillionRowsTest {
           server.kill();
           server.restart();
         }
-        // All that a client keeps of it.
+        // Resume from the token alone, as a restarted client would.
         interrupted = interrupted.resumed();
       }
       interrupted.upTo(server, Long.MAX_VALUE);
@@ -63,7 +63,7 @@ class MillionRowsTest {
     }
   }
 
-  /** What a client has read: a token, and the hash of every byte of every head, row and end. */
+  /** A client's read progress: its token, and a hash of all headers, rows and statement ends. */
   private static final class Reading {
     private final MessageDigest digest;
     private String token;

@@ -45,7 +45,7 @@ class PromptTest {
           "statement 4 done",
           "",
           PROMPT,
-          // Typed once, done once, whatever comes after it.
+          // The insert must run once, and later statements must not replay it.
           "insert into cities values ('Ulm');" + ENTER,
           "1 row changed",
           "",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The child of a SQL program dies or hangs: its run fails and says why, and that is all. */
+/** A SQL process that dies or hangs fails its run with a reason, and affects nothing else. */
 @Tag("slow")
 class SqlChildFaultTest {
   private static final String ENDLESS =
@@ -27,7 +27,7 @@ class SqlChildFaultTest {
   @TempDir Path temp;
 
   @Test
-  void aChildThatIsKilledFailsItsRunAndNothingElse() throws Exception {
+  void aKilledSqlProcessFailsOnlyItsRun() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       Job job = server.api().run(Client.sql("killed", ENDLESS, "default"));
       Await.until("the child runs", () -> !children().isEmpty());
@@ -47,7 +47,7 @@ class SqlChildFaultTest {
   }
 
   @Test
-  void aChildThatRunsOutOfMemoryFailsItsRunWithTheReason() throws Exception {
+  void aSqlProcessOutOfMemoryFailsItsRunWithTheReason() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"), "--sql.memory", "256MiB")) {
       Job engine =
           server
@@ -73,7 +73,7 @@ class SqlChildFaultTest {
   }
 
   @Test
-  void aChildThatHangsIsEndedByItsTimeout() throws Exception {
+  void aHungSqlProcessIsEndedByItsTimeout() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       RunRequest.Builder request = Client.sql("hang", ENDLESS, "default").toBuilder();
       request
@@ -84,7 +84,7 @@ class SqlChildFaultTest {
       Job job = server.api().run(request.build());
       Await.until("the child runs", () -> !children().isEmpty());
 
-      // It hears nothing any more, TERM included.
+      // A stopped process does not even handle SIGTERM.
       Shell.signal("STOP", children().getFirst().pid());
 
       Client.Fetched fetched = Client.fetchAll(server, job.getToken());
@@ -102,7 +102,7 @@ class SqlChildFaultTest {
         .isEqualTo(JobStatus.Code.SUCCEEDED);
   }
 
-  /** Children wait for more programs as long as there is a server, but no longer. */
+  /** Idle SQL processes are kept for reuse, but must exit with the server. */
   private void assertNoneIsLeft() throws Exception {
     Await.until("no child is left", () -> children().isEmpty());
   }

@@ -2,14 +2,14 @@ package dev.signalbox.e2e.sql;
 
 import java.util.HexFormat;
 
-/** How databases write the same value. */
+/** Formats SQL literals for each database. */
 enum SqlDialect {
   DUCKDB(2_000),
   SQLITE(2_000),
   POSTGRES(1_600),
   MARIADB(2_000);
 
-  /** What a result can have. */
+  /** The maximum number of columns in a result. */
   final int columnsMax;
 
   SqlDialect(int columnsMax) {

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One child runs one program after another, and none notices the one before. */
+/** Checks that programs that reuse one SQL process are isolated from each other. */
 @Tag("slow")
 class SqlProgramsInTurnTest {
   @TempDir Path temp;
 
   @Test
-  void aProgramFindsNothingOfTheOneBeforeButItsTables() throws Exception {
+  void aProgramInheritsOnlyTablesFromThePreviousOne() throws Exception {
     try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       run(server, "create table kept (i int)", "", JobStatus.Code.SUCCEEDED);
       long child = onlyChild();
@@ -101,7 +101,7 @@ class SqlProgramsInTurnTest {
     return run(server, program, datasource, Path.of(""), code);
   }
 
-  /** The cells of all its rows. */
+  /** Runs a program, and returns the cells of all rows. */
   private static List<String> run(
       TestServer server, String program, String datasource, Path workdir, JobStatus.Code code)
       throws Exception {

@@ -64,10 +64,9 @@ class WholeValuesTest {
   private final Random random = new Random(SEED);
 
   /**
-   * A value.
-   *
-   * @param text as CSV has it; null for NULL
-   * @param json as JSON has it: a text, or a value without quotes
+   * A SQL expression with its expected output.
+   * @param text the value in CSV; null for NULL
+   * @param json the value in JSON, without the quotes of a string
    */
   private record Cell(String sql, @Nullable String text, String json) {
     static Cell of(String sql, String text) {
@@ -103,7 +102,7 @@ class WholeValuesTest {
     String as = "-Dsignalbox.seed=" + SEED + " " + dialect;
 
     List<List<@Nullable String>> csv = Csv.records(fetched(server, token, "csv", as));
-    assertThat(csv).as(as).hasSize(5); // Two heads and rows, and an empty line between them.
+    assertThat(csv).as(as).hasSize(5); // Two results of a header and a row each, with an empty line between.
     byte[] arrow = fetched(server, token, "arrow", as);
     ByteArrayInputStream streams = new ByteArrayInputStream(arrow);
     List<String> lines = new String(fetched(server, token, "jsonl", as), UTF_8).lines().toList();
@@ -150,7 +149,7 @@ class WholeValuesTest {
     return row;
   }
 
-  /** More than a frame holds, in small cells. */
+  /** A row of many small cells that together exceed one output frame. */
   private List<Cell> wide(SqlDialect dialect) {
     List<Cell> row = new ArrayList<>();
     for (int i = 0; i < dialect.columnsMax; i++) {
@@ -221,7 +220,7 @@ class WholeValuesTest {
     assertThat(values).as(as).isEqualTo(row.stream().map(Cell::json).toList());
   }
 
-  /** Each result is an array; between them there is nothing. */
+  /** Inserts commas between the JSON arrays of consecutive results. */
   private static String arrays(byte[] json) {
     return new String(json, UTF_8).replace("\n]\n[", "\n],\n[");
   }

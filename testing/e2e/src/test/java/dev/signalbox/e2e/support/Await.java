@@ -3,10 +3,7 @@ package dev.signalbox.e2e.support;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/**
- * Waits for something that another process does; there is nothing to be told by, so it looks again
- * and again.
- */
+/** Polls for a condition, because other processes cannot notify the test. */
 public final class Await {
   static final Duration MAX = Duration.ofSeconds(60);
 

@@ -26,7 +26,7 @@ public final class CliScript {
 
   private CliScript() {}
 
-  /** For the {@code PATH}. */
+  /** The script's directory, to add to the {@code PATH}. */
   public static Path directory() {
     return DIRECTORY;
   }
@@ -54,7 +54,7 @@ public final class CliScript {
       Files.writeString(directory.resolve("signalbox"), script());
       Shell.run("cd \"$0\" && chmod +x signalbox && mkfifo requests", directory.toString())
           .orThrow();
-      // Also open for writing, so that it does not end with the first script.
+      // Also open the pipe for writing, so that it does not reach EOF when a script exits.
       var requests = new RandomAccessFile(directory.resolve("requests").toFile(), "rw");
       Thread.ofPlatform().daemon().start(new Listener(requests));
       return directory;

@@ -19,9 +19,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What tests ask of a server again and again. */
+/** Requests and fetch loops that many tests share. */
 public final class Client {
-  /** Longer than a test may take, unless it says otherwise. */
+  /** Longer than the default test timeout. */
   private static final long END_WITHIN_S = 1_200;
 
   private Client() {}
@@ -95,7 +95,7 @@ public final class Client {
     throw new AssertionError("no end of the run within " + END_WITHIN_S + " s");
   }
 
-  /** A whole fetch. */
+  /** All responses of a run, with the last page. */
   public record Fetched(FetchResponse last, List<Response> responses) {
     /** The first column of all rows, which are whole numbers. */
     public List<Long> numbers() {
@@ -105,7 +105,7 @@ public final class Client {
           .toList();
     }
 
-    /** Its state, and why if there is a reason. */
+    /** The run's final state, followed by its message if there is one. */
     public String end() {
       return (last.getJobStatus().getCode() + " " + last.getJobStatus().getMessage()).strip();
     }

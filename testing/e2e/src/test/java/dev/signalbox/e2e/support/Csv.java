@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads CSV as RFC 4180 has it, and tells nothing from an empty text. */
+/** Parses RFC 4180 CSV, and distinguishes NULL from an empty string. */
 public final class Csv {
   private final String text;
   private int at;
@@ -15,7 +15,7 @@ public final class Csv {
     this.text = text;
   }
 
-  /** The fields of each record; null where there is nothing. */
+  /** The fields of each record. An unquoted empty field is null. */
   public static List<List<@Nullable String>> records(byte[] csv) {
     Csv reader = new Csv(new String(csv, UTF_8));
     List<List<@Nullable String>> records = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** One command line of the CLI, which runs in the test's JVM if that makes no difference. */
 record EmbeddedCli(Path directory, Map<String, String> environment, List<String> arguments) {
-  /** These are other programs, or start one that inherits the streams or the environment. */
+  /** Commands that are separate programs, or start one that inherits streams or environment. */
   private static final Pattern NEEDS_PROCESS =
       Pattern.compile(
           "(server|worker|restore|cluster recover|auth bootstrap|backup (verify|restore-database)"

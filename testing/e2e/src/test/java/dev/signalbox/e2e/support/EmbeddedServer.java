@@ -26,7 +26,7 @@ final class EmbeddedServer {
     Files.delete(loaded.config().dataDir().resolve("server.lock"));
   }
 
-  /** As after SIGTERM. */
+  /** Stops the server cleanly, as SIGTERM would. */
   void stop() {
     server.close();
   }

@@ -18,7 +18,10 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** A bare repository with the branch main, which real git serves over loopback HTTP to a token. */
+/**
+ * A bare repository with the branch main, served by real git over loopback HTTP with token
+ * authentication.
+ */
 public final class GitServer implements AutoCloseable {
   public static final String TOKEN = "the-token-$of 'git'";
 

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The process that starts and watches tasks; it outlives the server or worker that has it. */
+/** Controls the task supervisor, a process that outlives its server or worker. */
 public final class KeeperProcess {
   private KeeperProcess() {}
 
-  /** Kills all of a data directory. */
+  /** Kills all task supervisors of a data directory. */
   public static void kill(Path dataDir) throws IOException {
     Path worker = dataDir.toRealPath().resolve("worker");
     ProcessHandle.allProcesses()
@@ -20,7 +20,7 @@ public final class KeeperProcess {
     try {
       return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).toString();
     } catch (IOException e) {
-      return ""; // It has just ended, or is somebody else's.
+      return ""; // The process has exited, or belongs to another user.
     }
   }
 }

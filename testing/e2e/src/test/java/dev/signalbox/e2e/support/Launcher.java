@@ -22,7 +22,6 @@ public final class Launcher {
 
   private Launcher() {}
 
-  /** What a command said and how it ended. */
   public record Result(int exitCode, String out, String err) {}
 
   public static Path root() {
@@ -46,8 +45,8 @@ public final class Launcher {
       Path directory, Map<String, String> variables, Path out, Path err, String... arguments)
       throws Exception {
     List<String> command = new ArrayList<>();
-    // Whoever starts the tests in the background of a script has them ignore interrupts, which a
-    // child inherits.
+    // Reset SIGINT: tests started in the background of a script ignore it, and children inherit
+    // that.
     command.addAll(List.of("env", "--default-signal=INT", path().toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
@@ -64,7 +63,7 @@ public final class Launcher {
     return runWith(directory, Map.of(), arguments);
   }
 
-  /** With more environment variables. */
+  /** Runs a command with extra environment variables. */
   public static Result runWith(Path directory, Map<String, String> variables, String... arguments)
       throws Exception {
     Map<String, String> environment = new HashMap<>(System.getenv());

@@ -107,7 +107,7 @@ public final class Machine {
     return channel(token);
   }
 
-  /** An empty token sends none. */
+  /** A channel that sends the token with each call, unless the token is empty. */
   public Channel channel(String token) {
     var _ = isConnected();
     Metadata headers = new Metadata();

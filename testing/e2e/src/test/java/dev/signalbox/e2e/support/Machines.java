@@ -24,9 +24,8 @@ import java.util.stream.Stream;
  */
 public final class Machines implements AutoCloseable {
   /**
-   * Paths on the laptop.
-   *
-   * @param directory for the logs, the witness directory and mount points
+   * Paths on the test host.
+   * @param directory for the logs, the shared directory and mount points
    * @param project the command line's working directory, which no machine sees
    * @param program the directory with the bin/signalbox that the machines run
    */
@@ -72,7 +71,7 @@ public final class Machines implements AutoCloseable {
     return new Machines(layout);
   }
 
-  /** A directory that the laptop and all machines can write, at the same path. */
+  /** A directory that the test and all machines can write, at the same path. */
   public Path witness() {
     return layout.witness();
   }
@@ -145,7 +144,7 @@ public final class Machines implements AutoCloseable {
     return witness().resolve("bootstrap");
   }
 
-  /** For all servers that are added from now on. */
+  /** Adds options for all servers that are added from now on. */
   public void addServerOptions(List<String> options) {
     serverOptions.addAll(options);
   }
@@ -232,17 +231,17 @@ public final class Machines implements AutoCloseable {
         .getCluster(GetClusterRequest.getDefaultInstance());
   }
 
-  /** The command line on the laptop, in the project directory, with all servers' addresses. */
+  /** A CLI on the test host, in the project directory, with all servers' addresses. */
   public ClusterClient cli() {
     return new ClusterClient(addresses(), layout.project());
   }
 
-  /** The same, through one server or a load balancer. */
+  /** A CLI that connects through one server or load balancer. */
   public ClusterClient cli(Machine through) {
     return new ClusterClient(through.address(), layout.project());
   }
 
-  /** Cuts a machine off from all others, in both directions. The laptop still reaches it. */
+  /** Cuts a machine off from all others, in both directions. The test can still reach it. */
   public void isolate(Machine machine) throws Exception {
     for (Machine other : all) {
       if (!other.equals(machine) && other.isOn()) {

@@ -36,10 +36,10 @@ public final class MockCloud implements AutoCloseable {
   public static final String ROLE = "arn:aws:iam::123456789012:role/";
   private static final Gson JSON = new Gson();
 
-  /** By an id that starts with the name of the role that may read it. */
+  /** Secret values by id. An id starts with the name of the role that may read it. */
   public final Map<String, String> secrets = new ConcurrentHashMap<>();
 
-  /** The header Authorization of each request that is for none of those services. */
+  /** The Authorization headers of requests to services that are not mocked. */
   public final List<String> signatures = new CopyOnWriteArrayList<>();
 
   public volatile boolean down;

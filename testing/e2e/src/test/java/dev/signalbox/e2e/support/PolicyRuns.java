@@ -13,7 +13,7 @@ import dev.signalbox.api.v1.Task;
 import io.grpc.Channel;
 import java.util.concurrent.TimeUnit;
 
-/** Runs jobs as a cluster admin, whom policies bind like anybody else. */
+/** Runs jobs as a cluster admin. Namespace policies also apply to admins. */
 public record PolicyRuns(Channel channel) {
   public static Policy.Builder policy(String namespace, String user) {
     return Policy.newBuilder().setNamespace(namespace).setUser(user);
@@ -37,7 +37,7 @@ public record PolicyRuns(Channel channel) {
     apply(namespace, name, tasks, "");
   }
 
-  /** The same with more top-level keys, as lines of YAML. */
+  /** Registers a job with extra top-level keys, given as lines of YAML. */
   public void apply(String namespace, String name, String tasks, String keys) {
     var document =
         JobDocument.newBuilder().setName("job.yaml").setText(keys + job(namespace, name, tasks));

@@ -73,7 +73,7 @@ public final class S3Server implements AutoCloseable {
         .toArray(String[]::new);
   }
 
-  /** The same settings for {@link S3Config#fromEnvironment}. */
+  /** The connection settings as variables for {@link S3Config#fromEnvironment}. */
   public Map<String, String> environment() {
     return Map.of(
         "AWS_ENDPOINT_URL",
@@ -111,7 +111,7 @@ public final class S3Server implements AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
-  /** Starts it again, with its objects and its port. */
+  /** Restarts the S3 server with the same objects and port. */
   public void restart() throws Exception {
     process = spawn();
   }

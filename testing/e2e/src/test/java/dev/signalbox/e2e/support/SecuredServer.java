@@ -67,7 +67,7 @@ public final class SecuredServer implements AutoCloseable {
     return secure(TestServer.embedded(dataDir, arguments));
   }
 
-  /** The same as a process. */
+  /** Like {@link #embedded}, but runs the server as a separate process. */
   public static SecuredServer spawn(Path dataDir, String... arguments) throws Exception {
     return secure(TestServer.spawn(dataDir, arguments));
   }

@@ -33,7 +33,7 @@ public final class Shared<T extends AutoCloseable>
     T start(Path directory) throws Exception;
   }
 
-  /** JUnit closes it after the last test of the JVM. */
+  /** Holds the shared servers. JUnit closes it after the JVM's last test. */
   @SuppressWarnings("try") // Closing the servers may be interrupted.
   private static final class Slot<T extends AutoCloseable> implements AutoCloseable {
     private @Nullable T servers;

@@ -10,9 +10,8 @@ public final class Shell {
   private Shell() {}
 
   /**
-   * How it ended.
-   *
-   * @param output standard output and error, as they came
+   * The result of a command.
+   * @param output standard output and error, interleaved
    */
   public record Result(int exitCode, String output) {
     /** Returns the output if the exit code is 0. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A disk of its own, in memory, to be filled. Only root may mount one; others get a directory. */
+/** A small in-memory file system for disk-full tests. Without root, it is a plain directory. */
 public final class SmallDisk implements AutoCloseable {
   private static final int BLOCK = 1024 * 1024;
 
@@ -34,7 +34,7 @@ public final class SmallDisk implements AutoCloseable {
     return new SmallDisk(root, false);
   }
 
-  /** Whether it can be filled. */
+  /** Whether the disk is really mounted, and so can be filled. */
   public boolean mounted() {
     return mounted;
   }
@@ -43,7 +43,7 @@ public final class SmallDisk implements AutoCloseable {
     return root;
   }
 
-  /** To the last byte. */
+  /** Writes a file until no space is left. */
   public void fill() {
     byte[] block = new byte[BLOCK];
     try (var out = Files.newOutputStream(filler)) {
@@ -51,12 +51,12 @@ public final class SmallDisk implements AutoCloseable {
         out.write(block);
       }
     } catch (IOException e) {
-      // That is the point: no space left on device.
+      // Expected: no space left on device.
       assertThat(e).hasMessageContaining("space");
     }
   }
 
-  /** There is room again. */
+  /** Frees the space that {@link #fill} took. */
   public void free() throws IOException {
     Files.deleteIfExists(filler);
   }

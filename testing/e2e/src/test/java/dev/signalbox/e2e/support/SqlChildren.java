@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class SqlChildren {
   private SqlChildren() {}
 
-  /** Those of a data directory: their environment names its drivers. */
+  /** Finds a data directory's SQL processes by the driver path in their environment. */
   public static List<ProcessHandle> of(Path data) throws IOException {
     String drivers = "SIGNALBOX_SQL_DRIVERS=" + data.toAbsolutePath().normalize() + "/drivers";
     try (Stream<Path> processes = Files.list(Path.of("/proc"))) {

@@ -24,7 +24,7 @@ public final class TestServer implements AutoCloseable {
   /** Test servers exit before the optimizing compiler repays its CPU time. */
   public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
-  /** Saves the full collections in which a small heap grows. */
+  /** Avoids the full garbage collections that growing a small heap causes. */
   static final String LARGE_FIRST_HEAP = "-Xms256m";
 
   private final Path dataDir;
@@ -73,18 +73,18 @@ public final class TestServer implements AutoCloseable {
     return new TestServer(Launcher.path(), dataDir, Map.of(), arguments);
   }
 
-  /** For a start that has to copy or replay a large state. */
+  /** Spawns a server with a custom start timeout, for copying or replaying a large state. */
   public static TestServer spawn(Duration startTimeout, Path dataDir, String... arguments)
       throws Exception {
     return new TestServer(Launcher.path(), dataDir, Map.of(), startTimeout, arguments);
   }
 
-  /** With the warm-up, however busy the machine is. The test runner turns it off. */
+  /** Spawns a server with the JIT warm-up forced on. The test runner normally turns it off. */
   public static TestServer spawnWithWarmUp(Path dataDir, String... arguments) throws Exception {
     return new TestServer(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), arguments);
   }
 
-  /** A process with more environment variables. */
+  /** Spawns a server with extra environment variables. */
   public static TestServer spawnWith(
       Map<String, String> variables, Path dataDir, String... arguments) throws Exception {
     Map<String, String> all = new TreeMap<>(variables);
@@ -97,7 +97,7 @@ public final class TestServer implements AutoCloseable {
     return new TestServer(launcher, dataDir, Map.of(), arguments);
   }
 
-  /** With more options for its JVM, which win. */
+  /** Spawns a server with extra JVM options, which override the defaults. */
   public static TestServer spawnOn(String jvmOptions, Path dataDir) throws Exception {
     return new TestServer(
         Launcher.path(),
@@ -125,12 +125,12 @@ public final class TestServer implements AutoCloseable {
     return isEmbedded() ? embedded != null : process().isAlive();
   }
 
-  /** For a server that comes back where it was. */
+  /** Reserves an address that a server can keep across restarts. */
   public static String freeAddress() throws IOException {
     return "127.0.0.1:" + Ports.reserve();
   }
 
-  /** As after a power switch for this process alone: nothing is said, nothing is flushed. */
+  /** Sends SIGKILL to the server only, so that it cannot notify its peers or flush. */
   public void kill() throws Exception {
     process().destroyForcibly().waitFor(30, TimeUnit.SECONDS);
     channel.shutdownNow();
@@ -141,12 +141,12 @@ public final class TestServer implements AutoCloseable {
     KeeperProcess.kill(dataDir);
   }
 
-  /** STOP, CONT. */
+  /** Sends a signal such as STOP or CONT. */
   public void signal(String name) throws Exception {
     Shell.signal(name, process().pid());
   }
 
-  /** The next lives may have so many files open; 0 for as many as this process. */
+  /** Sets the open-file limit for later restarts. 0 inherits this process's limit. */
   public void limitOpenFiles(int count) {
     openFiles = count;
   }
@@ -183,7 +183,6 @@ public final class TestServer implements AutoCloseable {
     return of.apply(channel);
   }
 
-  /** Memory of the process that is really there, in bytes. */
   public long residentBytes() throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process().pid() + "/status"))) {
       if (line.startsWith("VmRSS:")) {

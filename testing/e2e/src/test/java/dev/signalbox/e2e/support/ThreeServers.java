@@ -28,7 +28,7 @@ public final class ThreeServers implements AutoCloseable {
 
   private final List<TestServer> all = new ArrayList<>();
 
-  /** The one that clients talk to; not the one that leads at first. */
+  /** The index of the server that clients use. It starts as a follower. */
   private int clients = 1;
 
   public static ThreeServers embedded(Path directory, String... arguments) throws Exception {
@@ -53,9 +53,8 @@ public final class ThreeServers implements AutoCloseable {
   }
 
   /**
-   * The first founds the cluster, and the others join it.
-   *
-   * @param arguments of each of them
+   * Starts a cluster on the first server, and joins the others.
+   * @param arguments passed to each server
    */
   private static ThreeServers start(int processes, List<Path> dataDirs, String... arguments)
       throws Exception {
@@ -86,12 +85,12 @@ public final class ThreeServers implements AutoCloseable {
     return List.copyOf(all);
   }
 
-  /** They go round: the fourth is the first. */
+  /** Returns a server. The index wraps around. */
   public TestServer get(int index) {
     return all.get(index % all.size());
   }
 
-  /** Beginning with the one at an index, as clients and workers are told of them. */
+  /** The comma-separated addresses of all servers, starting at index {@code first}. */
   public String addresses(int first) throws IOException {
     StringJoiner addresses = new StringJoiner(",");
     for (int i = 0; i < all.size(); i++) {
@@ -100,7 +99,7 @@ public final class ThreeServers implements AutoCloseable {
     return addresses.toString();
   }
 
-  /** Waits until exactly one leads. */
+  /** Waits until exactly one server is the leader. */
   public TestServer leader() throws Exception {
     List<TestServer> leading = new ArrayList<>();
     Await.until(
@@ -117,7 +116,7 @@ public final class ThreeServers implements AutoCloseable {
     try {
       return info(server).getLeader();
     } catch (StatusRuntimeException e) {
-      return false; // It is dead, or asleep.
+      return false; // The server is down or paused.
     }
   }
 
@@ -125,7 +124,7 @@ public final class ThreeServers implements AutoCloseable {
     return server.api().getServerInfo(GetServerInfoRequest.getDefaultInstance());
   }
 
-  /** As a client does that has several servers: it stays with one until that is gone. */
+  /** Submits like a client with failover: uses one server until it becomes unavailable. */
   public Job submit(RunRequest request, String requestId) {
     RunRequest known = request.toBuilder().setRequestId(requestId).build();
     for (int i = 0; ; i++) {

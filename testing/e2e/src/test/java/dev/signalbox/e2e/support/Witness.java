@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A file outside of the cluster in which tasks themselves say that they live: whatever the servers
- * believe, this is what has happened.
+ * A file outside the cluster to which tasks append heartbeats. It records what really ran,
+ * independently of the servers.
  */
 public final class Witness {
   private final Path file;
@@ -21,18 +21,15 @@ public final class Witness {
     this.file = file;
   }
 
-  /** One moment of an attempt's life. */
+  /** One line of the file: an attempt's start, heartbeat or end. */
   private record Sign(String task, int attempt, String moment) {}
 
-  /**
-   * A script that lives for so many tenths of a second, says so in each of them, and prints two
-   * lines.
-   */
+  /** A script that writes a heartbeat every 0.1 s, {@code tenths} times, and prints two lines. */
   public String script(int tenths) {
     return scriptWith("for i in $(seq " + tenths + ")");
   }
 
-  /** The same for a task that runs until the file exists. */
+  /** Like {@link #script}, but runs until the file exists. */
   public String scriptUntil(Path gate) {
     return scriptWith("until [ -e " + gate + " ]");
   }
@@ -69,9 +66,8 @@ public final class Witness {
   }
 
   /**
-   * How many attempts each task had, by RUN/TASK.
-   *
-   * @throws AssertionError if one gave a sign of life after the next had begun, or none has ended
+   * Counts each task's attempts, by RUN/TASK.
+   * @throws AssertionError if a task's attempts overlapped, or none of them has ended
    */
   public Map<String, Integer> attempts() throws IOException {
     Map<String, List<Sign>> tasks = new TreeMap<>();

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real worker without a server, to be killed and stopped. */
+/** A standalone worker process that tests can kill and pause. */
 public final class WorkerProcess implements AutoCloseable {
   private final Path dataDir;
   private final List<String> arguments;
@@ -21,7 +21,7 @@ public final class WorkerProcess implements AutoCloseable {
     this.process = spawn();
   }
 
-  /** Does not wait until it is ready: tasks do. */
+  /** Starts a worker without waiting for it. Tasks stay queued until it is ready. */
   public static WorkerProcess start(Path dataDir, String... arguments) throws Exception {
     return startRelease(Launcher.path(), dataDir, arguments);
   }
@@ -52,7 +52,7 @@ public final class WorkerProcess implements AutoCloseable {
         .start();
   }
 
-  /** Its name in the cluster. */
+  /** The worker's id in the cluster. */
   public String id() throws Exception {
     return Files.readString(dataDir.resolve("member")).strip();
   }
@@ -62,7 +62,7 @@ public final class WorkerProcess implements AutoCloseable {
     process = spawn();
   }
 
-  /** STOP, CONT. */
+  /** Sends a signal such as STOP or CONT. */
   public void signal(String name) throws Exception {
     Shell.signal(name, process.pid());
   }

@@ -36,10 +36,10 @@ public final class Browser {
 
   public record Page(URI uri, int status, String body) {}
 
-  /** Each address that it has requested. */
+  /** The URIs requested so far. */
   public final List<URI> history = new ArrayList<>();
 
-  /** Each Set-Cookie header that it has received. */
+  /** The Set-Cookie headers received so far. */
   public final List<String> received = new ArrayList<>();
 
   private final Map<String, Map<String, String>> cookies = new HashMap<>();

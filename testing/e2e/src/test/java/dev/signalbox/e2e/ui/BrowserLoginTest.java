@@ -137,7 +137,7 @@ final class BrowserLoginTest {
     HttpResponse<String> rejected = send("GET", "/v1/runs", "Cookie", SESSION + token);
     assertThat(rejected.statusCode()).isEqualTo(401);
     assertThat(cookies(rejected)).containsExactly(CLEARED);
-    // More often than an address may start logins.
+    // Send more requests than the per-address login rate limit allows.
     for (int i = 0; i < 200; i++) {
       assertThat(send("GET", "/v1/auth/options", "Cookie", SESSION + token).body())
           .contains("\"secured\":true", "\"enforced\":true")

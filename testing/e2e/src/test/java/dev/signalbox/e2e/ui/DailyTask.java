@@ -6,7 +6,9 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import java.io.IOException;
 
-/** Something that users do every day. It starts on the overview, and may take five clicks. */
+/**
+ * Counts the clicks of an everyday UI task, which starts on the overview and may take up to five.
+ */
 final class DailyTask {
   private static final int CLICKS_MAX = 5;
 

@@ -94,7 +94,7 @@ class UiJobsTest {
     expect(dialog(page)).hasCount(0);
   }
 
-  /** The backfills' buttons follow the job's. */
+  /** The last button with this name, because the backfills' buttons come after the job's. */
   private static Locator opener(Page page, String name) {
     return button(page, name).last();
   }

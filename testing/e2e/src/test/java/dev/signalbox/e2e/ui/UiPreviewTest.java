@@ -132,7 +132,7 @@ class UiPreviewTest {
         """);
     Page page = ui.open("runs/" + run, Ui.NARROW_DARK);
     expect(page.locator(".preview-footer")).containsText("leaves out this page's scripts");
-    // First, because the sandbox reports the listeners that Playwright adds to it as blocked
+    // Check for errors first, because the sandbox reports Playwright's listeners as blocked
     // scripts.
     ui.assertSound(page);
     FrameLocator sandbox = sandbox(page);

@@ -319,7 +319,7 @@ class UiRunListTest {
   }
 
   @Test
-  void rowsStayInPlaceUnderThePointer() throws Exception {
+  void rowsDoNotMoveUnderTheMousePointer() throws Exception {
     String first = queued("steady", 1).getFirst();
     Page page = ui.open("runs?name=default/steady");
     rows(page).hover();

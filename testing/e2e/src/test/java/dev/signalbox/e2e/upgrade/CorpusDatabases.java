@@ -140,7 +140,7 @@ final class CorpusDatabases implements AutoCloseable {
     return String.join(", ", query(connection, sql.replace("{t}", table)));
   }
 
-  /** The database writes the values, so that a driver's version cannot change them. */
+  /** Reads rows as text formatted by the database, so that the driver version has no effect. */
   private static List<String> rows(Connection connection, String kind, String table)
       throws SQLException {
     String literal =

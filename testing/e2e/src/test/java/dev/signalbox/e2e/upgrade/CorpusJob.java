@@ -69,7 +69,7 @@ record CorpusJob(String text, JsonNode document) {
     return keys;
   }
 
-  /** A line of job-keys.txt, without the place of a task or a parameter's declaration. */
+  /** Normalizes a line of job-keys.txt by removing where a task or parameter is declared. */
   static String canonical(String key) {
     String inTask = key.replace("[]", "").replace(".wait-for.inputs.*.", ".params.*.");
     // At the top level, these are the job's own keys.

@@ -31,7 +31,7 @@ class DuckDbRollbackTest {
   @TempDir Path temp;
 
   @Test
-  void thatReleaseOpensNewAndChangedDatabases() throws Exception {
+  void theOldReleaseOpensNewAndChangedDatabases() throws Exception {
     Shell.Result build =
         Shell.run("\"$0\" release-build 0.3.0", Launcher.root().resolve("dev").toString());
     assertThat(build.exitCode()).as(build.output()).isZero();

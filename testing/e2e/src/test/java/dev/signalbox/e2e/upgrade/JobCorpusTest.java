@@ -87,7 +87,7 @@ class JobCorpusTest {
         .isEmpty();
   }
 
-  /** A correction replaces the recorded value, so one that is no longer needed is a difference. */
+  /** Applies corrections.yaml to the recorded results. An obsolete correction fails the test. */
   private static void correct(String release, Map<String, String> expected) throws IOException {
     Path file = CorpusJob.CORPUS.resolve("corrections.yaml");
     for (JsonNode correction : CorpusJob.YAML.readTree(file.toFile())) {

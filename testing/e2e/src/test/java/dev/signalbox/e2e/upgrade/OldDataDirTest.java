@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The log, history, output and key that a server of commit a5fa7f0f left after one run. They are
- * never to be made anew: users have such directories.
+ * Opens the log, history, output and key that a server of commit a5fa7f0f left after one run. Never
+ * regenerate this fixture, because users have such directories.
  */
 @Tag("slow")
 class OldDataDirTest {
   private static final String OLD_TOKEN = "sb1_AQEEAAAAlcvKdaOuXlVRHSz9LLSLnw";
 
   @Test
-  void itsTokensStillWorkAndItsRunNumbersGoOn(@TempDir Path temp) throws Exception {
+  void oldTokensStillWorkAndRunNumbersContinue(@TempDir Path temp) throws Exception {
     Path dataDir = temp.resolve("data");
     copy(Launcher.root().resolve("testing/e2e/src/test/resources/old-data-dir"), dataDir);
     Path config = Files.writeString(temp.resolve("config.yaml"), "retention: 36500d\n");

@@ -146,7 +146,7 @@ class ReleaseDataTest {
     ReleaseData data = ReleaseData.unpack(release, temp);
     try (TestServer server = data.embedded()) {
       data.assertServedBy(server);
-      // The level rises when the worker returns with this build.
+      // The cluster's feature level rises when the worker reconnects with this build.
       try (var _ =
           WorkerProcess.start(
               temp.resolve("worker"),
@@ -179,7 +179,7 @@ class ReleaseDataTest {
     }
   }
 
-  /** Causes come from the runs' bodies, because earlier releases stored them nowhere else. */
+  /** Filters by cause, which earlier releases stored only inside each serialized run. */
   private static void assertCountsAgreeWithList(TestServer server) {
     ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
     List<String> states =
@@ -206,7 +206,7 @@ class ReleaseDataTest {
                 each ->
                     field(each, "row").hasStructValue()
                         || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
-            // A timer, which logs the time at which it starts.
+            // Skip the timer task, because it logs its start time.
             .filter(each -> !field(each, "task").getStringValue().equals("later"))
             .toList();
     ReleaseData.assertContains(

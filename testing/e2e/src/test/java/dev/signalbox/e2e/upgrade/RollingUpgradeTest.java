@@ -152,8 +152,7 @@ class RollingUpgradeTest {
   WorkerProcess startOldCluster(Path temp, int size) throws Exception {
     for (int i = 0; i < size; i++) {
       addresses.add(TestServer.freeAddress());
-      // The releases compare their states all along. The lease outlasts a restart on a busy
-      // machine.
+      // Old and new servers compare states throughout. The lease outlasts a slow restart.
       List<String> options =
           new ArrayList<>(
               List.of(
@@ -191,7 +190,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Returns its token. Only level 4 and later may store it in column batches. */
+  /** Runs a large query, and returns its token. Column batches require feature level 4. */
   private String largeResult() throws Exception {
     String token =
         servers

@@ -10,7 +10,7 @@ import dev.signalbox.api.armada.JobPreemptedEvent;
 import dev.signalbox.api.armada.JobSubmittedEvent;
 import java.time.Instant;
 
-/** Events as Armada words them. */
+/** Builds events in Armada's format. */
 public final class Events {
   private Events() {}
 
@@ -60,7 +60,7 @@ public final class Events {
     return EventMessage.newBuilder().setSucceeded(of(job)).build();
   }
 
-  /** It has failed for good. */
+  /** A terminal failure, which Armada will not retry. */
   public static EventMessage failed(String job, String reason) {
     return failed(JobFailedEvent.newBuilder().setJobId(job).setReason(reason));
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An Armada to try things with: {@code Main [PORT]}. Its jobs do nothing for two seconds, and then
- * succeed; those of the namespace "fail" fail, those of "long" take ten times as long.
+ * A fake Armada for manual testing: {@code Main [PORT]}. Jobs succeed after two seconds. Jobs in
+ * the namespace "fail" fail, and those in "long" take ten times as long.
  */
 public final class Main {
   private static final int PORT = 50051;
@@ -39,7 +39,7 @@ public final class Main {
     armada.await();
   }
 
-  /** What becomes of a job, and when. */
+  /** Schedules the state changes of one job. */
   private record Stage(
       ScriptedArmada armada, ScriptedJobs.Submitted job, ScheduledExecutorService time) {
     private void at(long ms, JobState state, EventMessage event) {

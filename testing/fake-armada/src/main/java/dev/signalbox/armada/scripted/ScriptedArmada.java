@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Armada that says what it is told to, by the real wire format. It can be cut off, fall silent,
- * repeat itself, and restart at the same port with all it has said.
+ * A fake Armada that sends scripted events in the real wire format. It can disconnect, stall,
+ * repeat events, and restart on the same port with its event history.
  */
 public final class ScriptedArmada implements AutoCloseable {
   private final Map<String, List<EventStreamMessage>> said = new HashMap<>();
@@ -38,19 +38,19 @@ public final class ScriptedArmada implements AutoCloseable {
   private int port;
   private long messages;
 
-  /** The last message that anybody hears now. */
+  /** The number of the last message that may be delivered. See {@link #hold}. */
   private long heardUpTo = Long.MAX_VALUE;
 
   private @Nullable Status refusal;
 
   private ScriptedArmada() {}
 
-  /** Starts one at a free port of this machine. */
+  /** Starts a fake Armada on a free loopback port. */
   public static ScriptedArmada start() throws IOException {
     return start(0);
   }
 
-  /** Starts one at a port of this machine. */
+  /** Starts a fake Armada on the given loopback port. */
   public static ScriptedArmada start(int port) throws IOException {
     ScriptedArmada armada = new ScriptedArmada();
     armada.port = port;
@@ -74,7 +74,7 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** Ends, and every stream with it. What was said stays. */
+  /** Stops the server and all streams, but keeps the event history. */
   public void stop() {
     Server ending = server;
     if (ending != null) {
@@ -89,7 +89,7 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** Comes back when it has ended. */
+  /** Blocks until the server has stopped. */
   public void await() throws InterruptedException {
     Server running = server;
     if (running != null) {
@@ -101,12 +101,12 @@ public final class ScriptedArmada implements AutoCloseable {
     return "127.0.0.1:" + port;
   }
 
-  /** Its jobs, as they are submitted and asked about. */
+  /** The fake services for submitting and querying jobs. */
   public ScriptedJobs jobs() {
     return jobs;
   }
 
-  /** Says something about a job set, to all who listen. */
+  /** Publishes an event to all streams of a job set. */
   public synchronized void say(String queue, String set, EventMessage event) {
     EventStreamMessage message =
         EventStreamMessage.newBuilder()
@@ -121,15 +121,12 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /**
-   * From now on nobody hears anything but what was said before: neither what is said, nor that it
-   * was all there is.
-   */
+  /** Withholds new events and stream completions until {@link #release}. */
   public synchronized void hold() {
     heardUpTo = messages;
   }
 
-  /** Says what was held. */
+  /** Delivers the events withheld since {@link #hold}. */
   public synchronized void release() {
     long from = heardUpTo;
     heardUpTo = Long.MAX_VALUE;
@@ -138,7 +135,7 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** From now on there are no streams for anybody; null: there are again. */
+  /** Ends all streams, and rejects new ones with this status. Null accepts them again. */
   public synchronized void refuse(@Nullable Status why) {
     refusal = why;
     cut();
@@ -154,7 +151,7 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** Says everything about a job set once more, to those who listen now. */
+  /** Resends all events of a job set to its open streams. */
   public synchronized void repeat(String queue, String set) {
     for (Stream stream : streams) {
       if (stream.set.equals(queue + "/" + set)) {
@@ -163,7 +160,7 @@ public final class ScriptedArmada implements AutoCloseable {
     }
   }
 
-  /** The streams of now hear nothing more, and are not told; later ones are as they should be. */
+  /** Stops sending to the open streams without closing them. New streams work normally. */
   public synchronized void fallSilent() {
     streams.clear();
   }
@@ -178,17 +175,17 @@ public final class ScriptedArmada implements AutoCloseable {
                 Status.UNAVAILABLE.withDescription("cut").asRuntimeException()));
   }
 
-  /** How many watch now. */
+  /** The number of open watch streams. */
   public synchronized int streams() {
     return (int) streams.stream().filter(Stream::watch).count();
   }
 
-  /** From which message on somebody began to read, each time; empty: from the first. */
+  /** The message id from which each stream started; empty if from the beginning. */
   public synchronized List<String> cursors() {
     return List.copyOf(cursors);
   }
 
-  /** What callers said of who they are, in order; empty where they said nothing. */
+  /** The authorization header of each call, in order; empty if a call had none. */
   public synchronized List<String> authorizations() {
     return List.copyOf(authorizations);
   }
@@ -236,7 +233,7 @@ public final class ScriptedArmada implements AutoCloseable {
     return Long.parseLong(id.split(":", -1)[1]);
   }
 
-  /** Notes who calls. */
+  /** Records each call's authorization header. */
   private final class Notes implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The jobs of a scripted Armada: they are taken in, and then wait for what the script says. */
+/** The fake Armada's jobs. A submitted job waits for the test to change its state. */
 public final class ScriptedJobs {
-  /** Of another start there are other ids. */
+  /** The job id prefix, which includes the time so that ids differ between instances. */
   private final String firstIds = "01hqz3v5%014d".formatted(System.currentTimeMillis());
 
   private final ScriptedArmada armada;
@@ -34,7 +34,6 @@ public final class ScriptedJobs {
   private final AtomicInteger next = new AtomicInteger();
   private volatile Consumer<Submitted> onSubmit = job -> {};
 
-  /** A job that was taken in. */
   public record Submitted(String queue, String set, String id, String namespace) {}
 
   ScriptedJobs(ScriptedArmada armada) {
@@ -45,12 +44,12 @@ public final class ScriptedJobs {
     return List.of(new Submit(), new Jobs());
   }
 
-  /** How many times somebody asked for the state of jobs here. */
+  /** The number of job state queries received. */
   public int questions() {
     return questions.get();
   }
 
-  /** What happens when a job is taken in; nothing else does by itself. */
+  /** Sets the callback for submitted jobs, which make no progress by themselves. */
   public void onSubmit(Consumer<Submitted> then) {
     onSubmit = then;
   }
@@ -61,9 +60,8 @@ public final class ScriptedJobs {
   }
 
   /**
-   * What the database view of Armada says of a job from now on.
-   *
-   * @return false if it was cancelled, and so it stays
+   * Sets the state that Armada's query API returns for a job.
+   * @return false if the job was cancelled, which is final
    */
   public boolean set(String queue, String set, String job, JobState state) {
     JobDetails details =

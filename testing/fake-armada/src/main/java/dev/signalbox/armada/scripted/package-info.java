@@ -1,6 +1,6 @@
 /**
- * An Armada for tests and figures: its wire format and its habits, good and bad, without what it
- * runs on. It must not know the cache.
+ * A fake Armada for tests and benchmarks, with the real wire format and failure modes but no
+ * backend. It must not depend on the cache of Armada's job states.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.armada.scripted;
