@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs calls at the level DEBUG. Probes and internal calls are frequent, so only if they fail. */
+/** Logs calls at DEBUG level. Frequent probes and internal calls are logged only on failure. */
 public final class AccessLog {
   private static final Logger LOG = LoggerFactory.getLogger(AccessLog.class);
   private static final int NAMES_MAX = 5;

@@ -48,7 +48,7 @@ public final class ApiComments {
     return name.toString();
   }
 
-  /** In one line; empty if there is none. */
+  /** The declaration's comment as one line; empty if there is none. */
   public String of(Descriptors.GenericDescriptor declaration) {
     return byName.getOrDefault(declaration.getFullName(), "");
   }

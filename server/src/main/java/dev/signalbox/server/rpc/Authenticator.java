@@ -14,12 +14,12 @@ public interface Authenticator {
    */
   Optional<Caller> identify(Operation operation, Arrival arrival, boolean mayBlock);
 
-  /** Whether a user's call may carry credentials that the state decides on. Does not block. */
+  /** Whether users' credentials may need checking against the replicated state. Does not block. */
   default boolean checksCredentials() {
     return false;
   }
 
-  /** Why a caller's open call must end now, if it must. Does not block. */
+  /** The error that ends an open call whose credentials are no longer valid. Does not block. */
   Optional<ServiceException> lapsed(Caller caller);
 
   /** The run of a valid run token. */

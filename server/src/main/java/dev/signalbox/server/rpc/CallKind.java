@@ -56,8 +56,8 @@ public enum CallKind {
   }
 
   /**
-   * The web UI, signalbox doctor and verifiers of tokens call these often, which must not use up an
-   * address's logins.
+   * The web UI, signalbox doctor and token verifiers call these often, so they must not count
+   * against the login rate limit.
    */
   private static boolean isPublicRead(Operation operation) {
     return operation.name().equals("signalbox.v1.Auth/GetLoginOptions")

@@ -21,14 +21,14 @@ public final class CallMetrics implements CallObserver {
     0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 2.5, 10
   };
 
-  /** The buckets, the one without a bound, their sum and count, and the counter. */
+  /** One series per bound, plus the +Inf bucket, the sum, the count and the call counter. */
   private static final int SERIES_PER_KEY = BOUNDS_SECONDS.length + 4;
 
   private static final String UNKNOWN = "(unknown)";
   private static final String OVERFLOW = "(other)";
   private static final String DOWNLOAD = "signalbox.v1.FileService/ListArtifacts";
 
-  /** Unary operations that take as long as the client, or the run, makes them. */
+  /** Unary operations that are not timed, because the client or the run decides their duration. */
   private static final Set<String> UNTIMED =
       Set.of("proto.SQLFlow/Fetch", "grpc.health.v1.Health/Watch");
 

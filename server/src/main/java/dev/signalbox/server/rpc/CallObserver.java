@@ -5,7 +5,7 @@ public interface CallObserver {
   /** The request has been read, and its handler is about to run. */
   default void received(Dispatcher.Call call) {}
 
-  /** A change that streams has produced its first response. */
+  /** A streaming write operation has produced its first response. */
   default void started(Dispatcher.Call call) {}
 
   default void ended(Dispatcher.Call call) {}

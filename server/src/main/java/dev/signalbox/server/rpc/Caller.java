@@ -5,9 +5,8 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 
 /**
- * Who makes a call.
- *
- * @param name a token's or user's name, or a node's id
+ * The identity and permissions of a caller.
+ * @param name a token's or user's name, or a server's or worker's id
  * @param tokenId empty without a token
  */
 public record Caller(Kind kind, String name, String tokenId, Grants grants) {
@@ -20,13 +19,13 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
   /** A server that has shown only the cluster's shared key, which does not say which one it is. */
   public static final Caller SERVER = new Caller(Kind.SERVER, "server", "", Grants.NONE);
 
-  /** The same for a worker. */
+  /** A worker that has presented only the shared key, so its id is unknown. */
   public static final Caller WORKER = new Caller(Kind.WORKER, "worker", "", Grants.NONE);
 
   /** This server, acting on its own. */
   public static final Caller SYSTEM = new Caller(Kind.SYSTEM, "system", "", Grants.ALL);
 
-  /** The id of a data directory's own token, which the state does not have and cannot revoke. */
+  /** The id of the owner token in a data directory. It is not replicated, and cannot be revoked. */
   public static final String OWNER_TOKEN_ID = "0".repeat(2 * Credential.ID_BYTES);
 
   /** How a caller was identified. */

@@ -154,7 +154,9 @@ public final class Dispatcher {
       return identified.isPresent();
     }
 
-    /** Returns false in any doubt. The usual checks then decide, after the barrier. */
+    /**
+     * Tries to admit the call without the read barrier. If false, the usual checks run after it.
+     */
     private boolean admitProvisionally() {
       Authenticator wired = authenticator.get();
       OptionalLong version = settingsVersion.get();
@@ -187,7 +189,6 @@ public final class Dispatcher {
       return caller;
     }
 
-    /** What the handler of this admitted call gets. */
     public CallContext context(Presence client, Sizing sizing, Executor blocking) {
       return new CallContext(caller, client, sizing, blocking, provisional);
     }
@@ -230,7 +231,7 @@ public final class Dispatcher {
       return started != null && !started.getNow(true);
     }
 
-    /** A denial waits for the request if the audit log can learn the namespace from it. */
+    /** Defers a denial until the request is read, if that gives the audit log the namespace. */
     private void authorize() {
       try {
         Authorizer.check(operation, caller);
@@ -286,7 +287,7 @@ public final class Dispatcher {
       }
     }
 
-    /** Records a response. Only the first one of a change is retained. */
+    /** Records a response. Only the first response of a write is retained. */
     public void responded(Object message) {
       if (kind.mayChange() && response == null) {
         response = message;
@@ -297,17 +298,16 @@ public final class Dispatcher {
     }
 
     /**
-     * Announces a unary handler. A change continues if its client leaves, so it ends only with
-     * {@link #handled}.
-     *
-     * @return whether this is such a call
+     * Called before a unary handler runs. A write continues if its client disconnects, so only
+     * {@link #handled} ends it.
+     * @return whether this call is a write
      */
     public boolean awaitHandler() {
       awaitsHandler = kind.mayChange();
       return kind.mayChange();
     }
 
-    /** Reports the result of a unary handler. This ends a change before its response is sent. */
+    /** Reports the result of a unary handler. This ends a write before its response is sent. */
     public void handled(@Nullable Object result, Status status) {
       if (kind.mayChange()) {
         response = result;
@@ -320,7 +320,7 @@ public final class Dispatcher {
       end(code.toStatus());
     }
 
-    /** The same, with a {@link ServiceException} as the cause if there is one. */
+    /** Ends the call. The status has a {@link ServiceException} as its cause, if there is one. */
     public void end(Status status) {
       if (!awaitsHandler) {
         finish(status);
@@ -355,12 +355,12 @@ public final class Dispatcher {
       return caller;
     }
 
-    /** Never contains a token, because a token is a credential. Computed on each use. */
+    /** The resource that the call acts on, with tokens replaced by ids. Computed on each use. */
     public Resource resource() {
       return resource(request());
     }
 
-    /** The same for a part of the request, such as one item of a batch. */
+    /** The resource for a part of the request, such as one item of a batch. */
     public Resource resource(@Nullable Message part) {
       Resource named = Resource.of(operation.rule().getResource(), part);
       return new Resource(named.kind(), named.names().stream().map(this::withoutToken).toList());
@@ -380,12 +380,12 @@ public final class Dispatcher {
           : name;
     }
 
-    /** Null if it has not been read. A relayed one is parsed on each use. */
+    /** The request, or null if it has not been read. A relayed request is parsed on each use. */
     public @Nullable Message request() {
       return parsed(request, Descriptors.MethodDescriptor::getInputType);
     }
 
-    /** The first response of a change. */
+    /** The first response of a write. */
     public @Nullable Message response() {
       return parsed(response, Descriptors.MethodDescriptor::getOutputType);
     }
@@ -409,13 +409,13 @@ public final class Dispatcher {
         try {
           return DynamicMessage.parseFrom(type.apply(rpc), bytes);
         } catch (InvalidProtocolBufferException e) {
-          return null; // The receiver rejects it.
+          return null; // The relay's target rejects a malformed message.
         }
       }
       return value instanceof Message message ? message : null;
     }
 
-    /** In gRPC's terms, for REST too. Valid once the call has ended. */
+    /** The gRPC status code, also for REST calls. Valid once the call has ended. */
     public Status.Code outcome() {
       return outcome.getCode();
     }

@@ -20,17 +20,16 @@ public final class Gate {
     this.inbound = inbound;
   }
 
-  /** The bounds that hold for every call. */
   public ServiceLimits limits() {
     return limits;
   }
 
-  /** What is coming in by both APIs. */
+  /** The memory limit for incoming gRPC and REST requests. */
   public InboundBytes inbound() {
     return inbound;
   }
 
-  /** From now on calls are let in: the node knows all that it knew before it was started. */
+  /** Starts admitting calls, once the server has recovered its state. */
   public Gate open() {
     open.complete(null);
     return this;
@@ -40,12 +39,12 @@ public final class Gate {
     return open.isDone();
   }
 
-  /** Complete when calls are let in, for callers that would not come again. */
+  /** Completes when calls are admitted. Used to hold calls from clients that do not retry. */
   public CompletionStage<Void> opened() {
     return open;
   }
 
-  /** When the last call came in, monotonic time: a server that nobody calls may end. */
+  /** The monotonic time of the last call, used to shut down an idle server. */
   public long lastArrivalNs() {
     return lastArrivalNs;
   }

@@ -19,7 +19,7 @@ public sealed interface Handler<A, B> {
   /** Works on gRPC's own call, as a relay does. It cannot have a REST route. */
   record Raw<A, B>(Function<Caller, ServerCallHandler<A, B>> grpc) implements Handler<A, B> {}
 
-  /** Takes the responses of a stream no faster than the client does. */
+  /** Sends a stream's responses with backpressure from the client. */
   interface Sink<B> {
     /** Sends when the client is ready. Returns false if it has left. */
     boolean put(B response) throws InterruptedException;

@@ -3,13 +3,13 @@ package dev.signalbox.server.rpc;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What has come in of requests that are not read yet, whole ones and parts: bounded for both APIs
- * together, since the bound of each request says little while nobody bounds how many there are.
+ * Limits the total bytes of unread gRPC and REST requests, complete or partial. A limit per request
+ * is not enough, because the number of requests is unbounded.
  */
 public final class InboundBytes {
   /**
-   * Of each request, not counted: whatever fills the server, a status can be asked for and a run be
-   * cancelled. How much all of that can be is bounded by the number of connections.
+   * The bytes of each request that are exempt, so that status and cancel calls work on an
+   * overloaded server. The number of connections bounds their total.
    */
   static final int FREE_BYTES = 16 * 1024;
 
@@ -18,24 +18,22 @@ public final class InboundBytes {
   private final long max;
   private final AtomicLong held = new AtomicLong();
 
-  /**
-   * @param max of all requests together
-   */
+  /** @param max the limit in bytes for all requests together */
   public InboundBytes(long max) {
     this.max = max;
   }
 
-  /** As much as the heap has room for, with all that is made of it. */
+  /** Uses a fraction of the heap, which leaves room for the objects parsed from requests. */
   static InboundBytes ofHeap() {
     return new InboundBytes(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
   }
 
-  /** So much is counted now. */
+  /** The bytes that currently count against the limit. */
   public long held() {
     return held.get();
   }
 
-  /** A request that begins to come in. */
+  /** Starts tracking an incoming request. */
   public Request begin() {
     return new Request();
   }
@@ -48,10 +46,8 @@ public final class InboundBytes {
     private Request() {}
 
     /**
-     * More of it has come in.
-     *
-     * @throws ServiceException if that is too much with all the others; the request is to be given
-     *     up
+     * Counts more received bytes.
+     * @throws ServiceException if the total exceeds the limit; the caller must abort the request
      */
     public synchronized void received(long more) {
       if (closed) {

@@ -49,7 +49,7 @@ public record Operation(
     return new Operation(name, rule.build(), null);
   }
 
-  /** The same for one that reveals nothing of a namespace, so a viewer of any may call it. */
+  /** A cluster operation that reveals no namespace's data, so any viewer may call it. */
   public static Operation forAnyViewer(String name) {
     OperationRule rule = of(name, Permission.PERMISSION_VIEW).rule();
     return new Operation(name, rule.toBuilder().setAnyNamespace(true).build(), null);
@@ -98,7 +98,7 @@ public record Operation(
     };
   }
 
-  /** The narrow role that a caller needs; empty if the permission is not one. */
+  /** The special-purpose role that a caller needs; empty if the permission has none. */
   public Optional<NarrowRole> narrowRole() {
     return switch (rule.getPermission()) {
       case PERMISSION_BACKUP -> Optional.of(NarrowRole.BACKUP);

@@ -46,7 +46,7 @@ public final class OperationTable {
             call.offload(() -> handler.handle(call.caller(), request)).thenCompose(stage -> stage));
   }
 
-  /** Adds a handler that starts on the event loop, or that needs more of its call. */
+  /** Adds a handler that starts on the event loop, or that needs the full call context. */
   public <A, B> void nonBlocking(MethodDescriptor<A, B> method, Handler.Unary<A, B> handler) {
     add(method, handler);
   }
@@ -67,7 +67,7 @@ public final class OperationTable {
     entries.add(new Entry<>(method, Suppliers.memoize(() -> declared(method)), handler));
   }
 
-  /** Adds a method that does not carry a declaration. */
+  /** Adds a method that has no operation option in a .proto file. */
   public void add(Entry<?, ?> entry) {
     entries.add(entry);
   }
@@ -77,7 +77,7 @@ public final class OperationTable {
     raw(service, OperationTable::declared);
   }
 
-  /** The same for methods that do not carry a declaration. */
+  /** Adds a raw gRPC service whose methods have no operation option in a .proto file. */
   public void raw(
       ServerServiceDefinition service, Function<MethodDescriptor<?, ?>, Operation> declare) {
     service.getMethods().forEach(method -> entries.add(entry(method, declare)));

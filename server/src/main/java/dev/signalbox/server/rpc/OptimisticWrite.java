@@ -73,7 +73,7 @@ public final class OptimisticWrite {
             });
   }
 
-  /** The handler has already waited for a leader. */
+  /** Such a failure is not retried, because the handler has already waited for a leader. */
   private static boolean isUnavailable(Throwable failure) {
     return failure.getCause() instanceof ServiceException e
         && e.code() == ErrorCode.SERVER_UNAVAILABLE;

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the client of a call is still there. Waiting ends as soon as it has left; threads are not
- * interrupted for it, because an interrupt would close the files they may be reading.
+ * Tracks whether a call's client is still connected, and ends waits when it disconnects. Threads
+ * are not interrupted, because that would close files that they are reading.
  */
 public final class Presence {
   private boolean left;
@@ -14,17 +14,15 @@ public final class Presence {
   private @Nullable Consumer<Presence> watch;
   private @Nullable Runnable held;
 
-  /** Of a client whose leaving is told by itself. */
+  /** For a transport that reports disconnects without being asked. */
   public Presence() {}
 
-  /**
-   * @param watch begins to look whether the client is there; called when something waits for it
-   */
+  /** @param watch starts detecting a disconnect; called when the handler first waits */
   public Presence(Consumer<Presence> watch) {
     this.watch = watch;
   }
 
-  /** The client has left: what waits for it need not. Safe from any thread. */
+  /** Records that the client has disconnected, and wakes the waiter. Thread-safe. */
   public void leave() {
     synchronized (this) {
       left = true;
@@ -35,7 +33,7 @@ public final class Presence {
     served();
   }
 
-  /** The client has what it was given last, or will not get it. Safe from any thread. */
+  /** Releases the last response's resources, once it is sent or abandoned. Thread-safe. */
   public void served() {
     Runnable done;
     synchronized (this) {
@@ -47,7 +45,7 @@ public final class Presence {
     }
   }
 
-  /** Lets go of what is held for the client when it is served; at once if it has left. */
+  /** Runs {@code release} when the response is sent, or at once if the client has disconnected. */
   public void whenServed(Runnable release) {
     served();
     boolean late;
@@ -64,7 +62,7 @@ public final class Presence {
     return left;
   }
 
-  /** From now on this one is woken when the client leaves. */
+  /** Sets the waiter to wake when the client disconnects. */
   public void waitsAt(Wakeups.Waiter place) {
     Consumer<Presence> start;
     synchronized (this) {

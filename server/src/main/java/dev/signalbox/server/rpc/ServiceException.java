@@ -24,7 +24,7 @@ public final class ServiceException extends RuntimeException implements Coded {
     this(code, code.status(), text);
   }
 
-  /** For the few calls whose released status is not that of the code. */
+  /** Overrides the error code's usual status, for compatibility with earlier releases. */
   public ServiceException(ErrorCode code, ErrorCode.Status status, String text) {
     // No stack trace, because it is an expected response.
     super(code.message(Bounds.cut(text, TEXT_CHARS_MAX)), null, false, false);

@@ -2,9 +2,9 @@ package dev.signalbox.server.rpc;
 
 import com.google.protobuf.Message;
 
-/** What a message takes in a page, in the form in which the page is sent. */
+/** Measures the encoded size of a message in a response page. */
 public interface Sizing {
-  /** In gRPC: with the tag and the length before it. */
+  /** The size in gRPC, including the tag and length prefix. */
   Sizing PROTOBUF = message -> message.getSerializedSize() + 5;
 
   int bytes(Message message);

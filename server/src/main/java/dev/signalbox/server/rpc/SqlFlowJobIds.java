@@ -32,7 +32,7 @@ public final class SqlFlowJobIds {
     return jobId.indexOf(SEPARATOR) >= 0;
   }
 
-  /** Verifies nothing. */
+  /** Extracts the run token without verifying the signature. */
   public static String runToken(String jobId) {
     return isSigned(jobId) ? jobId.substring(0, jobId.indexOf(SEPARATOR)) : jobId;
   }

@@ -112,7 +112,7 @@ public final class Security {
     audit.add(entry);
   }
 
-  /** Creates what gives attempts their tokens and referenced secrets. Called once. */
+  /** Creates the broker that gives attempts their tokens and external secrets. Called once. */
   public CredentialBroker credentials(SubmissionRules rules) {
     var broker =
         new CredentialBroker(cluster.replica(), new SecretSeal(keys.secrets()), rules, audit::add);

@@ -3,8 +3,7 @@ package dev.signalbox.server.service;
 import dev.signalbox.server.rpc.OperationTable;
 
 /**
- * What the two ports serve.
- *
- * @param operations those of the services, and all others that this server has
+ * The API that the gRPC and HTTP ports serve.
+ * @param operations all of this server's operations, including those of the services
  */
 public record Api(Services services, OperationTable operations) {}

@@ -66,9 +66,8 @@ public record Services(
     LimitService limits,
     ClusterService cluster) {
   /**
-   * What the services use of the layers below. Tests replace it with a server in memory.
-   *
-   * @param blocking runs what may block
+   * The services' dependencies on lower layers. Tests supply an in-memory server.
+   * @param blocking runs blocking work
    */
   public record Backend(
       ReplicatedState replica,

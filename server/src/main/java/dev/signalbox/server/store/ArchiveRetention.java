@@ -78,7 +78,9 @@ final class ArchiveRetention {
     reportRefusal();
   }
 
-  /** No reader takes a superseded key, but it too stays while any server is in doubt. */
+  /**
+   * Deletes unused and superseded keys, but none while any server cannot confirm its references.
+   */
   private void delete(List<String> candidates, List<String> superseded) throws IOException {
     List<String> unused = candidates.isEmpty() ? candidates : own.unused(candidates);
     if (!unused.isEmpty() || !superseded.isEmpty()) {

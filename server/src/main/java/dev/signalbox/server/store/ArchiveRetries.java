@@ -80,7 +80,7 @@ final class ArchiveRetries {
         : "%s (and %d more)".formatted(all.getFirst(), all.size() - 1);
   }
 
-  /** Why nothing may be deleted. Empty if no deletion waits for proof. */
+  /** Why deletions are postponed; empty if none waits for a server to confirm its references. */
   String postponement() {
     return texts(true).stream().findFirst().orElse("");
   }

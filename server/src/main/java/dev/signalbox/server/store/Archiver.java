@@ -81,8 +81,8 @@ public final class Archiver {
   }
 
   /**
-   * Retention has deleted the runs that ended before the time. It is not called while the clock is
-   * in doubt.
+   * Records that runs that ended before the time are deleted. Not called after a clock jump, until
+   * the clock is trusted again.
    */
   void expired(long beforeMs) {
     expiredBeforeMs = beforeMs;
@@ -125,7 +125,7 @@ public final class Archiver {
     }
     problem = now;
     outage = nowOutage;
-    // As for a silent server, a failure that is shorter than the lease alerts nobody.
+    // As with an unresponsive server, alert only if the failure outlasts the lease.
     boolean lasting = System.nanoTime() - failingSinceNs >= config.cluster().lease().toNanos();
     if ((now.isEmpty() || lasting) && replica.level().has(Feature.OBJECT_STORAGE)) {
       alert.report(!now.isEmpty(), now);
@@ -165,7 +165,7 @@ public final class Archiver {
       proposedId = UUID.randomUUID().toString();
     }
     new OwnDirectory(objects.bucket(), proposedId).create();
-    // It is rejected if an earlier leader has been faster.
+    // The command is rejected if an earlier leader has already recorded a directory.
     var command = new ChangeSettings(List.of(), List.of(new ArchiveOwner(proposedId, false)));
     var _ = replica.commands().propose(command).toCompletableFuture().join();
   }

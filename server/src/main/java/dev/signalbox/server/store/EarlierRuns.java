@@ -19,17 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the finished runs that this server lacks, with their outputs: it is new, or was away until
- * the log was purged. It copies the newest first, so that the loss of the next machine loses no
- * run.
+ * Copies the finished runs and outputs that this server lacks, because it is new or was offline
+ * while the log was purged. Copies the newest first. The copies protect against the loss of another
+ * server.
  */
 public final class EarlierRuns {
   private static final Logger LOG = LoggerFactory.getLogger(EarlierRuns.class);
 
-  /** In memory at the same time, and each may be large. */
+  /** Small, because a page's runs are all in memory and each may be large. */
   private static final int PAGE = 50;
 
-  /** Each run takes several round trips and syncs. */
+  /** Runs are copied concurrently, because each takes several round trips and syncs. */
   private static final int AT_ONCE = 8;
 
   private static final long ROUND_MS = 2_000;
@@ -119,7 +119,7 @@ public final class EarlierRuns {
             .filter(run -> run.state().terminal())
             .map(history::withAssets)
             .toList();
-    // Before their outputs, which retention deletes with them.
+    // Store the runs first, because retention deletes outputs only along with their runs.
     archive.restore(missing);
     runs.addAll(missing);
     List<Boolean> complete =

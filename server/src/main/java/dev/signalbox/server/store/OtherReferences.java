@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** What the other servers refer to. Each must answer, because it may be the last to have a run. */
+/** Asks the other servers which objects they use. All must answer: only one may have a run. */
 record OtherReferences(
     Supplier<List<Member>> servers, BiFunction<Member, FindUnusedRequest, FindUnusedResponse> call)
     implements References {

@@ -19,11 +19,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * What this server refers to. It can tell only with a current state and a whole history.
- *
+ * Finds the bucket objects that this server uses. Needs a current state and a complete history.
  * @param server its name in messages
  * @param catchUp passes the read barrier
- * @param damage names a file of the history that cannot be read
+ * @param damage names a history file that cannot be read
  */
 record OwnReferences(
     String server,
@@ -56,7 +55,7 @@ record OwnReferences(
                           .map(run -> gone.computeIfAbsent(run, id -> history.find(id).isEmpty()))
                           .orElseGet(() -> blobs.contains(ObjectKeys.stemOf(key))))
               .toList();
-      // Damage may show only when it is read, and then looks like a run that has expired.
+      // Check again: damage may be detected only by a read, where it looks like an expired run.
       requireWhole();
       return unused;
     } catch (RuntimeException e) {
@@ -81,7 +80,10 @@ record OwnReferences(
     }
   }
 
-  /** Returns stems. Runs share blobs, so this reads the whole history if any key is a blob's. */
+  /**
+   * Returns the key prefixes of unused blobs. Runs share blobs, so this reads the whole history if
+   * any key is a blob's.
+   */
   private Set<String> unusedBlobs(List<String> keys) throws UnprovenException {
     Set<String> stems =
         keys.stream()

@@ -6,7 +6,7 @@ import java.util.List;
 /** What the jobs and runs of one or more servers refer to in the bucket. */
 @FunctionalInterface
 interface References {
-  /** Returns the keys that nothing refers to. Even without keys, it fails if there is a doubt. */
+  /** Returns the unreferenced keys. Throws if references are uncertain, even for an empty list. */
   List<String> unused(List<String> keys) throws UnprovenException;
 
   /** A server cannot tell what it refers to. The message names it and the cause, for operators. */

@@ -15,13 +15,13 @@ import java.time.InstantSource;
 import java.util.OptionalLong;
 
 /**
- * Deletes what is old, on a thread of its own: many files take longer than a timeout may wait. A
- * small file tells the next server whether the clock was in doubt.
+ * Deletes expired data on its own thread, because deleting many files would delay other timers. A
+ * small file records across restarts whether the wall clock is distrusted.
  */
 public final class Retention implements AutoCloseable {
   private static final long ROUND_MS_MAX = 20_000;
 
-  /** Drops some of what ended before a time; true if there is more. */
+  /** Deletes a batch of data that ended before a time, and returns whether more remains. */
   public interface Expiry {
     boolean expire(long endedBeforeMs) throws IOException, InterruptedException;
   }
@@ -42,7 +42,7 @@ public final class Retention implements AutoCloseable {
   }
 
   public void begin() {
-    // At once: a clock that is wrong only while this server lives must be noticed, too.
+    // Start at once, so that even a short-lived server detects a wrong clock.
     ticker.nowAndEvery(Math.min(ROUND_MS_MAX, keptMs / 2), this::round);
   }
 
@@ -66,7 +66,7 @@ public final class Retention implements AutoCloseable {
         String[] words = text.strip().split(" ", 2);
         return new Seen(Long.parseLong(words[0]), Long.parseLong(words[1]));
       }
-      // Cut by a power loss.
+      // The file was truncated by a power loss.
       return Seen.lost(nowMs);
     } catch (NoSuchFileException e) {
       return Seen.first(nowMs);

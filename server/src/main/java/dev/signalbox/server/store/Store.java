@@ -107,7 +107,8 @@ public final class Store {
   }
 
   /**
-   * During a replay, a run whose output has moved is live again. Its output must not look empty.
+   * Checks the archive first during a replay, when a finished run appears live again. Otherwise
+   * output that has moved to the bucket would look empty.
    */
   private Optional<Run> findRun(RunId run) {
     return objects.mayBeReplaying()

@@ -1,6 +1,6 @@
 /**
- * What only a leader does, from the beginning of its term to its end: proposing, leases of workers
- * and of fetches, passing time. Knows the state and the log; must not know who calls the API.
+ * The leader's duties during its term: proposing commands, granting worker and fetch leases, and
+ * advancing time. Knows the state and the log; must not know the API's callers.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.raft.leader;

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log drives: the state machine of the node. All methods but {@link #following} are called
- * by one thread at a time, each call seeing what the earlier ones did.
+ * The state machine that the log drives. All methods except {@link #following} are called by one
+ * thread at a time, and each call sees the effects of earlier ones.
  */
 public interface Applier {
   /**
@@ -38,11 +38,11 @@ public interface Applier {
   SnapshotWriter snapshot(long index);
 
   /**
-   * This node leads, and has applied all entries of the terms before. Leader duties may start. An
-   * exception halts the log, as in {@link #apply}.
+   * Called when this server is the leader and has applied all entries of earlier terms, so leader
+   * duties may start. An exception halts the log, as in {@link #apply}.
    */
   void leading(long term);
 
-  /** This node leads no more. May be called by any thread, also when it did not lead: be quick. */
+  /** Called on any thread when leadership ends, and also if it never began. Must be quick. */
   void following();
 }

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Says before every append whether the disk has room for it, so that the log never meets a full
- * disk in the middle of a write. Two lines: below the first, clients are refused while the service
- * finishes what runs; below the second, nothing is appended. Thread-safe.
+ * Checks free disk space before every append, so that the disk never fills up during a write. Below
+ * the first limit, clients are rejected while running work finishes. Below the second, nothing is
+ * appended. Thread-safe.
  */
 public final class DiskGate {
-  /** How old a look at the disk may be: a system call of microseconds, but not one per entry. */
+  /** How long the free space is cached, to avoid a system call for each entry. */
   private static final long LOOK_AGE_MAX_NS = 2_000_000;
 
-  /** Where the numbers come from; tests give their own. */
+  /** Measures disk space. Tests supply a fake. */
   public interface SpaceProbe {
     long usableBytes() throws IOException;
 
@@ -40,10 +40,8 @@ public final class DiskGate {
   }
 
   /**
-   * The two lines, in bytes free. On a small disk (tests, tiny volumes) they shrink to 10 % and 2 %
-   * of it.
-   *
-   * @param clientFreeMin below this, entries of clients are refused
+   * The two thresholds, in free bytes. On a small disk they shrink to 10 % and 2 % of its size.
+   * @param clientFreeMin below this, client entries are rejected
    * @param hardFreeMin below this, nothing is appended
    */
   public record Limits(long clientFreeMin, long hardFreeMin) {
@@ -66,9 +64,8 @@ public final class DiskGate {
   private record Look(long usable, long atNs) {}
 
   /**
-   * A gate before the disk that a directory lies on.
-   *
-   * @param reserve bytes that the log may take at once beside the entry (its preallocation)
+   * Creates a gate for the directory's file system.
+   * @param reserve bytes that the log may preallocate in addition to an entry
    */
   public DiskGate(Path dir, SpaceProbe probe, Limits limits, long reserve, LongSupplier nanoClock)
       throws IOException {
@@ -82,9 +79,8 @@ public final class DiskGate {
   }
 
   /**
-   * True if the disk has room above the second line.
-   *
-   * @param bytes what is about to be written, with all that is under way
+   * Whether a write would leave at least {@code hardFreeMin} bytes free.
+   * @param bytes the size of this write and all writes in flight
    */
   public boolean fits(long bytes) {
     return usable() >= hardFreeMin + bytes;
@@ -113,7 +109,7 @@ public final class DiskGate {
     try {
       usable = probe.usableBytes();
     } catch (IOException unknown) {
-      // A disk that can't be asked is no disk to write to.
+      // Treat a disk that cannot be queried as full.
       usable = 0;
     }
     look = new Look(usable, now);

@@ -7,24 +7,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The members that share one log, as this one sees them. Thread-safe. */
+/** This server's view of the Raft group. Thread-safe. */
 public interface Group {
-  /** Of a log that has one member and will never have more. */
+  /** The group of a log that will never have a second member. */
   Group ALONE = new Alone();
 
   /**
-   * A member.
-   *
-   * @param id as in its own data directory; it never changes
-   * @param address host:port for the others
+   * A server in the Raft group.
+   * @param id stored in its data directory; never changes
+   * @param address the host:port that other servers connect to
    */
   record Member(String id, String address) {}
 
   /**
-   * Who is in the group.
-   *
-   * @param voters an entry is committed when most of them have it
-   * @param learners have the log too, and do not count
+   * The group's membership.
+   * @param voters an entry is committed when a quorum of them has it
+   * @param learners replicate the log, but do not vote
    */
   record Members(List<Member> voters, List<Member> learners) {
     public Members {
@@ -55,16 +53,16 @@ public interface Group {
   /** Uses this address for a member until the log has another one. */
   default void relocate(Member member) {}
 
-  /** Who leads, as far as this member knows; empty while nobody does. */
+  /** The leader, as far as this member knows; empty if there is none. */
   Optional<Member> leader();
 
   /**
-   * Changes who is in the group; only its leader can. Completes when the change is committed, and
-   * the new members have caught up before that; or with a {@link LogException}.
+   * Changes the membership, which only the leader can do. Completes when new members have caught up
+   * and the change is committed, or fails with a {@link LogException}.
    */
   CompletionStage<Void> change(Members members);
 
-  /** Has another member lead in place of this one, which leads; it may take a second. */
+  /** Transfers leadership from this member to another. May take a second. */
   CompletionStage<Void> handOver(Member next);
 
   /**
@@ -75,18 +73,17 @@ public interface Group {
    */
   CompletionStage<Void> confirmLeadership();
 
-  /** How far each member has the log, this one first. Only the leader knows of the others. */
+  /** Each member's replication progress, this one first. Only the leader lists the others. */
   List<Progress> progress();
 
   /**
-   * How a member keeps up.
-   *
-   * @param index the last entry that it has
-   * @param silentMs since it last answered
+   * A member's replication progress.
+   * @param index its last log entry
+   * @param silentMs the time since its last response
    */
   record Progress(String member, long index, long silentMs) {}
 
-  /** As this member knows it; zeros while its log is not open. */
+  /** This member's term and commit index; zeros while its log is not open. */
   default Position position() {
     return new Position(0, 0);
   }
@@ -96,12 +93,12 @@ public interface Group {
   /** Answers a call that another member made by its {@link MemberCalls}. May wait for the disk. */
   byte[] receive(byte[] request) throws IOException;
 
-  /** The same for an event loop. Empty, and without effect, if this call needs {@link #receive}. */
+  /** Non-blocking {@link #receive}. Returns empty, without effect, if the call would block. */
   default Optional<CompletionStage<byte[]>> receiveWithoutBlocking(byte[] request) {
     return Optional.empty();
   }
 
-  /** The only member of its group. */
+  /** A group with a single member. */
   final class Alone implements Group {
     private static final Member SELF = new Member("n1", "");
 

@@ -43,7 +43,7 @@ public final class LeadershipChecks {
     this.voterSets = voterSets;
   }
 
-  /** This member leads, and has applied the first entry of its term. */
+  /** Called when this member is the leader and has applied the first entry of its term. */
   public void lead(long newTerm) {
     reset(newTerm);
   }
@@ -84,12 +84,12 @@ public final class LeadershipChecks {
     return confirmed;
   }
 
-  /** The number to read before a request is sent, for {@link #accepted}. */
+  /** The latest check number. Read it before sending a request, for {@link #accepted}. */
   public long latest() {
     return latest;
   }
 
-  /** Whether a pending check started after a request was sent at this number. */
+  /** Whether a pending check is newer than the given check number. */
   public synchronized boolean startedAfter(long number) {
     return !pending.isEmpty() && latest > number;
   }
@@ -103,7 +103,7 @@ public final class LeadershipChecks {
     return latest % ASK_ALL_EVERY == 0 || answered.getOrDefault(follower, 0L) >= lastConfirmed;
   }
 
-  /** A follower has accepted this member as the leader of a term, in a request of this number. */
+  /** Records that a follower accepted this leader's request, sent at the given check number. */
   public void accepted(String follower, long requestTerm, long number) {
     synchronized (this) {
       if (requestTerm != term) {

@@ -10,36 +10,31 @@ import org.jspecify.annotations.Nullable;
  * <p>Appends made one after the other by one thread are applied in that order, if they are applied.
  */
 public interface Log extends AutoCloseable {
-  /** No entry is longer; a longer one is a bug of the caller. */
+  /** The maximum size of an entry. Exceeding it is a bug in the caller. */
   int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
 
-  /** Whose entry it is; it decides what happens to it when the disk is nearly full. */
+  /** The source of an entry, which decides how it is handled when the disk is nearly full. */
   enum Origin {
-    /**
-     * Asked by a client: refused while space is short, so that there is room to finish what runs.
-     */
+    /** A client request. Rejected when space is low, so that running work can finish. */
     CLIENT,
-    /** The service's own (reports, timers): waits in order inside the log until space returns. */
+    /** An internal entry, such as a report or timer. Queued in order until there is space. */
     INTERNAL
   }
 
   /**
-   * Appends one entry. The bytes must not change afterwards: the log keeps the array.
-   *
-   * <p>The stage completes after the entry is durable, committed and applied by the {@link Applier}
-   * of this node, or with a {@link LogException}. It completes on a thread of the log: dependents
-   * must not block it.
-   *
+   * Appends one entry. The log keeps the array, so the caller must not change it.
+   * <p>The stage completes once the entry is durable, committed and applied on this server, or
+   * fails with a {@link LogException}. It completes on a log thread, which dependents must not
+   * block.
    * @param entry at most {@link #ENTRY_BYTES_MAX} bytes
-   * @param local handed to {@link Applier#apply} on this node if this very append led to the apply
-   *     (never after a restart)
+   * @param local passed to {@link Applier#apply} on this server if this append caused that call
+   * (never after a restart)
    */
   CompletionStage<Void> append(byte[] entry, Origin origin, @Nullable Object local);
 
   /** True between {@link Applier#leading} and {@link Applier#following}. */
   boolean leading();
 
-  /** Who shares it. */
   default Group group() {
     return Group.ALONE;
   }

@@ -9,13 +9,13 @@ public final class LogException extends RuntimeException {
 
   /** What the caller may conclude. */
   public enum Kind {
-    /** Certainly not appended: another node leads, or none does yet. */
+    /** Certainly not appended: this server is not the leader. */
     NOT_LEADER,
     /** Certainly not appended: the disk is nearly full. */
     DISK_FULL,
-    /** Certainly not appended: too much is under way. */
+    /** Certainly not appended: too many appends are in flight. */
     OVERLOADED,
-    /** Perhaps appended, now or later: ask the state, or repeat with the same request id. */
+    /** May be appended, now or later. Check the state, or retry with the same request id. */
     OUTCOME_UNKNOWN,
     /** Certainly not appended: the log is closed or has failed. */
     CLOSED

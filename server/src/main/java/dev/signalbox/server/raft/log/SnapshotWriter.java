@@ -7,9 +7,9 @@ import java.nio.file.Path;
 @FunctionalInterface
 public interface SnapshotWriter {
   /**
-   * Writes files (and folders of files) into an empty directory. The log adds checksums, makes all
-   * of it durable and puts it into place. A failure leaves the older snapshots and is tried again
-   * later with a newer copy.
+   * Writes files and subdirectories into an empty directory. The log then adds checksums, syncs the
+   * snapshot and publishes it. After a failure, older snapshots remain, and the log retries later
+   * with a newer copy.
    */
   void write(Path dir) throws IOException;
 }

@@ -1,7 +1,7 @@
 /**
- * The replicated log as the node sees it: append bytes, get them back in order, on every member,
- * after every crash. Owns durability, order, snapshots and the disk-space gate. Must not know what
- * the bytes mean, and nothing outside the adapter below it may know how many members there are.
+ * The interface of the replicated log: appended bytes are applied in order on every member, and
+ * survive crashes. Owns durability, ordering, snapshots and the disk space check. Must not know
+ * what the bytes mean. Only the adapter below it may know the number of members.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.raft.log;

@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Where finished runs go. What was appended can be read at once, and is durable some time later.
- */
+/** Stores finished runs. An appended run is readable at once, and becomes durable later. */
 public interface Archive {
   /**
    * Takes the runs that an entry has ended. Called by the applying thread only; an index that is
@@ -23,7 +21,7 @@ public interface Archive {
 
   Optional<Run> find(RunId run);
 
-  /** The assets that a finished run refers to; the reference itself if they are not here. */
+  /** Resolves a finished run's asset reference. Returns the reference if the assets are missing. */
   default Assets findAssets(Assets reference) {
     return reference;
   }
@@ -36,17 +34,14 @@ public interface Archive {
 
   long count();
 
-  /**
-   * Makes all that has been appended durable, against a power loss too: the log is about to forget
-   * it. May take its time.
-   */
+  /** Syncs all appended runs to disk, before the log is truncated. May block. */
   void flush() throws IOException;
 
-  /** Whether runs have ended that it never heard of: other members may know them. */
+  /** Whether this archive is missing finished runs, which other servers may have. */
   default boolean lacksRuns() {
     return false;
   }
 
-  /** The log has what came after this entry, and nothing before it. */
+  /** Notifies the archive that the log has only the entries after this index. */
   void logBegins(long index);
 }

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker that gets its effects from this server: the server's own, or one that is connected to
- * it. Guarded by the replica's lock.
+ * A worker that this server sends effects (instructions from the state machine) to: its own, or a
+ * connected one. Guarded by the replica's lock.
  */
 public final class AttachedWorker {
   private final WorkerId id;
@@ -46,8 +46,8 @@ public final class AttachedWorker {
   private boolean begun;
 
   /**
-   * Until when it may start attempts, on the lease clock; null while the log is read again, whose
-   * entries it has long obeyed.
+   * When the worker's lease ends, on the lease clock. Null during a log replay, because the worker
+   * has already executed those effects.
    */
   private @Nullable Long leaseEndNs;
 
@@ -68,16 +68,15 @@ public final class AttachedWorker {
     return id;
   }
 
-  /** The log is read again. */
+  /** Suppresses effects until the next lease, because the log is being replayed. */
   void forgetLease() {
     leaseEndNs = null;
   }
 
   /**
-   * It may start what the state gives it, and go on with it, until this time. The state must be as
-   * new as the leader's was when it said so: then nothing that is assigned here can have been given
-   * to another worker since.
-   *
+   * Extends the worker's lease to start and run attempts. The state must be at least as new as the
+   * leader's was when it granted the lease, so that no attempt assigned here can have moved to
+   * another worker.
    * @param untilNs a time of {@code NodeClock.leaseNanos}
    */
   void mayWork(long untilNs, State state) {
@@ -102,12 +101,12 @@ public final class AttachedWorker {
     return end != null && (end == Long.MAX_VALUE || nanos.getAsLong() < end);
   }
 
-  /** Gives one of its attempts a part of its input. Any thread may call this. */
+  /** Sends a chunk of input to one of the worker's attempts. Thread-safe. */
   public CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
     return port.input(key, part);
   }
 
-  /** Passes on what is for this worker. */
+  /** Delivers the effect if it is addressed to this worker. */
   void tell(Effect effect, State state) {
     if (leaseEndNs == null || !effect.worker().equals(id)) {
       return;

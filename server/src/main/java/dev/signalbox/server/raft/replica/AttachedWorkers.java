@@ -38,7 +38,7 @@ public final class AttachedWorkers {
     this.own = attach(ports.settings().workerId(), ports.worker());
   }
 
-  /** The worker gets effects from its first lease on. */
+  /** Registers a worker. It receives effects only after its first lease. */
   public AttachedWorker attach(WorkerId id, WorkerPort port) {
     AttachedWorker worker =
         new AttachedWorker(
@@ -59,7 +59,10 @@ public final class AttachedWorkers {
     observer = handedOver;
   }
 
-  /** Gives tasks a link to their run. The address ends with a slash, and is read under the lock. */
+  /**
+   * Sets the web UI's URL for links from tasks to their runs. It ends with a slash, and is read
+   * under the lock.
+   */
   public void linkTo(Supplier<String> webUi) {
     uiUrl = webUi;
   }

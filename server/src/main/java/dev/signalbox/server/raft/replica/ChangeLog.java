@@ -16,9 +16,8 @@ public final class ChangeLog {
 
   /**
    * The changes after an index, oldest first.
-   *
-   * @param index the last entry that is applied here; may be before the one that was asked for
-   * @param complete false if some are no longer known; then there are none
+   * @param index the last entry applied here; may be lower than the requested index
+   * @param complete false if some changes were discarded, in which case the list is empty
    */
   public record Slice(long index, boolean complete, List<StateChange> changes) {}
 
@@ -87,7 +86,7 @@ public final class ChangeLog {
     return new Reader(waiter);
   }
 
-  /** One open stream. */
+  /** A client's subscription to the changes. */
   public final class Reader implements AutoCloseable {
     private final Wakeups.Waiter waiter;
 

@@ -52,7 +52,7 @@ public final class CommandRouter implements Proposals {
   }
 
   /**
-   * Proposes the cluster's own command, which a full disk does not refuse. Fails with a {@link
+   * Proposes an internal command, which is accepted even when the disk is full. Fails with a {@link
    * LogException}.
    */
   public CompletionStage<Decision> report(Command command) {
@@ -99,7 +99,7 @@ public final class CommandRouter implements Proposals {
     return refusal().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
   }
 
-  /** Below feature level 5 there is no budget, so each server protects its own heap. */
+  /** Below feature level 5 the state has no size budget, so each server checks its own limit. */
   private boolean exceedsHeap(StateKind kind) {
     StateBudget budget = applier.state().budget();
     return budget.clusterLimitBytes() == 0 && budget.clusterBytes(kind) >= limits.bytes();
@@ -122,7 +122,7 @@ public final class CommandRouter implements Proposals {
   @Override
   public CompletionStage<Decision> cancel(RunId run, StopCause cause, String message) {
     if (log.refusal().isPresent()) {
-      // The entry may have to wait for the disk space that this run is using up.
+      // Stop the run now, because its cancellation may wait for disk space that the run is using.
       applier.workers().stopUnwritten(run, cause);
     }
     return forClient(report(new RunCommand.CancelRun(run, cause, message)));
@@ -152,7 +152,7 @@ public final class CommandRouter implements Proposals {
     return forClient(route(List.of(command), Origin.CLIENT).getFirst());
   }
 
-  /** If another server leads, its disk decides. */
+  /** Checks this server's disk space, unless another server is the leader. */
   @Override
   public Optional<String> refusal() {
     return !applier.leadingNow() && log.group().leader().isPresent()

@@ -7,7 +7,7 @@ import dev.signalbox.core.job.Bounds;
 
 /** Tells the alert channels when a duty of the cluster, such as backups, fails or recovers. */
 public record ComponentAlert(Replica replica, String component) {
-  /** Call this in every round. Only the leader reports, and only a change. Does not block. */
+  /** Call this after every check. Only the leader reports, and only changes. Does not block. */
   public void report(boolean failing, String detail) {
     String id = Incident.COMPONENT + component;
     Alerts alerts = replica.alerts();

@@ -91,7 +91,7 @@ public final class Forwarder {
                 }));
   }
 
-  /** Completes what is decided or has failed, and returns the rest. */
+  /** Completes the commands that are decided or have failed, and returns those to resend. */
   private List<Pending> settle(
       List<Pending> batch, List<CompletableFuture<Decision>> replies, boolean mayRetry) {
     List<Pending> again = new ArrayList<>();

@@ -28,9 +28,7 @@ public final class HashedState implements Applier, AutoCloseable {
   private final StateApplier loop;
   private final long every;
 
-  /**
-   * Of its own: it may take seconds, and whoever has few processors must answer others meanwhile.
-   */
+  /** Hashing may take seconds, so a separate thread keeps a server with few CPUs responsive. */
   private final ExecutorService hashing =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("signalbox-hashes").daemon().factory());
@@ -46,7 +44,7 @@ public final class HashedState implements Applier, AutoCloseable {
     this.every = every;
   }
 
-  /** The newest ones, by the entry after which they were taken. */
+  /** The latest state hashes, by log index. */
   public NavigableMap<Long, Long> hashes() {
     return hashes;
   }
@@ -101,7 +99,7 @@ public final class HashedState implements Applier, AutoCloseable {
     loop.following();
   }
 
-  /** The log has been closed. */
+  /** Call this after the log has been closed. */
   @Override
   public void close() {
     hashing.shutdownNow();

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * How a follower reaches the leader. The cluster layer implements it, and so does the simulator.
  */
 public interface LeaderPort extends Forwarder.Transport {
-  /** For a server that has no other members. Each of its processes needs another id. */
+  /** The port for a single server. Each server process needs a different sender id. */
   static LeaderPort none(long senderId) {
     return new LeaderPort() {
       @Override

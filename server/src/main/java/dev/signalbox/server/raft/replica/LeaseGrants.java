@@ -31,10 +31,9 @@ public final class LeaseGrants {
   }
 
   /**
-   * Renews a worker's lease. Completes on a thread of the log, which dependents must not block.
-   *
-   * @param takesNew whether it has room for what new tasks write
-   * @return the lease, from before the worker asked; zero if this server cannot grant one now
+   * Renews a worker's lease. Completes on a log thread, which dependents must not block.
+   * @param takesNew whether the worker has disk space for new tasks
+   * @return the lease's duration, counted from before the request; zero if none can be granted now
    */
   public CompletionStage<Duration> renew(QueueCommand.RegisterWorker worker, boolean takesNew) {
     Duration lease = applier.renew(worker, takesNew);

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 record LocalHistory(ReplicatedState replica, Archive archive) implements RunHistory {
   @Override
   public Optional<Run> find(RunId run) {
-    // A run that is in neither place may be moving from one to the other. The lock waits for that.
+    // The run may be moving from the state to the archive, so look again under the lock.
     return replica
         .live(run)
         .or(() -> archive.find(run))

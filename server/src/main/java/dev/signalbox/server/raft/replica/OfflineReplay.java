@@ -24,14 +24,14 @@ public final class OfflineReplay implements Applier {
   private @Nullable ReplayCheck check;
   private State state;
 
-  /** Only reads the history. */
+  /** Creates a replay that reads the archive but never writes to it. */
   public OfflineReplay(FeatureLevel first, Archive archive) {
     this.first = first;
     this.archive = archive;
     this.state = new State(first);
   }
 
-  /** One that also reports each difference from the history. */
+  /** Creates a replay that also reports each difference from the archived runs. */
   public static OfflineReplay checking(
       FeatureLevel first, Archive archive, Consumer<String> differences) {
     OfflineReplay replay = new OfflineReplay(first, archive);
@@ -81,6 +81,6 @@ public final class OfflineReplay implements Applier {
 
   @Override
   public void following() {
-    // It never leads.
+    // An offline replay never becomes the leader.
   }
 }

@@ -142,7 +142,7 @@ final class ReadRounds implements ReadBarrier {
       }
       request.batches.forEach(batch -> batch.hasIndex = true);
     }
-    // The reads go on in another thread, because this one belongs to Raft or the network.
+    // Resume the reads on another thread, because this one belongs to Raft or the network.
     Uncaught.watch(applied.await(index).thenRun(() -> timers.later(() -> release(request), 0)));
     sendRequest();
   }

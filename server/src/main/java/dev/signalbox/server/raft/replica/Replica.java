@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * This server's member of the Raft group. It serves reads itself, and has a part for each other
- * job: {@link #commands}, {@link #history}, {@link #workers} and {@link #leases}.
+ * This server's member of the Raft group. It serves reads, and delegates everything else to {@link
+ * #commands}, {@link #history}, {@link #workers} and {@link #leases}.
  */
 public final class Replica implements ReplicatedState {
   private final StateApplier applier;
@@ -115,7 +115,8 @@ public final class Replica implements ReplicatedState {
   }
 
   /**
-   * For {@code Command.IfSettings}. Empty if the level lacks that, or the barrier costs nothing.
+   * The version for {@code Command.IfSettings}. Empty if the feature level lacks that command, or
+   * on a single server, where the read barrier is free.
    */
   public OptionalLong settingsVersion() {
     State now = state();

@@ -6,11 +6,12 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * The time by which old runs are deleted, which cannot be undone. A wall clock that has moved by
- * more than a day may be wrong, or have been wrong. Between two servers a machine may have been
- * off, so it is not gone by for an hour. While a server ran nobody knows when its runs have ended,
- * so all are kept as long as new ones. What it said before a first jump ahead is past in any case:
- * so a server that runs for minutes a week deletes what is old, too. For one thread.
+ * The clock for deleting old runs. Deletion is irreversible, so the wall clock is distrusted after
+ * a jump of more than a day. Not thread-safe.
+ * <p>A jump across a restart may be downtime, and pauses deletion for an hour. A jump while the
+ * server runs makes end times unreliable, and pauses it for the whole retention period. The time
+ * before a first forward jump is still used, so that a server that runs for only minutes a week
+ * also deletes old runs.
  */
 public final class RetentionClock {
   private static final long JUMP_MS_MIN = Duration.ofDays(1).toMillis();
@@ -25,26 +26,25 @@ public final class RetentionClock {
   private boolean jumpedBefore;
 
   /**
-   * What one server leaves to the next.
-   *
-   * @param doubtedUntilMs until when the wall clock is in doubt, by itself
-   * @param lastMs what it said last
+   * The clock state that is saved across restarts.
+   * @param doubtedUntilMs the wall time until which the wall clock is distrusted
+   * @param lastMs the last wall clock reading
    */
   public record Seen(long doubtedUntilMs, long lastMs) {
-    /** Where nothing is known there is nothing old either. */
+    /** The initial state trusts the clock, because there are no old runs yet. */
     public static Seen first(long nowMs) {
       return new Seen(nowMs, nowMs);
     }
 
-    /** What was known is lost. */
+    /** Distrusts the clock for an hour, because the saved state is lost. */
     public static Seen lost(long nowMs) {
       return new Seen(nowMs + DOUBT_MS, nowMs);
     }
   }
 
   /**
-   * @param monotonicNs goes on while the machine sleeps
-   * @param kept how long runs are kept
+   * @param monotonicNs a clock that also advances while the machine is suspended
+   * @param kept the retention period
    */
   public RetentionClock(InstantSource wall, LongSupplier monotonicNs, Duration kept, Seen seen) {
     this.wall = wall;
@@ -52,13 +52,13 @@ public final class RetentionClock {
     this.keptMs = kept.toMillis();
     this.seen = seen;
     seenNs = monotonicNs.getAsLong();
-    // So long a doubt is of a clock that jumped while the last server ran.
+    // A longer distrust period means that the clock jumped while the previous process ran.
     jumpedBefore = seen.doubtedUntilMs - seen.lastMs > DOUBT_MS;
   }
 
   /**
-   * Milliseconds since 1970; empty while the wall clock is in doubt, but for the first time after a
-   * jump ahead, which gives the time before it.
+   * Returns epoch milliseconds, or empty while the wall clock is distrusted. The call that detects
+   * a first forward jump returns the time before the jump.
    */
   public OptionalLong millis() {
     long nowNs = monotonicNs.getAsLong();
@@ -71,7 +71,7 @@ public final class RetentionClock {
     seenNs = nowNs;
     begun = true;
     if (jumped) {
-      // After one wrong time another may follow: what was said in between is no time that is past.
+      // A reading between two jumps may be wrong too, so use only the one before the first jump.
       boolean first = !jumpedBefore;
       jumpedBefore = true;
       return first && nowMs > expectedMs ? OptionalLong.of(beforeMs) : OptionalLong.empty();

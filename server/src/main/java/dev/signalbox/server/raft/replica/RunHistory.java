@@ -15,7 +15,7 @@ import java.util.Optional;
 public interface RunHistory {
   Optional<Run> find(RunId run);
 
-  /** The run with the assets that it only refers to, as far as they can be found. */
+  /** Returns the run with its asset references resolved, where the assets can be found. */
   Run withAssets(Run run);
 
   /** This server's runs below the id, newest first. It needs no index, so it is always quick. */
@@ -39,7 +39,7 @@ public interface RunHistory {
     return isComplete() ? search().recent(jobs, limit) : Map.of();
   }
 
-  /** Whether this server has all runs that retention has left. */
+  /** Whether this server has all runs that have not expired. */
   boolean isComplete();
 
   /** Filters the runs that this server has; see {@link #isComplete}. */

@@ -81,7 +81,7 @@ public final class StateApplier implements Applier {
     workers = new AttachedWorkers(this, () -> state, ports);
   }
 
-  /** The log may lead before this call, so the leader's duties start with whichever is last. */
+  /** The election may be won before this call. The leader's duties start once both happened. */
   synchronized void proposeTo(Proposer to, Group members) {
     proposer = to;
     group = members;
@@ -146,7 +146,7 @@ public final class StateApplier implements Applier {
         batch.outcomes().get(i).complete(decisions.get(i));
       }
     }
-    // Workers and clients of other servers wait for these.
+    // Announce the commit at once if workers or clients on other servers are waiting for it.
     return !effects.isEmpty() || !ended.isEmpty();
   }
 
@@ -202,9 +202,7 @@ public final class StateApplier implements Applier {
     keepWorking(begun);
   }
 
-  /**
-   * Whether no other process can depend on the old level: the log is new, or this server's alone.
-   */
+  /** Whether no other process can depend on the old feature level: the log is new or unshared. */
   public synchronized boolean raisesLevelAtOnce() {
     boolean alone =
         group.members().all().count() <= 1
@@ -280,7 +278,10 @@ public final class StateApplier implements Applier {
     losses = listener;
   }
 
-  /** The same for each accepted command, with the state after it. A replay does not call it. */
+  /**
+   * Sets a non-blocking listener for each command accepted as the leader, with the resulting state.
+   * A replay does not call it.
+   */
   public void onAppliedAsLeader(BiConsumer<State, Decision.Accepted> listener) {
     appliedAsLeader = listener;
   }
@@ -327,7 +328,7 @@ public final class StateApplier implements Applier {
     return changes;
   }
 
-  /** Whether something runs, waits or will begin by itself, or a client watches for changes. */
+  /** Whether any run is live or scheduled, or a client is watching for changes. */
   public boolean busy() {
     return liveRuns() > 0
         || changes.hasReaders()

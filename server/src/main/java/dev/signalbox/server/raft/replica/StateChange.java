@@ -27,23 +27,23 @@ import java.util.List;
 
 /** A change that clients can see. It holds no run or job, so that it is small. */
 public sealed interface StateChange {
-  /** The name of what belongs to no namespace, and may be seen with a role in any. */
+  /** The name for changes outside namespaces, which a role in any namespace may see. */
   String SHARED = "";
 
-  /** The name of what may be seen only with a role in all namespaces. */
+  /** The name for changes that are visible only with a role in all namespaces. */
   String CLUSTER_WIDE = Grants.EVERY + "/";
 
   /** The log entry that made the change. */
   long index();
 
-  /** A full name. Its namespace decides who may learn of the change. */
+  /** The changed object's full name. Its namespace decides who may see the change. */
   String name();
 
   record OfRun(long index, String name, RunId run, RunState state) implements StateChange {}
 
   record OfTopic(long index, String name, Topic topic) implements StateChange {}
 
-  /** What changes apart from runs. */
+  /** The kinds of changed objects other than runs. */
   enum Topic {
     JOBS,
     BACKFILLS,
@@ -78,7 +78,7 @@ public sealed interface StateChange {
           if (ofRun instanceof RunEvent.RunSubmitted(Run submitted)) {
             add(submitted);
           } else {
-            // A run that is not live has ended in this entry, and is added with its end.
+            // A run that is not live ended in this entry, and is added with the ended runs.
             state.run(last).ifPresent(this::add);
           }
         }

@@ -21,7 +21,7 @@ public final class StateFile {
 
   private StateFile() {}
 
-  /** Without a snapshot, the empty state of a log that starts at that level. */
+  /** Reads the state. Without a snapshot, returns an empty state at the given feature level. */
   static State read(@Nullable Path snapshotDir, long index, FeatureLevel first) throws IOException {
     if (snapshotDir == null) {
       return new State(first);

@@ -5,11 +5,11 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
 
-/** Adds to a live run the reason why it cannot start. Reads only what any thread may read. */
+/** Adds to a live run the reason why it cannot start. Uses only thread-safe reads. */
 final class WaitingRuns {
   private WaitingRuns() {}
 
-  /** What waits for something that is not there says so. */
+  /** Returns the run with a message that says what it is waiting for, if it is blocked. */
   static Run explained(Run run, State state) {
     if (state.held(run)) {
       String job = run.spec().name();
@@ -40,7 +40,7 @@ final class WaitingRuns {
         .orElse(run);
   }
 
-  /** A late run still says that it is late. */
+  /** Sets the reason for waiting, and preserves the message of a late run. */
   private static Run waiting(Run run, String why) {
     return run.waiting(run.isLate() ? run.message() + "; " + why : why);
   }

@@ -7,16 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where readers wait for news of a run. A reader takes a {@link Waiter} first, then looks, then
- * waits: news that comes between the look and the wait ends the wait at once, so none is lost.
- * Nothing is kept for a run that nobody waits for.
+ * Lets readers wait for changes to a run. A reader creates a {@link Waiter}, checks the run, then
+ * waits. A change between the check and the wait ends the wait at once, so none is missed. Runs
+ * without waiters use no memory.
  */
 public final class Wakeups {
   private final ConcurrentHashMap<RunId, Set<Waiter>> waiters = new ConcurrentHashMap<>();
   private final Set<Waiter> withoutRun = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Begins to listen for news of the run. */
+  /** Starts listening for changes to the run. */
   public Waiter listen(RunId run) {
     Waiter waiter = new Waiter(run);
     waiters.compute(run, (id, all) -> with(all, waiter));
@@ -30,7 +30,7 @@ public final class Wakeups {
     return waiter;
   }
 
-  /** There is news of the run: called after it is visible. Costs one look-up if nobody waits. */
+  /** Wakes the run's waiters after a change is visible. Costs one lookup if there are none. */
   public void wake(RunId run) {
     Set<Waiter> listening = waiters.get(run);
     if (listening != null) {
@@ -38,24 +38,23 @@ public final class Wakeups {
     }
   }
 
-  /** The runs of which somebody waits for news. */
+  /** The runs that have waiters. */
   public Set<RunId> awaited() {
     return Set.copyOf(waiters.keySet());
   }
 
-  /** From now on nobody waits: the server is stopping. */
+  /** Ends all current and future waits, because the server is stopping. */
   public void close() {
     closed = true;
     withoutRun.forEach(Waiter::wake);
     waiters.values().forEach(listening -> listening.forEach(Waiter::wake));
   }
 
-  /** How many wait, or may do so in a moment. */
+  /** The number of waiters registered for runs, whether or not they are blocked now. */
   public int listeners() {
     return waiters.values().stream().mapToInt(Set::size).sum();
   }
 
-  /** Whether {@link #close} was called. */
   public boolean closed() {
     return closed;
   }
@@ -66,7 +65,7 @@ public final class Wakeups {
     return joined;
   }
 
-  /** One reader's place. Used by one thread; woken by any. */
+  /** One reader's registration. One thread waits on it, and any thread may wake it. */
   public final class Waiter implements AutoCloseable {
     private final @Nullable RunId run;
     private final Object lock = new Object();
@@ -77,9 +76,8 @@ public final class Wakeups {
     }
 
     /**
-     * Waits for news that came since the last call (or since {@link Wakeups#listen}).
-     *
-     * @return false if there was none for so long, or the server is stopping
+     * Waits for a change since the last call, or since {@link Wakeups#listen}.
+     * @return false after the timeout, or if the server is stopping
      */
     public boolean await(Duration max) throws InterruptedException {
       long deadline = System.nanoTime() + max.toNanos();
@@ -113,7 +111,7 @@ public final class Wakeups {
       }
     }
 
-    @SuppressWarnings("NullAway") // A null value removes the entry: so the map is told.
+    @SuppressWarnings("NullAway") // Returning null removes the map entry.
     private Set<Waiter> without(Set<Waiter> all) {
       all.remove(this);
       return all.isEmpty() ? null : all;

@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How a worker stands.
- *
- * @param running how many attempts it has
- * @param attempts the first of them
- * @param silentNs for how long the leader has not heard of it; empty if this member does not lead
+ * The status of a worker.
+ * @param running the number of its attempts
+ * @param attempts the first of those attempts
+ * @param silentNs the time since its last contact with the leader; empty on a follower
  */
 public record WorkerStatus(
     WorkerId id,

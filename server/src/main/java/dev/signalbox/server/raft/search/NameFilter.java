@@ -26,7 +26,7 @@ public record NameFilter(@Nullable Set<String> namespaces, String exact, String 
         : new NameFilter(null, text, "");
   }
 
-  /** Whether the namespace alone decides. */
+  /** Whether the filter checks only the namespace. */
   public boolean ignoresName() {
     return exact.isEmpty() && search.isEmpty();
   }

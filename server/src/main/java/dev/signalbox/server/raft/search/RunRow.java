@@ -4,8 +4,7 @@ import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Run;
 
 /**
- * What filters and statistics need of a run.
- *
+ * The fields of a run that filters and statistics use.
  * @param name the job's full name
  * @param startedMs 0 if it has not started
  * @param endedMs 0 if it is live

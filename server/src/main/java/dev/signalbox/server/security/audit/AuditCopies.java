@@ -84,7 +84,7 @@ final class AuditCopies {
         }
       }
     } catch (StatusRuntimeException | IOException e) {
-      // The cluster reports servers that are down, and the writer reports a disk that fails.
+      // Debug level suffices: unreachable servers and disk failures are reported elsewhere.
       LOG.debug("event=audit-copy-failed server={} reason=\"{}\"", id, e.getMessage());
     }
     return false;

@@ -33,7 +33,7 @@ public final class AuditLog implements AutoCloseable {
   private static final long COPY_MS = 1_000;
   private static final long BUFFER_BYTES_MAX = 32L * 1024 * 1024;
 
-  /** For so long after the wall clock has jumped, nothing is deleted. */
+  /** How long deletion pauses after the wall clock has jumped. */
   private static final Duration CLOCK_DOUBT = Duration.ofDays(7);
 
   private final Path dir;
@@ -85,7 +85,7 @@ public final class AuditLog implements AutoCloseable {
           .find(new RunId(number.getAsLong()))
           .map(found -> FullName.namespace(found.spec().name()));
     } catch (RuntimeException unreadable) {
-      return Optional.empty(); // The entry is worth more than its namespace.
+      return Optional.empty(); // Record the entry without a namespace.
     }
   }
 
@@ -138,7 +138,7 @@ public final class AuditLog implements AutoCloseable {
   private boolean flush(boolean withRepeats) {
     try {
       if (withRepeats) {
-        writer.flush(); // Batches add to the counts when they are described.
+        writer.flush(); // Flushing a batch call can add to the repeat counts.
       }
       recorder.queueRepeats(withRepeats);
       writer.flush();

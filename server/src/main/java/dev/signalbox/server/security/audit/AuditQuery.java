@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * One page of a search. Pages end only between two times, so a time alone is a position that is
- * valid on every server.
- *
- * @param after the last time of the previous page, in microseconds
+ * One page of an audit log search. Entries with equal timestamps stay on one page, so a timestamp
+ * is a cursor that is valid on every server.
+ * @param after the last timestamp of the previous page, in microseconds
  */
 record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {
   /** Bounds the time of a call whose filters rarely match together. */
@@ -49,7 +48,7 @@ record AuditQuery(ListAuditRequest filter, OptionalLong after, int size) {
     }
   }
 
-  /** One filter selects the index. The others are a column, so that skipped rows can be counted. */
+  /** One filter selects the index. The others form a result column, to count skipped rows. */
   private String sql() {
     String index = "by_time WHERE";
     if (filter.getDenied()) {

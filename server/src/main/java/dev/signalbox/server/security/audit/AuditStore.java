@@ -127,7 +127,7 @@ final class AuditStore implements AutoCloseable {
         });
   }
 
-  /** By origin. */
+  /** The last stored sequence number of each origin (server process). */
   Map<String, Long> positions() throws IOException {
     open();
     Map<String, Long> positions = new HashMap<>();

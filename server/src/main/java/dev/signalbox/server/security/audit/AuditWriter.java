@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Queues this server's entries, and writes them in batches. What does not fit is counted. */
+/** Queues this server's entries, and writes them in batches. Overflow is dropped and counted. */
 final class AuditWriter {
   private static final Logger LOG = LoggerFactory.getLogger(AuditWriter.class);
 
@@ -47,7 +47,7 @@ final class AuditWriter {
   private final LongAdder written = new LongAdder();
   private final LongAdder dropped = new LongAdder();
 
-  // Guarded by the lock.
+  // Guards the backlog and its counters.
   private final ReentrantLock flushing = new ReentrantLock(true);
   private final ArrayDeque<AuditEntry> backlog = new ArrayDeque<>();
   private long backlogBytes;
@@ -183,7 +183,7 @@ final class AuditWriter {
     }
   }
 
-  /** Reports what a server that stops could not write. */
+  /** Logs how many entries could not be written before shutdown. */
   void abandon() {
     flushing.lock();
     try {

@@ -127,7 +127,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
         .build();
   }
 
-  /** For the count of repeated denials, whose requests are gone. */
+  /** Derives the namespace from the resource, because aggregated denials have no request. */
   AuditEntry withNamespace(AuditEntry entry) {
     String[] parts = entry.getResource().split("/", 2);
     if (parts.length == 1

@@ -32,7 +32,7 @@ final class Details {
   private static final Pattern DATABASE_URL = Pattern.compile("(?<!http|https|s3)://");
   private static final Pattern TOKEN = Pattern.compile("sb[t1]_[\\w-]{24}");
 
-  /** In so small a request, false and 0 are the point of the call: pause, or no limit. */
+  /** In requests up to this size, false and 0 are recorded too, such as 0 for "no limit". */
   private static final int SMALL_REQUEST_FIELDS = 3;
 
   private static final Set<String> REQUEST_TEXT =
@@ -45,7 +45,7 @@ final class Details {
           "audiences audience address auth_mount vault_namespace region pod_templates",
           "issuer client_id scopes username_claim groups_claim public_url");
 
-  /** Of every type: the other numbers of a response describe the state, and not the change. */
+  /** The response fields to record, of any type. The others describe the state, not the change. */
   private static final Set<String> RESPONSE_FIELDS =
       names(
           "action existing expire_time grants groups id info job job_id kind name paused run",
@@ -151,7 +151,7 @@ final class Details {
     return this;
   }
 
-  /** Users paste tokens and URLs where names belong. */
+  /** Removes credentials, because users may paste tokens and URLs into name fields. */
   String clean(String text) {
     return withoutCredentials(withoutToken.apply(text));
   }

@@ -103,7 +103,7 @@ final class Recorder implements CallObserver {
 
   private static boolean isChange(Dispatcher.Call call) {
     if (call.caller().kind() == Caller.Kind.WORKER) {
-      return false; // It uploads a task's artifacts.
+      return false; // Workers' artifact uploads are not audited.
     }
     if (call.kind() == CallKind.WEBHOOK) {
       // Only an authenticated sender may add an entry with each call.
@@ -156,7 +156,7 @@ final class Recorder implements CallObserver {
     if (writer.hasRoom(bytes)) {
       writer.offer(() -> describe(entries, call, base), bytes);
     } else {
-      // The entries are smaller than the call. This thread must not look a run up on the disk.
+      // Build the entries now, as they use less memory than the call. Skip disk lookups here.
       List<AuditEntry> described = describe(new CallEntries(_ -> Optional.empty()), call, base);
       described.forEach(entry -> writer.offer(() -> List.of(entry), entry.getSerializedSize()));
     }
@@ -188,7 +188,7 @@ final class Recorder implements CallObserver {
         .setCount(1);
   }
 
-  /** Without our packages. A relayed method's name is the client's text. */
+  /** Strips our package prefixes, and limits the length, because clients choose relayed names. */
   static String operation(String name) {
     for (String prefix : List.of(OWN_PACKAGE, MEMBERS_PACKAGE)) {
       if (name.startsWith(prefix)) {
@@ -202,7 +202,7 @@ final class Recorder implements CallObserver {
     return call.error().map(error -> error.code().id()).orElse(call.outcome().name());
   }
 
-  /** Queues the counts of repeated calls when they are due, or else only if asked to. */
+  /** Queues the counts of repeated calls when they are due, or at once if {@code early} is set. */
   void queueRepeats(boolean early) {
     List<AuditEntry> repeats =
         Stream.of(denials, reads)

@@ -26,7 +26,7 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
       return decision;
     }
     String job = submission.spec().name();
-    // Described on this thread, because the log's applier completes the decision.
+    // Build the entry now, because the callback runs on the thread that applies the log.
     AuditEntry.Builder entry =
         entry("Run/Execute", caller, FullName.namespace(job))
             .putAllDetails(CodeSummary.of(submission));

@@ -92,7 +92,7 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
       var policies = new PolicyService(store);
       policies.admitNamespacesInUse();
       store.update(Authority.KIND, "", found -> found.map(Authority::enforce));
-      // For runs that were submitted in between.
+      // Repeat this for runs that were submitted in the meantime.
       policies.admitNamespacesInUse();
     }
     node.follow(store.now());

@@ -36,7 +36,7 @@ public record CaHolders(AuthStore store) {
     return state.get(IssuedBy.KIND, key).filter(issued -> issued.ca().equals(ca)).isPresent();
   }
 
-  /** Adds whatever has not moved to the CA of the status. */
+  /** Lists the tokens, nodes and bootstrap directories that still depend on a former CA. */
   void addPending(CaStatus.Builder status, List<String> members) {
     AuthState state = store.now();
     long nowMs = System.currentTimeMillis();

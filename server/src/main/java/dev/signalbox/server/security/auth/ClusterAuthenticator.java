@@ -36,7 +36,7 @@ public final class ClusterAuthenticator implements Authenticator {
   private final TokenCodec runTokens;
   private final SqlFlowJobIds jobIds;
 
-  // A single server never sets up the cryptography for these.
+  // Lazy, so that a single server never initializes the cryptography for these keys.
   private final Supplier<MemberKey> ofServers;
   private final Supplier<MemberKey> ofWorkers;
 

@@ -37,7 +37,7 @@ final class HostNames {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Asks no name server, which could take long. */
+  /** This machine's names and addresses, found without a DNS lookup, which could be slow. */
   private static List<String> ofMachine() throws IOException {
     List<String> hosts = new ArrayList<>();
     Path name = Path.of("/proc/sys/kernel/hostname");

@@ -67,7 +67,7 @@ public final class JoinCalls {
             .setFirstFeatureLevel(cluster.replica().levels().first().number());
     if (caller.kind() == Caller.Kind.NEW_SERVER) {
       if (store.now().get(NodeIdentity.KIND, node.self().id()).isEmpty()) {
-        // A founder can register its own key only while it is alone.
+        // The founding server must register its own key before another server joins.
         throw Gate.starting();
       }
       admitted.accept(admit(new NodeName(request.getId(), true), request.getPublicKey()));

@@ -30,7 +30,9 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
   /** A certificate that was valid when its connection was first used. */
   private record Verified(NodeName name, String publicKey) {}
 
-  /** Empty if the node may be newer than this server's state, and it may not block. */
+  /**
+   * Returns empty if the node may be newer than this server's state and blocking is not allowed.
+   */
   Optional<Caller> identify(PeerConnection connection, boolean mayBlock) {
     Verified peer =
         connection.known(Verified.class).orElseGet(() -> connection.remember(verify(connection)));
@@ -61,7 +63,7 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
             name.server() ? Caller.Kind.SERVER : Caller.Kind.WORKER, name.id(), "", Grants.NONE));
   }
 
-  /** A server that is new or has been away must accept a leader that it has not heard of yet. */
+  /** A new or lagging server must accept a leader that is not in its state yet. */
   private boolean mayBeUnknown(NodeName name) {
     return name.server() && leader.get().map(name.id()::equals).orElse(true);
   }

@@ -38,8 +38,7 @@ public final class NodeSecurity {
   public static final String OWNER_ID = Caller.OWNER_TOKEN_ID;
 
   /**
-   * What a server has once the cluster has a CA.
-   *
+   * A server's credentials once the cluster has a CA.
    * @param owner the token in its data directory
    */
   record Certified(
@@ -69,7 +68,7 @@ public final class NodeSecurity {
     }
   }
 
-  /** Writes to a data directory what a state says about the CA. Idempotent. */
+  /** Writes the CA from the replicated state to a data directory. Idempotent. */
   public static void store(Authority authority, Path dataDir, byte[] clusterKey)
       throws IOException {
     store(authority, new TlsDirectory(dataDir), new SecretSeal(clusterKey));
@@ -190,7 +189,7 @@ public final class NodeSecurity {
               saved
                   .map(Credential::secret)
                   .orElseGet(() -> Tokens.randomHex(Credential.SECRET_BYTES)));
-      // A client uses the file as soon as it exists.
+      // Accept the owner token before saving it, because clients use the file as soon as it exists.
       certified = Optional.of(new Certified(ca, identity, owner, ca.trustedIds()));
       if (!saved.equals(Optional.of(owner))) {
         files.saveOwnerToken(owner);
@@ -207,7 +206,9 @@ public final class NodeSecurity {
     return tls;
   }
 
-  /** Whether the data directory says so. The replicated state may be a moment ahead. */
+  /**
+   * Whether the data directory requires credentials. The replicated state may be slightly ahead.
+   */
   public boolean enforced() {
     return enforced;
   }

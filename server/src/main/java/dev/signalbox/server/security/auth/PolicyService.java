@@ -71,7 +71,9 @@ public record PolicyService(AuthStore store) {
             .orElseThrow());
   }
 
-  /** An empty list allows the server's user all, and earlier levels can store it. */
+  /**
+   * For the server's OS user, stores "any" as an empty list, which older feature levels support.
+   */
   private static List<String> emptyForAny(List<String> given, boolean server) {
     return server && given.contains(NamespacePolicy.ANY) ? List.of() : given;
   }
@@ -98,8 +100,8 @@ public record PolicyService(AuthStore store) {
   }
 
   /**
-   * Only a namespace that gets its first OS user gets private files: existing jobs may share
-   * theirs.
+   * Defaults to a private umask only with a namespace's first OS user, because existing jobs may
+   * share their files.
    */
   private String umask(NamespacePolicy given, NamespacePolicy before) {
     if (!given.umask().isEmpty()

@@ -24,7 +24,7 @@ final class PresentedToken {
       Optional<String> session = arrival.header().apply(RequestTokens.HEADER);
       return session.filter(Credential::looksLike).or(() -> bearer).or(() -> session);
     }
-    // Only here: a browser repeats basic credentials by itself, also for another site's requests.
+    // Only Armada calls may use basic auth, because browsers resend it on cross-site requests.
     return bearer.isEmpty() && isOfArmada(operation)
         ? header
             .flatMap(BasicAuth::decode)
@@ -39,7 +39,7 @@ final class PresentedToken {
         : Optional.empty();
   }
 
-  /** What a client must be given, if it cannot use {@code signalbox login}. */
+  /** Login instructions for clients that cannot use {@code signalbox login}. */
   static Optional<String> advice(Operation operation) {
     if (RequestTokens.usedBy(operation)) {
       return Optional.of(

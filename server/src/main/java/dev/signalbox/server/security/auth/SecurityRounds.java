@@ -26,7 +26,7 @@ public final class SecurityRounds {
   private final Group group;
   private final MemberChannels channels;
 
-  /** What the present connections were made with. */
+  /** The identity and revocations that the current outgoing connections were opened with. */
   private record Outbound(CertifiedKey identity, List<String> revoked) {}
 
   private Optional<Outbound> outbound = Optional.empty();
@@ -37,12 +37,12 @@ public final class SecurityRounds {
     this.channels = channels;
   }
 
-  /** Waits only for this server's disk. */
+  /** Applies the replicated security settings. Blocks only on this server's disk. */
   public synchronized void follow() throws IOException {
     NodeSecurity node = nodes.node();
     AuthState state = nodes.store().now();
     node.follow(state);
-    // A server has a certificate before it registers, so all of them can take TLS by then.
+    // Switch to TLS once all servers have registered, because each then has a certificate.
     Optional<Outbound> wanted =
         node.certified()
             .filter(

@@ -54,13 +54,13 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     return token.map(this::holder);
   }
 
-  /** The state has a new CA a moment before this server's disk. */
+  /** Also checks the state, which gets a new CA shortly before this server's disk does. */
   private boolean isTrusted(String ca) {
     return node.certified().map(own -> own.trustedIds().contains(ca)).orElse(true)
         || store.now().authority().map(Tokens::clusterOf).filter(ca::equals).isPresent();
   }
 
-  /** The same for a caller that has proved in another way that it held the token. */
+  /** Identifies a caller by token id, after it has proved in another way that it held the token. */
   Optional<Caller> holderOf(String id, PeerConnection connection, boolean mayBlock) {
     return id.equals(NodeSecurity.OWNER_ID)
         ? Optional.of(asOwner(connection))
@@ -72,7 +72,7 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     if (stored.isPresent() || !mayBlock) {
       return stored;
     }
-    // The client must not discard a token that this server has only not heard of.
+    // Catch up first, so that a lagging server does not make the client discard a valid token.
     boolean fresh = store.replica().barrier().await();
     return Optional.of(
         store

@@ -153,7 +153,7 @@ public record TokenService(Tokens tokens) {
   }
 
   private TokenInfo revoke(Caller caller, RevokeTokenRequest request) {
-    // Whoever finds a leaked token can paste it whole.
+    // Accept a whole token as well as an id, so that a leaked token can be pasted in.
     String id = Credential.parse(request.getId()).map(Credential::id).orElse(request.getId());
     if (Credential.looksLike(id)) {
       throw AuthErrors.invalid("this is neither a token's id nor a complete token");

@@ -85,9 +85,8 @@ public final class CredentialBroker {
   }
 
   /**
-   * Blocks.
-   *
-   * @param isCaller whether a worker is the one that asks
+   * Returns an attempt's credentials. Blocks.
+   * @param isCaller tests whether a worker is the caller
    */
   public Credentials.Result read(
       AttemptKey key, boolean withSecrets, Predicate<WorkerId> isCaller) {
@@ -127,7 +126,7 @@ public final class CredentialBroker {
           ? new Credentials.Unavailable(e.code().textOf(String.valueOf(e.getMessage())))
           : new Credentials.Refused(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      // A library's message could quote a response.
+      // Omit the exception's message, which could quote a response with a secret.
       LOG.error(
           "event=credentials-failed attempt={} error={} at={}",
           key,

@@ -20,7 +20,7 @@ interface StoreClient {
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-  /** The message is for users, and has no value in it. */
+  /** A failed read. Its message is shown to users, and never contains a secret value. */
   final class StoreException extends Exception {
     private static final long serialVersionUID = 1L;
     private final boolean temporary;
@@ -43,7 +43,7 @@ interface StoreClient {
     }
   }
 
-  /** One login. */
+  /** An authenticated session with the store. */
   interface Session extends AutoCloseable {
     /** The whole secret, which is a JSON object if it has fields. */
     String read(String path) throws StoreException;

@@ -88,7 +88,7 @@ public record StoreService(AuthStore store) {
   }
 
   private static void requireCertificates(String pem) {
-    // Everything here is shown again, so it must not include a key.
+    // The API returns these settings, so they must not include a private key.
     require(
         pem.length() <= CA_CHARS_MAX && !pem.contains("PRIVATE KEY"),
         "the CA file must have only certificates, and at most 64 KiB");

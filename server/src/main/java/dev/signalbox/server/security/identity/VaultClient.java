@@ -100,7 +100,7 @@ final class VaultClient implements StoreClient {
       return (versioned ? data.path("data") : data).toString();
     }
 
-    /** Otherwise each attempt would leave a lease in Vault. */
+    /** Revokes the token, or each attempt would leave a lease in Vault. */
     @Override
     public void close() {
       var revoke =

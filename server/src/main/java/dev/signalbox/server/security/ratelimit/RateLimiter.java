@@ -64,7 +64,7 @@ public final class RateLimiter implements Throttle, CallObserver {
     }
   }
 
-  /** The call has paid for one item. */
+  /** Charges for the remaining items of a batch. Admission has already charged for one. */
   @Override
   public void received(Dispatcher.Call call) {
     Optional<Buckets.Key> key = ofCaller(call);
@@ -90,9 +90,7 @@ public final class RateLimiter implements Throttle, CallObserver {
     return items;
   }
 
-  /**
-   * A token that this server knows never gets here, so it works from an address that is limited.
-   */
+  /** Known tokens skip this check, so they still work from a rate-limited address. */
   @Override
   public void beforeLookup(Dispatcher.Call call) {
     long waitNs = ofFailures(call).map(buckets::waitNs).orElse(0L);
@@ -179,7 +177,7 @@ public final class RateLimiter implements Throttle, CallObserver {
         || caller.tokenId().equals(NodeSecurity.OWNER_ID)) {
       return true;
     }
-    // What an admin needs to undo a bad limit or stop an abuser. The CLI calls GetServerInfo first.
+    // Exempt calls that undo a bad limit or stop abuse. The CLI calls GetServerInfo first.
     String name = call.operation().name();
     return (name.startsWith("signalbox.v1.RateLimits/")
             || name.equals("signalbox.v1.Signalbox/GetServerInfo")

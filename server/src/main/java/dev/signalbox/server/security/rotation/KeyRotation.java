@@ -42,7 +42,7 @@ public final class KeyRotation {
   private final Group group;
   private final String self;
 
-  /** What the last round has found nothing to do in. Only the rounds' thread uses it. */
+  /** The values and key ring last found to need no re-encryption. Used by one thread only. */
   private List<Object> finished = List.of();
 
   public KeyRotation(SecretKeys keys, AuthStore store, Group group, String self) {
@@ -58,7 +58,7 @@ public final class KeyRotation {
   }
 
   private RotateSecretKeyResponse rotate() {
-    // Until then, anyone can register as a server and would receive the key.
+    // Without authentication, anyone could register as a server and receive the key.
     if (!store.now().enforced()) {
       throw AuthErrors.conflict(
           "the key can be rotated only in a cluster that requires credentials; run: signalbox auth "
@@ -120,7 +120,7 @@ public final class KeyRotation {
     if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || group.leader().isEmpty()) {
       return;
     }
-    // Not only the leader, because the leader may be the one that lacks the keys.
+    // Every server shares the keys, because the leader itself may lack them.
     servers().toList().forEach(this::share);
     SharedValues values = store.replica().values();
     List<Object> seen = List.of(values, ring.get());

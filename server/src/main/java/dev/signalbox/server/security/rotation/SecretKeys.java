@@ -32,7 +32,7 @@ public final class SecretKeys implements SecretSeal.Keys {
 
   private static final Logger LOG = LoggerFactory.getLogger(SecretKeys.class);
 
-  /** What this server has found in a ring: all keys from generation 1, or none. */
+  /** The keys decrypted from a ring: all keys from generation 1, or none. */
   private record Opened(SecretKeyRing ring, ByteString keys) {}
 
   private final byte[] clusterKey;
@@ -87,7 +87,7 @@ public final class SecretKeys implements SecretSeal.Keys {
     return keys;
   }
 
-  /** Empty if the ring has no envelope for this server. */
+  /** Decrypts the ring's keys. Empty if they have not been encrypted for this server. */
   synchronized ByteString open(SecretKeyRing ring) {
     if (opened == null || !opened.ring().equals(ring)) {
       try {

@@ -60,7 +60,7 @@ record IdTokens(SsoProvider.Client client, JWKSet keys) {
     return claims;
   }
 
-  /** Google's tokens name it with or without the scheme. */
+  /** Google's tokens name the issuer with or without the URL scheme. */
   private String expectedIssuer(SignedJWT token) {
     Map<String, Object> claims = token.getPayload().toJSONObject();
     return (client.issuer().equals(GOOGLE)

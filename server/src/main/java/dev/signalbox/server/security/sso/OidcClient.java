@@ -46,7 +46,7 @@ final class OidcClient {
   /** A device login as the provider has started it. */
   record Device(
       String code, String userCode, String url, long intervalSeconds, long lifetimeSeconds) {
-    /** Without the code. */
+    /** Omits the device code, which is a secret. */
     @Override
     public String toString() {
       return url;
@@ -196,7 +196,7 @@ final class OidcClient {
     requireSuccess(response);
     try {
       var body = response.getBodyAsJSONObject();
-      body.putIfAbsent("verification_uri", body.get("verification_url")); // Google's name for it.
+      body.putIfAbsent("verification_uri", body.get("verification_url")); // Google's field name.
       var started = DeviceAuthorizationSuccessResponse.parse(body);
       return new Device(
           started.getDeviceCode().getValue(),
@@ -295,7 +295,7 @@ final class OidcClient {
     if (claims.containsKey("email") && !Objects.equals(claims.get("email"), all.get("email"))) {
       all.keySet().removeAll(UserClaims.EMAIL_FLAGS);
     }
-    // A flag counts only for the address that came with it.
+    // A verification flag is valid only for the email address from the same source.
     claims.forEach(
         (name, value) -> {
           if (claims.containsKey("email") || !UserClaims.EMAIL_FLAGS.contains(name)) {
@@ -314,7 +314,7 @@ final class OidcClient {
     }
   }
 
-  /** Some providers quote the request's code or secret. Codes are long, and words are not. */
+  /** Masks the secret and long code-like strings, which some providers quote in errors. */
   private String withoutCredentials(String description) {
     return (secret.isEmpty() ? description : description.replace(secret, "…"))
         .replaceAll("[\\w.~+/=-]{32,}", "…");

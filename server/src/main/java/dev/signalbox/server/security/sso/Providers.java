@@ -7,7 +7,7 @@ import dev.signalbox.server.security.auth.AuthStore;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Has the client for the cluster's present provider. Nimbus is loaded only when one is used. */
+/** Caches the client for the current identity provider. Nimbus is loaded only on first use. */
 final class Providers {
   private final AuthStore store;
   private final SecretSeal seal;

@@ -30,7 +30,7 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
         .findFirst();
   }
 
-  /** As it appears in runs and in the audit log. */
+  /** The user's name as it appears in runs and in the audit log. */
   String name() {
     Object value =
         trusted(names.username())
@@ -76,7 +76,10 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
     return SsoErrors.shown(String.join(", ", new TreeSet<>(values.keySet())));
   }
 
-  /** Many providers let users enter any address. Some send the flag as a string. */
+  /**
+   * Reads a claim. An email address must be verified, because many providers let users enter any.
+   * Some send the verification flag as a string.
+   */
   private Optional<Object> trusted(String claim) {
     Optional<Object> value = find(claim);
     if (value.isEmpty() || !claim.equals("email")) {

@@ -20,12 +20,12 @@ import dev.signalbox.server.service.alert.Answer;
 import dev.signalbox.server.service.alert.Receivers;
 import dev.signalbox.server.service.common.Roles;
 
-/** The ways to people. Both calls may wait. */
+/** Lists and tests alert channels. Both calls may block. */
 public record AlertService(ReplicatedState replica, Receivers receivers) {
   private static final String UNKNOWN =
       ", but the leader has no such channel; configure the same alerts on all servers";
 
-  /** A receiver's response may quote an alert of any namespace. */
+  /** Replaces a receiver's response, which may quote an alert of any namespace. */
   private static final String FAILED = "delivery failed; a viewer of all namespaces can see why";
 
   public void register(OperationTable table) {
@@ -64,7 +64,7 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
     return digest.counts().stream().mapToInt(Integer::intValue).sum();
   }
 
-  /** Waits for the receiver, some seconds at most. */
+  /** Sends a test alert, and waits at most a few seconds for the receiver. */
   public TestAlertChannelResponse test(Caller caller, TestAlertChannelRequest request)
       throws InterruptedException {
     String name = request.getChannel();
@@ -75,7 +75,7 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
               .formatted(Quoting.quote(name), Nearest.hint(name, receivers.names())));
     }
     Answer answer = receivers.test(name);
-    // Whoever leads sends what is owed, by its own configuration.
+    // The leader sends real alerts, so its configuration must have the channel too.
     boolean known = replica.alerts().outbox(name).isPresent();
     return TestAlertChannelResponse.newBuilder()
         .setTaken(answer.taken() && known)

@@ -90,7 +90,7 @@ public record ClusterService(
       List<String> visible =
           worker.getAttemptsList().stream().filter(attempt -> sees(caller, attempt)).toList();
       worker.clearAttempts().addAllAttempts(visible);
-      // These name other namespaces and their OS users.
+      // Hide the fields that reveal other namespaces and their OS users.
       List<String> own =
           worker.getReservedForList().stream()
               .filter(namespace -> caller.grants().allows(Role.VIEWER, namespace))
@@ -100,7 +100,7 @@ public record ClusterService(
     return shown.build();
   }
 
-  /** For an attempt such as "r42/train/1". */
+  /** Whether the caller may view an attempt, given as in "r42/train/1". */
   private boolean sees(Caller caller, String attempt) {
     OptionalLong run = RunId.parse(attempt.split("/", 2)[0]);
     return run.isPresent()

@@ -66,7 +66,7 @@ public record DataSourceService(
   DataSource set(Caller caller, SetDataSourceRequest request) {
     String name = editable(caller, request.getName());
     if (configured.isKnown(FullName.name(name))) {
-      // A namespace that lacked its own would silently get the shared database.
+      // Forbid shadowing: a namespace without its own source would silently get the shared one.
       throw invalid(
           "all namespaces share the data source "
               + Quoting.quote(FullName.name(name))

@@ -45,7 +45,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Queues and namespaces. All of it may wait for other members. */
+/** The API calls for queues and namespaces. Each may block on other servers. */
 public record LimitService(ReplicatedState replica, Proposals proposals) {
   private static final int HOLDERS_DEFAULT = 5;
 
@@ -241,7 +241,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
               throw refused(problem.toString());
             });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
-      // All namespaces share it.
+      // All namespaces share the default queue.
       caller.require(Role.EDITOR, Grants.EVERY);
     }
     Roles.require(caller, Role.EDITOR, name);

@@ -3,17 +3,16 @@ package dev.signalbox.server.service.admin;
 import java.util.List;
 
 /**
- * What a server tells about itself.
- *
- * @param version of the program
- * @param node its name
+ * The information that a server reports about itself.
+ * @param version the program's version
+ * @param node the server's name
  * @param cluster the cluster's id
- * @param startMs when it started, wall time, milliseconds since 1970
- * @param liveRuns QUEUED and RUNNING
- * @param finishedRuns in history
- * @param appliedIndex of the log
- * @param leader whether this node leads
- * @param dataDir absolute
+ * @param startMs the start time in epoch milliseconds
+ * @param liveRuns the number of queued and running runs
+ * @param finishedRuns the number of runs in the history
+ * @param appliedIndex the last applied log entry
+ * @param leader whether this server is the leader
+ * @param dataDir an absolute path
  * @param httpAddress host:port of the HTTP API; empty if there is none
  */
 public record ServerFacts(

@@ -144,8 +144,8 @@ final class UpgradeSteps {
         "The smaller heaps of these servers limit the state budget to %s instead of %s"
             .formatted(smallest, ByteSizes.text(budgets.getMax())),
         "Restart them with the same -Xmx in SIGNALBOX_SERVER_OPTS as the others.");
-    // The state knows no limit below level 5. A namespace may use 4/5 of what the others leave, and
-    // gets a warning at 3/4 of that.
+    // Below feature level 5 the state has no size limit, so estimate it. A namespace may use 4/5 of
+    // what the others leave, and gets a warning at 3/4 of that.
     StateBudget used = state.budget();
     long freeBytes = budgets.getMin() - used.clusterBytes();
     addFor(
@@ -261,7 +261,7 @@ final class UpgradeSteps {
         .map(Backfill::id);
   }
 
-  /** Adds the step if it has a subject. */
+  /** Adds the step to the checklist, unless {@code subjects} is empty. */
   private void addFor(
       Stream<String> subjects, UpgradeStep.Kind kind, String name, String summary, String advice) {
     List<String> all = subjects.toList();

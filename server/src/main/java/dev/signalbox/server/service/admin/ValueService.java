@@ -36,8 +36,8 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
- * The secrets of namespaces, or their variables. A secret is sealed here, before the log or
- * anything else sees it. All of it may wait for other members.
+ * The API calls for secrets or variables. A secret is encrypted here, before it reaches the log or
+ * any other component. Each call may block on other servers.
  */
 public final class ValueService {
   private final ReplicatedState replica;
@@ -45,9 +45,7 @@ public final class ValueService {
   private final Kind kind;
   private final BinaryOperator<String> kept;
 
-  /**
-   * @param kept what the state may have of a name and its value
-   */
+  /** @param kept converts a name and value to the stored form, which is encrypted for a secret */
   private ValueService(
       ReplicatedState replica, Proposals proposals, Kind kind, BinaryOperator<String> kept) {
     this.replica = replica;
@@ -105,7 +103,7 @@ public final class ValueService {
     if (kind != Kind.SECRET || !request.getValue().isEmpty()) {
       throw refused("only a secret without a value can be read from a store");
     }
-    // It is not quoted, because it may be the value itself.
+    // The error omits the input, which may be the secret itself.
     SecretLocation location =
         SecretLocation.parse(request.getFrom())
             .orElseThrow(() -> refused("the location must have the form " + SecretLocation.FORM));

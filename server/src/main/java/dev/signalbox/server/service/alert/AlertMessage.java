@@ -6,12 +6,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One message, in the forms that receivers take.
- *
- * @param id the same each time that it is sent
+ * One alert message, in each format that receivers accept.
+ * @param id unchanged when the message is resent
  * @param subject one line
- * @param texts for people: the full text, then ever shorter versions of it
- * @param document for programs
+ * @param texts the full human-readable text, then increasingly shorter versions
+ * @param document the machine-readable form
  */
 record AlertMessage(
     String id, String subject, Supplier<Stream<String>> texts, Map<String, Object> document) {

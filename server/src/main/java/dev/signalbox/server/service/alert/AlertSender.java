@@ -20,11 +20,11 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * While this member leads, sends what the state owes to people, and tells the state what came of
- * it. A message is owed until its receiver has taken it, so it is sent again by whoever leads then.
+ * Sends pending alerts while this server is the leader, and records the results in the state. A
+ * message stays pending until its receiver accepts it, so a new leader resends it.
  */
 public final class AlertSender {
-  /** Of one channel. Beyond it, the oldest e-mail that still waits for a recipient is dropped. */
+  /** The limit per channel. Beyond it, the oldest partly delivered e-mail is dropped. */
   private static final int DELIVERIES_MAX = 100;
 
   /** What the sender needs of the replica. */
@@ -50,9 +50,7 @@ public final class AlertSender {
   private final AlertCounts counts = new AlertCounts();
   private volatile CompletableFuture<Boolean> configuring = CompletableFuture.completedFuture(true);
 
-  /**
-   * @param blocking runs what may wait, each on a thread of its own
-   */
+  /** @param blocking runs each blocking task on its own thread */
   public AlertSender(Receivers receivers, Port replica, Executor blocking, LongSupplier nanos) {
     this.receivers = receivers;
     this.channels = receivers.channels();
@@ -67,7 +65,7 @@ public final class AlertSender {
 
   /** Records this server's channels in the state if it leads. Completes when they are applied. */
   public CompletableFuture<Boolean> configure() {
-    // One that has joined without a configuration must not erase what the others owe.
+    // A server that joined without an alert configuration must not erase pending alerts.
     boolean decides = replica.leads() && (!channels.isEmpty() || replica.alone());
     List<AlertChannel> wanted = channels.stream().map(each -> each.at(replica.level())).toList();
     if (decides && !replica.alerts().channels().equals(wanted) && configuring.isDone()) {
@@ -89,7 +87,7 @@ public final class AlertSender {
     }
   }
 
-  /** The deliveries of one channel: the message that is owed, and e-mails for late recipients. */
+  /** The deliveries of one channel: the pending message, and partly delivered e-mails. */
   private final class ChannelQueue {
     private final String name;
     private final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
@@ -108,7 +106,7 @@ public final class AlertSender {
       long nowNs = nanos.getAsLong();
       Optional<Outbox> box = owed();
       long owed = box.map(each -> each.owed().number()).orElse(0L);
-      // Nobody else knows about late recipients, so they are kept when leadership moves.
+      // Only this server tracks partly delivered e-mails, so keep them when leadership moves.
       deliveries.entrySet().removeIf(each -> each.getKey() != owed && !each.getValue().isPartial());
       if (box.isPresent() && !deliveries.containsKey(owed)) {
         if (deliveries.size() >= DELIVERIES_MAX) {
@@ -123,7 +121,7 @@ public final class AlertSender {
       due.ifPresentOrElse(delivery -> blocking.execute(() -> send(delivery)), this::report);
     }
 
-    /** The outbox, if this server leads and a message is owed. */
+    /** The outbox, if this server is the leader and a message is pending. */
     private Optional<Outbox> owed() {
       return replica.alerts().outbox(name).filter(box -> replica.leads() && !box.owed().isEmpty());
     }
@@ -133,7 +131,7 @@ public final class AlertSender {
         Answer answer = delivery.send(receivers);
         delivery.answered(answer, replica.level().has(Feature.REJECTED_ALERTS), nanos.getAsLong());
       } catch (InterruptedException e) {
-        // The server ends: whoever leads next sends it.
+        // The server is stopping. The next leader sends the message.
         Thread.currentThread().interrupt();
         return;
       }
@@ -154,7 +152,7 @@ public final class AlertSender {
       if (delivery == null) {
         return Optional.empty();
       }
-      // A partial delivery stays owed, and so survives a restart, until it holds up another one.
+      // A partial delivery stays pending, and so survives a restart, until it delays another alert.
       if (delivery.isPartial() && !box.gathering().isEmpty()) {
         return Optional.of(new AlertCommand.AlertTried(name, number, ""));
       }

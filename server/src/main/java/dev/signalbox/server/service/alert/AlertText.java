@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What a message says: to somebody who was woken by it, and to programs. */
+/** Formats alerts as text for people and as documents for programs. */
 final class AlertText {
   private static final int DETAIL_CHARS_MIN = 60;
   private static final String INDENT = "  ";
@@ -54,7 +54,7 @@ final class AlertText {
     return new Incident(full.event(), full.job(), full.run(), full.timeMs(), detail, full.server());
   }
 
-  /** One that tells of nothing. */
+  /** Creates a test message without incidents. */
   static AlertMessage test(String channel, long nowMs) {
     String text = "This is a test of the alert channel " + channel + ". Nothing has failed.";
     String id = channel + "-test-" + nowMs;
@@ -65,7 +65,7 @@ final class AlertText {
         Map.of("id", id, "channel", channel, "text", text, "test", true));
   }
 
-  /** A failure comes first, if there is one. */
+  /** The subject line, which names a failure first if there is one. */
   private static String subject(Digest digest) {
     Incident first = Collections.min(digest.incidents(), Comparator.comparing(Incident::event));
     int more = digest.counts().stream().mapToInt(Integer::intValue).sum() - 1;
@@ -93,7 +93,7 @@ final class AlertText {
                         uiUrl)));
   }
 
-  /** For people: the first ones in the order of time, with what to type, and how many more. */
+  /** Lists the earliest incidents with suggested commands, and counts the rest. */
   private static String text(
       Digest digest, ToIntFunction<AlertEvent> listedMax, int detailCharsMax, String uiUrl) {
     List<String> lines = new ArrayList<>();
@@ -124,7 +124,7 @@ final class AlertText {
     return String.join("\n", lines);
   }
 
-  /** The page of the run, or else of the job. Names have only characters that a path may have. */
+  /** Links to the run's page, or else the job's. Names need no URL escaping. */
   private static String url(Incident incident, String uiUrl) {
     if (uiUrl.isEmpty() || !incident.server().isEmpty()) {
       return "";
@@ -188,7 +188,7 @@ final class AlertText {
     return Instant.ofEpochMilli(incident.timeMs()).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
-  /** For programs. */
+  /** The machine-readable form of the alert. */
   private static Map<String, Object> document(String channel, Digest digest, String uiUrl) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("id", id(channel, digest));

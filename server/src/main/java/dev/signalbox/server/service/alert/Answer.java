@@ -5,17 +5,16 @@ import java.util.List;
 
 /**
  * The result of one attempt to send a message.
- *
- * @param text what the receiver said, or why it said nothing
- * @param retryAfter the delay that the receiver asked for; zero if it named none
- * @param pending the e-mail recipients that neither have the message nor were refused permanently
+ * @param text the receiver's response, or the reason why there was none
+ * @param retryAfter the delay that the receiver requested, or zero
+ * @param pending the e-mail recipients that neither have the message nor were rejected permanently
  */
 public record Answer(Result result, String text, Duration retryAfter, List<String> pending) {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
   private static final int DOUBLINGS_MAX = 4;
 
   enum Result {
-    /** Accepted; an e-mail for at least one recipient. */
+    /** Accepted. For an e-mail, at least one recipient was accepted. */
     TAKEN,
     /** Not accepted, for a reason that does not depend on the content. */
     FAILED,
@@ -45,7 +44,7 @@ public record Answer(Result result, String text, Duration retryAfter, List<Strin
     return text.startsWith("HTTP " + status);
   }
 
-  /** The time until the next attempt, after so many earlier failures. */
+  /** The backoff before the next attempt, given the number of earlier failures. */
   public long pauseNs(int failures) {
     return pauseNs(FIRST_PAUSE, failures);
   }

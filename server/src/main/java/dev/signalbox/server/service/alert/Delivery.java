@@ -55,7 +55,7 @@ final class Delivery {
     return accepted && !finished;
   }
 
-  /** As the state records it: empty before the first attempt and after a delivery. */
+  /** The last error, as stored in the state; empty before the first attempt and after success. */
   String error() {
     return error;
   }
@@ -64,7 +64,7 @@ final class Delivery {
     try {
       return receivers.send(channel, message(receivers.uiUrl()), recipients);
     } catch (RuntimeException e) {
-      // Without its message, which may contain the channel's secret URL.
+      // Omit the exception's message, which may contain the channel's secret URL.
       LOG.error("event=alert-failed channel={} at={}", channel, Arrays.toString(e.getStackTrace()));
       return Answer.failed("internal error: " + e.getClass().getName(), recipients);
     }
@@ -93,7 +93,7 @@ final class Delivery {
       case FORBIDDEN -> withoutDetails = rejected || !withoutDetails;
       case REJECTED -> rejected(mayDrop);
     }
-    // While nobody has it, even a permanent refusal is more likely a wrong configuration.
+    // If no recipient was accepted, retry all: even a permanent error suggests misconfiguration.
     if (accepted && !finished) {
       keep(answer.pending(), nowNs);
     }

@@ -43,7 +43,7 @@ final class Mailer {
         "mail.smtp.port", server.getPort() > 0 ? server.getPort() : implicitTls ? 465 : 25);
     properties.put("mail.smtp.ssl.enable", implicitTls);
     properties.put("mail.smtp.ssl.checkserveridentity", true);
-    // A relay that asks for no login often has a certificate that nobody has signed.
+    // Require TLS only with a login, because other relays often have self-signed certificates.
     properties.put("mail.smtp.starttls.required", !implicitTls && !config.user().isEmpty());
     properties.put("mail.smtp.connectiontimeout", CONNECT_TIMEOUT_MS);
     properties.put("mail.smtp.timeout", (int) timeout.toMillis());
@@ -53,9 +53,7 @@ final class Mailer {
     session = Session.getInstance(properties);
   }
 
-  /**
-   * @param recipients those of the channel's that are to get it now
-   */
+  /** @param recipients the subset of the channel's recipients to send to now */
   Answer send(AlertMessage alert, List<String> recipients) {
     Address[] to = {};
     try {
@@ -98,7 +96,7 @@ final class Mailer {
       try {
         transport.close();
       } catch (MessagingException e) {
-        // The reply to the data has settled the result. A retry now would send a copy.
+        // The reply to DATA has decided the result. A retry now would send a duplicate.
         LOG.debug("event=smtp-quit-failed reason=\"{}\"", reason(e));
       }
     }

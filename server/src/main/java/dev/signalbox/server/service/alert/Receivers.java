@@ -36,8 +36,8 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to people that the configuration has; hands messages over, by HTTP or SMTP. Secrets are
- * read each time, so that they may change.
+ * Sends messages to the configured alert channels by HTTP or SMTP. Secrets are read for each
+ * message, so that they can be rotated.
  */
 public final class Receivers {
   static final String ID = "Signalbox-Message";
@@ -80,7 +80,7 @@ public final class Receivers {
     return configs.keySet();
   }
 
-  /** As the state is to know them. */
+  /** The channels in the form that the replicated state stores. */
   List<AlertChannel> channels() {
     return configs.values().stream().map(AlertConfig::channel).toList();
   }
@@ -91,7 +91,7 @@ public final class Receivers {
     return config == null ? List.of() : config.mail().to();
   }
 
-  /** Waits for the answer. */
+  /** Sends a message, and waits for the response. */
   Answer send(String channel, AlertMessage message, List<String> recipients)
       throws InterruptedException {
     if (!configs.containsKey(channel)) {
@@ -100,7 +100,7 @@ public final class Receivers {
     return send(config(channel), message, recipients, SMTP_TIMEOUT);
   }
 
-  /** Sends a message that tells of nothing. A client is waiting, so SMTP gets a short timeout. */
+  /** Sends a test message. A client is waiting, so SMTP gets a short timeout. */
   public Answer test(String channel) throws InterruptedException {
     AlertMessage message = AlertText.test(channel, System.currentTimeMillis());
     return send(config(channel), message, recipients(channel), PATIENCE);
@@ -262,7 +262,7 @@ public final class Receivers {
     return "t=" + seconds + ",v1=" + HexFormat.of().formatHex(mac.doFinal(body));
   }
 
-  /** The first words of an answer; whether a message was taken does not wait for them. */
+  /** Reads the start of a response body, with a timeout so that it cannot stall the delivery. */
   private static String beginning(InputStream body) throws IOException {
     CompletableFuture<String> text = new CompletableFuture<>();
     Thread.ofVirtual()
@@ -281,7 +281,7 @@ public final class Receivers {
     return said.replaceAll("\\s+", " ");
   }
 
-  /** Made when it is needed: most servers tell nobody. */
+  /** Creates the client lazily, because most servers send no alerts. */
   private synchronized HttpClient client() {
     HttpClient made = http;
     if (made == null) {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Child tasks as the API's tasks. */
+/** Converts child tasks to API messages. */
 public final class ChildMessages {
   private ChildMessages() {}
 

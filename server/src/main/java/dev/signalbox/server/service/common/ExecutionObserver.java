@@ -7,7 +7,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.server.rpc.Caller;
 import java.util.concurrent.CompletionStage;
 
-/** Learns which code users send for execution, whatever their protocol. No method may block. */
+/** Observes the code that users submit, over any protocol. No method may block. */
 public interface ExecutionObserver {
   ExecutionObserver NONE = new ExecutionObserver() {};
 

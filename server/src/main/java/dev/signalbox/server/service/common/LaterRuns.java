@@ -29,15 +29,15 @@ import java.util.function.UnaryOperator;
  * history, so it also knows the runs of earlier releases.
  */
 public final class LaterRuns {
-  /** Of one job and cause, newest first. Older runs repair nothing. */
+  /** How many of a job's newest retries or backfill runs are searched for a failure's repair. */
   private static final int RETRIES_MAX = 10_000;
 
-  /** The same for other causes than retries and backfills, of which there can be very many. */
+  /** The search limit for runs other than retries and backfills, which can be very numerous. */
   private static final int OTHERS_MAX = 1_000;
 
   private static final int CACHED_MAX = 50_000;
 
-  /** A retry loads the other retries of its run in full. */
+  /** Limits the related retries that are loaded in full to plan a retry. */
   private static final int FAMILY_MAX = 100;
 
   private final RunHistory history;
@@ -104,7 +104,7 @@ public final class LaterRuns {
     return new Repairs();
   }
 
-  /** Finds out what has become of failures. */
+  /** Finds out whether later runs have repaired a failed run. */
   public final class Repairs {
     private record Listing(String job, Set<Cause> causes) {}
 

@@ -26,7 +26,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Reads what a client wants to have listed. */
+/** Parses and validates the filters of list requests. */
 public final class ListQueries {
   public static final int PAGE_DEFAULT = 50;
   public static final int PAGE_MAX = 1_000;
@@ -92,7 +92,7 @@ public final class ListQueries {
   }
 
   /**
-   * A successful run is never unresolved, and a search for an error reads others only on request.
+   * Defaults to failed and cancelled runs for "unresolved", and failed ones for an error search.
    */
   private static Set<RunState> states(ListRequest request) {
     Set<RunState> states =
@@ -103,7 +103,7 @@ public final class ListQueries {
     return states.isEmpty() && !request.getError().isEmpty() ? Set.of(RunState.FAILED) : states;
   }
 
-  /** Naming the cause "session" asks for sessions, too. */
+  /** The causes to list. Naming the cause "session" also includes interactive sessions. */
   private static Set<Cause> causes(ListRequest request) {
     Set<Cause> causes =
         choices(

@@ -42,7 +42,7 @@ public final class Roles {
         || channel.namespaces().stream().anyMatch(each -> seesAudience(caller, each));
   }
 
-  /** For an item of {@link AlertChannel#namespaces}. */
+  /** Whether the caller may view an item of {@link AlertChannel#namespaces}. */
   public static boolean seesAudience(Caller caller, String namespace) {
     return namespace.equals(AlertChannel.ALL) || caller.grants().allows(Role.VIEWER, namespace);
   }
@@ -67,8 +67,7 @@ public final class Roles {
   }
 
   /**
-   * The same for something that a job refers to.
-   *
+   * Requires the role for an object that a job refers to.
    * @param use the reference, such as "etl/load runs the job sales/report"
    */
   public static void require(Caller caller, Role role, String fullName, String use) {
@@ -128,12 +127,12 @@ public final class Roles {
     return name -> FullName.matches(filter, name) && sees(caller, name);
   }
 
-  /** A job's name for a message. */
+  /** The job's name for a message, or a placeholder if the caller may not view the job. */
   public static String shown(Caller caller, String job) {
     return sees(caller, job) ? job : "a job of another namespace";
   }
 
-  /** The name that records get: the caller's own, or what an anonymous caller claims. */
+  /** The author to record: an authenticated user's name, or else the claimed name. */
   public static String author(Caller caller, String claimed) {
     return caller.kind() == Caller.Kind.USER
         ? Bounds.cut(caller.name(), Bounds.NAME_CHARS_MAX)

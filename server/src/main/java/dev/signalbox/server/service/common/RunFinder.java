@@ -23,9 +23,7 @@ import java.util.Set;
  * view looks like one that does not exist.
  */
 public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec tokens) {
-  /**
-   * Checks no role. A server that knows less of the run than the token's holder catches up first.
-   */
+  /** Finds a run without checking roles. Catches up first if the token is ahead of this server. */
   public Optional<Run> find(Token token) {
     boolean applied = token.index() <= replica.index();
     Optional<Run> run = history.find(token.run());
@@ -43,7 +41,7 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     return run.filter(token::isOf);
   }
 
-  /** The latest form of a run. It is never older, even while this server replays its log. */
+  /** Reloads a run. Never returns an older version, even while this server replays its log. */
   public Run refresh(Run known) {
     return history
         .find(known.id())
@@ -87,13 +85,13 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     return visible(caller, reference.token());
   }
 
-  /** The same after the caller's own command, which this server may not have applied yet. */
+  /** Finds the run after this server has applied the caller's own command. */
   public Optional<Run> findAgain(Caller caller, RunReference reference) {
     OwnWrites.await(replica);
     return find(caller, reference);
   }
 
-  /** A hidden run is an error here, so that the audit log can record the denial. */
+  /** Throws if the caller may not view the run, so that the audit log records the denial. */
   private Optional<Run> visible(Caller caller, Token token) {
     Optional<Run> run = find(token);
     if (run.isPresent() && !Roles.sees(caller, run.get())) {

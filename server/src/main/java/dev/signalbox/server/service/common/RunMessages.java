@@ -47,9 +47,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Runs in the words of the API. */
+/** Converts runs to API messages. */
 public final class RunMessages {
-  /** If a run has more, each task tells its last ones; their numbers show what is left out. */
+  /** Above this many attempts in a run, each task lists only its latest ones. */
   private static final int ATTEMPTS_MAX = 5_000;
 
   /** The default limit of gRPC clients. */
@@ -75,7 +75,7 @@ public final class RunMessages {
             <= SMALL_BYTES_MAX;
   }
 
-  /** With tasks and spec, and with the definition if that fits a client's default limit. */
+  /** The run with its tasks and spec, and its definition if that fits a client's size limit. */
   public static dev.signalbox.api.v1.Run full(Run run) {
     dev.signalbox.api.v1.Run.Builder message =
         head(run)
@@ -119,7 +119,7 @@ public final class RunMessages {
     return shown.withEnv(env);
   }
 
-  /** Without tasks and spec, as lists show it. */
+  /** The run without its tasks and spec, as lists show it. */
   public static dev.signalbox.api.v1.Run brief(Run run) {
     return head(run).build();
   }
@@ -169,7 +169,7 @@ public final class RunMessages {
     return message;
   }
 
-  /** With its last attempts. The caller sets upstream_failed, which depends on all tasks. */
+  /** A task with its last attempts. The caller sets upstream_failed, which depends on all tasks. */
   public static Task.Builder task(Run run, int index, int attemptsMax) {
     dev.signalbox.core.run.Task task = run.task(index);
     Task.Builder message =
@@ -268,7 +268,7 @@ public final class RunMessages {
     return JobStatus.newBuilder().setCode(code).setMessage(message).build();
   }
 
-  /** The status of a run that a good token names and nobody knows any more. */
+  /** The status for a valid token whose run no longer exists. */
   public static JobStatus gone() {
     return status(
         JobStatus.Code.UNKNOWN,
@@ -285,7 +285,10 @@ public final class RunMessages {
     };
   }
 
-  /** A step of a run's story; messages and codes come with the last step of what they belong to. */
+  /**
+   * Converts a state change. Only the last change of a run, task or attempt has its message and
+   * code.
+   */
   public static Response change(Run run, Change change) {
     StatusChange.Builder status =
         StatusChange.newBuilder().setState(change.word()).setTime(time(change.timeMs()));

@@ -11,24 +11,22 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * What a client names a run by: its id, a token, or the name of a job, which means its latest run.
- *
- * @param token the one that was given; for an id or a name, one that has only the id
- * @param byToken whether the run surely existed once
+ * A client's reference to a run: an id, a token, or a job name for that job's latest run.
+ * @param token the given token; for an id or a name, a token with only the run's id
+ * @param byToken whether a token was given, which proves that the run once existed
  */
 public record RunReference(Token token, boolean byToken) {
   public RunId run() {
     return token.run();
   }
 
-  /** Whether the text can only be a job's name: its runs must be looked for, which takes time. */
+  /** Whether the text can only be a job name, which needs a slow search for the latest run. */
   public static boolean isJob(String text) {
     return !TokenCodec.looksLikeToken(text) && RunId.parse(text).isEmpty();
   }
 
   /**
-   * Reads the text; refuses what is nothing of all that.
-   *
+   * Parses a run id, token or job name, and rejects anything else.
    * @param latest finds the latest run of a job
    */
   static RunReference parse(

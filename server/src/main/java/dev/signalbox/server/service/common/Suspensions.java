@@ -5,13 +5,12 @@ import java.io.IOException;
 import java.util.function.Predicate;
 
 /**
- * Which runs are suspended. Only their workflows keep that, so Argo's tools and ours cannot
- * disagree.
- *
- * @param suspended answers from memory
+ * Access to the suspension of runs. It is stored only in their Argo workflows, so Argo's tools and
+ * ours cannot disagree.
+ * @param suspended reads from memory
  */
 public record Suspensions(Setter setter, Predicate<RunId> suspended) {
-  /** Of a server without Argo. */
+  /** For a server without Argo. */
   public static final Suspensions NONE = new Suspensions((run, suspended) -> false, run -> false);
 
   /** Suspends or resumes a run; false if it has no workflow. */

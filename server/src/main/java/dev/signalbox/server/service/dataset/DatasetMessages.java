@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** Converts datasets and their updates to API messages, as one caller may see them. */
 record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
-  /** Of the producers, and of the consumers, in a list of datasets. */
+  /** The maximum number of producers, and of consumers, shown for each dataset in a list. */
   private static final int LISTED_JOBS_MAX = 10;
 
   static DatasetMessages of(Caller caller, ReplicatedState replica) {
@@ -64,7 +64,7 @@ record DatasetMessages(Caller caller, Datasets datasets, Lineage lineage) {
             + Nearest.sentence(name, namesAfter("").limit(ListQueries.PAGE_MAX).toList()));
   }
 
-  /** The limits of the dataset's owners, and those of the caller's own team. */
+  /** The freshness limits set by the dataset's owners or by the caller's own team. */
   Stream<Freshness> limits(String name) {
     boolean owner = Roles.has(caller, Role.RUNNER, name);
     return datasets.limits(name).stream()

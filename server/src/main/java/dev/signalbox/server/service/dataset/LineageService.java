@@ -103,7 +103,7 @@ public record LineageService(RunFinder runs) {
         direct
             ? new LineageWalk(lineage.jobs(), tables::at, messages.caller(), limit)
             : new LineageWalk(lineage, messages.caller(), limit);
-    // Between tables, a job stands for those that it writes.
+    // In table-level lineage, a job is replaced by the tables that it writes.
     Stream<Node> written =
         named.stream()
             .filter(node -> direct && node.isJob())
@@ -222,7 +222,7 @@ public record LineageService(RunFinder runs) {
     return response.build();
   }
 
-  /** The stored array has the JSON form of the message's items. */
+  /** Parses the dataset updates that started the run, which are stored as protobuf JSON. */
   private static RunDatasets.Builder startedBy(Run run) {
     RunDatasets.Builder response = RunDatasets.newBuilder();
     RunDetails.Updates updates = RunMetadata.of(run).updates();

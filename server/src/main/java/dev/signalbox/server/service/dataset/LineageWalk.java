@@ -93,7 +93,7 @@ final class LineageWalk {
       }
       level = next;
     }
-    // An edge from an upstream node straight to a downstream one lies on neither way.
+    // Neither direction visits an edge from an upstream node directly to a downstream one.
     for (Node node :
         distances.entrySet().stream()
             .filter(each -> directions.size() > 1 && each.getValue() < 0)
@@ -142,7 +142,7 @@ final class LineageWalk {
         : new Edge(dataset, job, kind);
   }
 
-  /** The nearest first. */
+  /** Each node's distance from the start, nearest first. */
   Map<Node, Integer> distances() {
     return distances;
   }

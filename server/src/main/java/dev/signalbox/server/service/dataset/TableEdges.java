@@ -41,7 +41,7 @@ final class TableEdges {
         .toList();
   }
 
-  /** Whether a job at the node has reported inputs, which its own edges would show as a fan. */
+  /** Whether dbt has reported table-level inputs for an output of a job at this graph node. */
   boolean areReported(Node node) {
     return jobsAt(node)
         .flatMap(job -> outputsOf(job).stream())
@@ -67,7 +67,7 @@ final class TableEdges {
         .toList();
   }
 
-  /** The job itself appears only where it is the start or the end of the way. */
+  /** A job's table-to-table edges. The job itself appears only at the start or end of a path. */
   private Map<Node, List<Edge>> ofJob(String job) {
     Set<String> outputs = new LinkedHashSet<>(outputsOf(job));
     Set<Edge> edges = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class TableEdges {
   }
 
   private static void addTask(String job, TaskSpec task, Set<Edge> edges) {
-    // Checks only repeat the outputs of their task.
+    // Skip data check tasks, which only repeat the outputs of the task that they check.
     if (!CheckedTasks.isChecker(task)) {
       DatasetUse use = DatasetUse.of(task);
       String namespace = FullName.namespace(job);

@@ -19,16 +19,15 @@ import dev.signalbox.server.rpc.ServiceException;
 import java.util.function.BiFunction;
 
 /**
- * The files that runs were made of.
- *
- * @param runs finds one with its files; may read a disk
+ * Serves the assets (files submitted with the job) of a run.
+ * @param runs finds a run with its assets; may read a disk
  */
 public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits permits) {
   public void register(OperationTable table) {
     table.blocking(AssetServiceGrpc.getGetMethod(), this::get);
   }
 
-  /** May read a disk or wait. */
+  /** May block on a disk or another server. */
   public dev.signalbox.api.v1.RunAssets get(Caller caller, GetAssetsRequest request) {
     Run run = runs.apply(caller, request.getRun());
     TaskFiles files = RunAssets.of(run);

@@ -26,7 +26,7 @@ import java.security.MessageDigest;
  * stored blob. The position in that proof is signed, and travels in the field {@code server}.
  */
 public record BlobPermits(BlobPort blobs, TokenCodec keys) {
-  /** No server's id contains a colon. */
+  /** Marks a proof in the {@code server} field. No server id contains a colon. */
   private static final String PROOF = "proof:";
 
   private static final int CHUNK_BYTES = BlobPort.WRITE_BYTES_MAX;

@@ -58,7 +58,7 @@ public record FileService(
     this(runs, permits, Suppliers.memoize(FileService::newCache));
   }
 
-  /** Without it, each page of a long listing would read all headers of the archive again. */
+  /** Caches archive indexes, so that each page of a listing does not reread all headers. */
   private static Cache<Blob, SortedMap<String, Long>> newCache() {
     return CacheBuilder.newBuilder()
         .concurrencyLevel(1)
@@ -91,7 +91,7 @@ public record FileService(
     T run() throws IOException;
   }
 
-  /** Turns the failures of blobs into refusals. */
+  /** Converts blob failures to API errors. */
   public static <T> T refusing(Call<T> call) {
     try {
       return call.run();
@@ -181,7 +181,7 @@ public record FileService(
         () -> {
           OutputStream out = to.get();
           Archives.copy(new Download(permits.blobs(), archive), path, out);
-          // Only now: closing says that the file is complete.
+          // Close only on success, because closing tells the client that the file is complete.
           out.close();
           return archive;
         });

@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** What an attempt of a task would get, apart from secrets, so that a client can run it. */
+/** Serves a task's inputs, except secrets, so that a client can run the task locally. */
 record TaskInputsService(FileService files) {
   void register(OperationTable table) {
     table.blocking(FileServiceGrpc.getGetTaskInputsMethod(), this::get);

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Predicts what a new backfill will wait for, and which other jobs it will start. */
 record BackfillOutlook(Caller caller, ReplicatedState replica) {
-  /** The state is locked for each time, so that a long backfill does not delay the log. */
+  /** Locks the state once per scheduled time, so that a long backfill does not delay the log. */
   Backfill of(RegisteredJob job, BackfillOrder order, List<BackfillOrder> downstream) {
     State state = replica.state();
     Predicate<String> visible = name -> Roles.sees(caller, name);

@@ -65,7 +65,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Runs for times that are past. All of it may wait for other members. */
+/** The API calls for backfills, which run a job for past times. Each may block on other servers. */
 public record BackfillService(ReplicatedState replica, JobService jobs, RunHistory history) {
   private static final List<String> ACTIONS =
       Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
@@ -77,7 +77,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     table.blocking(BackfillServiceGrpc.getControlMethod(), this::control);
   }
 
-  // ---- changing ------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
     RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
@@ -117,7 +116,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
     requireAllCanStart(order, more);
-    // Those that come after others wait for them: so it is right however far this gets.
+    // Downstream backfills wait for upstream ones, so failing partway through is safe.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(caller, order, request).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(caller, each, request)));
     return begun
@@ -203,7 +202,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
                     job
                         + " would need too many downstream runs; split the backfill into smaller ranges");
               }
-              // Each has an id of its own that a repeated call has again.
+              // Derive a distinct request id for each job, which stays the same if the call is
+              // repeated.
               String id =
                   UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
                       .toString();
@@ -254,7 +254,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     return request.getIgnoreInputs() ? order.ignoringInputs() : order;
   }
 
-  /** The ids of authenticated callers count per namespace. */
+  /** Scopes an authenticated caller's request id to the job's namespace. */
   private static String requestId(BackfillRequest request, String startedBy) {
     if (request.getRequestId().isEmpty()) {
       return UUID.randomUUID().toString();
@@ -307,7 +307,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
           Quoting.quote(wrong)
               + " is not a time; write a day such as 2026-01-31, or 2026-01-31T12:00:00Z");
     }
-    // Today has not ended, and yet somebody may want what it has had so far.
+    // A range that ends today is cut off at the current time.
     boolean today =
         Times.isDay(request.getTo())
             && Times.parse(request.getTo(), zone).orElse(Long.MAX_VALUE) <= nowMs;
@@ -348,7 +348,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     return whole(caller, then.get());
   }
 
-  // ---- reading -------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill get(Caller caller, GetBackfillRequest request) {
     return whole(caller, find(caller, request.getBackfill()));

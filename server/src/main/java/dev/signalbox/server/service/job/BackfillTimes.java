@@ -47,7 +47,7 @@ final class BackfillTimes {
         .toList();
   }
 
-  /** One time for each failed run. Of times that share its window, its own or else the latest. */
+  /** One scheduled time per failed run: its own, or else the latest with the same window. */
   private Set<Tick> failed() {
     Map<LastRun, Tick> repeats = new HashMap<>();
     for (Tick tick : ticks.stream().sorted(Comparator.comparingLong(Tick::timeMs)).toList()) {

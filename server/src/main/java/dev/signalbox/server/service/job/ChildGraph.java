@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Adds one task's children and their sources to a run's graph. The first of them follow the needs
- * of the task, and the task follows the last.
+ * Adds one task's child tasks and their sources to a run's graph. The first children depend on the
+ * task's dependencies, and the task depends on the last children.
  */
 final class ChildGraph {
   private static final int TASK_NEEDS_MAX = 10;
@@ -23,7 +23,7 @@ final class ChildGraph {
   private final TaskGraph.Node.Builder parent;
   private final int first;
 
-  /** By the name that the children's needs use. */
+  /** Graph node indexes, by the name that the children's dependencies use. */
   private final Map<String, Integer> indexes = new HashMap<>();
 
   private ChildGraph(TaskGraph.Builder graph, int task) {

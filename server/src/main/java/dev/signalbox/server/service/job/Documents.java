@@ -45,14 +45,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads jobs from the documents that they are written in. */
+/** Parses and validates job documents. */
 public final class Documents {
   private Documents() {}
 
   /**
-   * The job of a document, as it may be kept in the log.
-   *
-   * @throws ServiceException with all that is wrong, and where
+   * Parses a document into a job that is safe to store in the log.
+   * @throws ServiceException listing all problems and their positions
    */
   public static Good read(JobDocument document, Submitter from) {
     SubmissionRules rules = from.rules();
@@ -94,8 +93,7 @@ public final class Documents {
   }
 
   /**
-   * The same of a job that is to be kept, for everybody to read.
-   *
+   * Parses a document for registration, which lets other users read its text.
    * @throws ServiceException as {@link #read}; also if a data source's URL holds a password
    */
   static JobDefinition definition(JobDocument document, Submitter from) {
@@ -126,11 +124,11 @@ public final class Documents {
     if (Roles.has(from.caller(), Role.EDITOR, good.spec().name())) {
       PolicyRules.requireSources(from.state(), from.rules().pinning().engines(), good.spec());
     }
-    // What is kept says all of itself: it may be applied again from anywhere.
+    // Write the namespace into the stored text, so that it can be reapplied from anywhere.
     String text = NamespaceWriter.write(document.getText(), good.spec().name());
     JobSpec job = withTables(good.spec(), from);
     if (!job.equals(good.spec())) {
-      // The names count toward the job's size.
+      // Check again, because the added table names count toward the job's size.
       ApiErrors.rejectIfAny(SpecCheck.check(job));
     }
     return new JobDefinition(
@@ -168,7 +166,7 @@ public final class Documents {
         .toList();
   }
 
-  /** Whether a job was registered before the cluster recorded tables, and has some. */
+  /** Whether a job uses tables, but was registered before the cluster recorded table lineage. */
   static boolean lacksTables(JobSpec job, Submitter from) {
     return job.tasks().stream().allMatch(task -> task.get(TaskOption.TABLES).isNone())
         && !withTables(job, from).equals(job);
@@ -230,7 +228,7 @@ public final class Documents {
         && (document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document))));
   }
 
-  /** The files that a version's document names; none if it has them in itself. */
+  /** The separate files that a version's document refers to; empty if its assets are inline. */
   static Map<String, ByteString> assetsBeside(JobVersion version) {
     Map<String, ByteString> files = new TreeMap<>();
     byte[] text = version.text().getBytes(StandardCharsets.UTF_8);
@@ -256,7 +254,7 @@ public final class Documents {
         problems.add(
             new Problem(path + ".fake", "this server's config does not accept fake tasks"));
       }
-      // What goes into the log holds no password that anyone could read.
+      // Encrypt URLs with passwords before they enter the log.
       tasks.add(Datasource.map(task, rules.dataSources()::kept));
     }
     ApiErrors.rejectIfAny(problems);

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What has to run again when a job has run again for some times: the jobs that come after it, for
- * all times that wait for one of those, and so on.
+ * Finds the jobs that transitively depend on a backfilled job, and which of their scheduled times
+ * must run again.
  */
 final class Downstream {
   private static final int AT_ONCE = 1_000;
@@ -43,7 +43,7 @@ final class Downstream {
   private final boolean beforeStart;
   private final Predicate<String> included;
 
-  /** Each job after those that it needs. */
+  /** The scheduled times to rerun for each job, in dependency order. */
   private final Map<String, List<Tick>> again = new LinkedHashMap<>();
 
   private Downstream(
@@ -57,8 +57,8 @@ final class Downstream {
   }
 
   /**
-   * The ticks of each such job, in an order in which they may run. A job that is not included does
-   * not run again, so it causes no others to.
+   * Returns the scheduled times to rerun for each downstream job, in dependency order. An excluded
+   * job is not rerun, so it causes no further reruns.
    */
   static Map<String, List<Tick>> of(
       BackfillOrder first,

@@ -53,7 +53,7 @@ public record JobDetailService(JobService jobs) {
         version.number() == job.latest().number() ? job.spec() : parse(job.name(), version));
   }
 
-  /** Only the document of an earlier version is stored. */
+  /** Parses an earlier version again, because only its document is stored. */
   private JobSpec parse(String name, JobVersion version) {
     AssetSource.Rest large =
         version

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Describes how the jobs of one plan change, line by line. */
 final class JobDifferences {
-  /** All differences together, so that the response stays within its limit. */
+  /** Limits the total size of all diffs, so that the response stays within its limit. */
   private static final int DIFFERENCES_CHARS_MAX = 1024 * 1024;
 
   private int differencesChars;

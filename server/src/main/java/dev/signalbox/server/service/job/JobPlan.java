@@ -43,14 +43,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What must change so that the kept jobs are as some documents say. */
+/** The changes that make the registered jobs match a set of documents. */
 final class JobPlan {
-  /** What nobody could read back from the log; some bytes tell how many changes there are. */
+  /** The largest size that the log's decoder accepts, less room for the count of changes. */
   private static final int CHANGES_BYTES_MAX = JobCodec.CHANGES_BYTES_MAX - 16;
 
   private static final int PROBLEMS_TOLD = 10;
 
-  /** So many documents are read side by side, and held before they are counted. */
+  /** How many documents are parsed in parallel, and held in memory before their size is checked. */
   private static final int AT_ONCE = 16;
 
   private final Caller caller;
@@ -71,11 +71,10 @@ final class JobPlan {
   }
 
   /**
-   * The way from the jobs that are kept to the documents.
-   *
-   * @param request says whether to delete the jobs of their namespace that are in no document
-   * @param role what the caller needs in the namespace of each document
-   * @throws ServiceException with what is wrong in the documents
+   * Plans the changes from the registered jobs to the documents.
+   * @param request says whether to delete the namespace's jobs that no document defines
+   * @param role the role that the caller needs in each document's namespace
+   * @throws ServiceException if the documents are invalid
    */
   static JobPlan of(
       List<JobDocument> documents,
@@ -99,7 +98,7 @@ final class JobPlan {
     return plan;
   }
 
-  /** The same for a commit. Only the jobs that its sync has applied are deleted. */
+  /** Plans the changes for a git commit. Only jobs that the same git sync applied are deleted. */
   static JobPlan ofCommit(
       List<JobDocument> documents, GitSource source, JobRegistry now, Submitter from) {
     JobPlan plan = new JobPlan(from.caller(), now, source);
@@ -174,7 +173,7 @@ final class JobPlan {
     return changed == null ? now.subJobs(job) : changed.spec().subJobs();
   }
 
-  /** One file too many, of another team perhaps, must not delete all that this team has. */
+  /** Limits pruning to one namespace, so that a stray file cannot delete another team's jobs. */
   private String onlyNamespace() {
     Set<String> all = new TreeSet<>();
     names.forEach(name -> all.add(FullName.namespace(name)));
@@ -187,10 +186,7 @@ final class JobPlan {
     return all.iterator().next();
   }
 
-  /**
-   * Says which secrets and variables the documents' tasks name that do not exist: they may be set
-   * later.
-   */
+  /** Warns of referenced secrets and variables that do not exist. They may be set later. */
   JobPlan warn(SharedValues values) {
     MissingValues missing = new MissingValues(values);
     for (String job : names) {
@@ -217,7 +213,7 @@ final class JobPlan {
     return this;
   }
 
-  /** Includes unchanged jobs, because their calendars run out as well. */
+  /** Warns of expiring holiday calendars, including those of unchanged jobs. */
   JobPlan warnOfCalendars(long nowMs) {
     names.stream()
         .sorted()
@@ -242,7 +238,7 @@ final class JobPlan {
     return this;
   }
 
-  /** Who gives the files of a directory a namespace has their jobs twice from then on. */
+  /** Warns if moving a job file into a namespace leaves the job registered under both names. */
   private void warnOfMove(JobDefinition job) {
     String name = job.spec().name();
     String before = FullName.name(name);
@@ -258,7 +254,7 @@ final class JobPlan {
                         .formatted(name, before)));
   }
 
-  /** To delete one job. */
+  /** Plans the deletion of one job. */
   static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
     JobPlan plan = new JobPlan(caller, now, GitSource.NONE);
     plan.delete(job);
@@ -273,7 +269,7 @@ final class JobPlan {
     return answer.build();
   }
 
-  /** Refuses what the state would refuse: jobs that lack others, or wait for each other. */
+  /** Rejects missing or cyclic dependencies between jobs, as the state machine would. */
   void refuseDisorder() {
     List<RegisteredJob> changed = new ArrayList<>();
     List<String> gone = new ArrayList<>();
@@ -290,7 +286,7 @@ final class JobPlan {
         .ifPresent(JobPlan::refuse);
   }
 
-  /** Refuses a job whose tasks give others what those do not take: its runs would fail. */
+  /** Rejects a job that passes invalid parameters to other jobs, because its runs would fail. */
   private void refuseWrongParams(JobSpec job) {
     int tasks = 0;
     for (TaskSpec task : job.tasks()) {
@@ -298,7 +294,7 @@ final class JobPlan {
         Optional<JobSpec> other = afterwards(call.name());
         tasks += other.map(spec -> spec.tasks().size()).orElse(0);
         if (tasks > Bounds.TASKS_MAX) {
-          // No run has room for the rest, which would take long to check.
+          // The job already exceeds a run's task limit, so skip the remaining slow checks.
           return;
         }
         other
@@ -334,7 +330,7 @@ final class JobPlan {
     throw ApiErrors.rejected(new Decision.Rejected(Decision.Reason.JOB_ORDER, problem));
   }
 
-  /** What is there word for word already is not read again. */
+  /** Whether an identical document is already registered, so that parsing can be skipped. */
   private boolean isThere(JobDocument document, Submitter from) {
     return now.get(name(document))
         .filter(job -> Roles.sees(caller, job.name()) && isOwn(job))
@@ -348,10 +344,9 @@ final class JobPlan {
   }
 
   /**
-   * What a document says.
-   *
-   * @param job its name
-   * @param changed null if it is kept already, or is no job
+   * The result of parsing a document.
+   * @param job the job's name
+   * @param changed null if the document is unchanged or invalid
    */
   private record Reading(
       String job, @Nullable JobDefinition changed, @Nullable ServiceException problem) {}
@@ -359,7 +354,7 @@ final class JobPlan {
   private void read(List<JobDocument> documents, Submitter from) {
     List<ServiceException> problems = new ArrayList<>();
     for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_TOLD; i += AT_ONCE) {
-      // Most of the time of a large plan goes into reading YAML, which each processor can do.
+      // Parse in parallel, because YAML parsing takes most of a large plan's time.
       List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + AT_ONCE));
       some.parallelStream().map(document -> reading(document, from)).toList().stream()
           .flatMap(reading -> take(reading).stream())
@@ -389,7 +384,7 @@ final class JobPlan {
     }
   }
 
-  /** Makes it a part of the plan; gives what is wrong with it. */
+  /** Adds a parsed document to the plan, or returns its problem. */
   private Optional<ServiceException> take(Reading reading) {
     if (reading.problem() != null) {
       return Optional.of(reading.problem());
@@ -406,7 +401,7 @@ final class JobPlan {
     return names.add(name) ? Optional.empty() : Optional.of(ApiErrors.sameJob(name));
   }
 
-  /** Tasks may have much in common that is written once, so that documents are no measure. */
+  /** Counts the encoded size, because shared task settings can make it exceed the document's. */
   private void count(JobChange change) {
     changesBytes += JobCodec.bytes(change);
   }
@@ -456,7 +451,7 @@ final class JobPlan {
             .setDifference(continued.map(job -> differences.of(job, definition)).orElse("")));
   }
 
-  /** Whoever adds or removes the key probably expects it to take effect. */
+  /** Warns that changing a file's "paused" key does not affect an already registered job. */
   private void warnOfPausedKey(RegisteredJob job, JobDefinition next) {
     boolean paused = next.metadata().startsPaused();
     if (paused != job.metadata().startsPaused()

@@ -19,8 +19,7 @@ import java.util.function.Predicate;
  */
 record JobReplacements(JobRegistry now, Set<String> defined) {
   /**
-   * A job that goes back to a former name, as after a rollback, replaces its current self.
-   *
+   * Treats a return to a former name, as after a rollback, as a rename of the current job.
    * @param covered whether the request may delete a job that its files do not define
    */
   JobDefinition withRevert(JobDefinition job, Predicate<RegisteredJob> covered) {
@@ -32,9 +31,8 @@ record JobReplacements(JobRegistry now, Set<String> defined) {
   }
 
   /**
-   * The job to delete for this one.
-   *
-   * @param isOwn false for a job that a sync must not take from its owner
+   * The registered job that this definition replaces by a rename.
+   * @param isOwn false for a job that a git sync must not take from its owner
    */
   Optional<RegisteredJob> replaced(JobDefinition job, Predicate<RegisteredJob> isOwn) {
     Optional<String> old = now.replacedBy(job);

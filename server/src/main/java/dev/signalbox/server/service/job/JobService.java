@@ -66,10 +66,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
-/** What can be done with the jobs that the cluster keeps. All of it may wait for other members. */
+/** The API calls for registered jobs. Each may block on other servers. */
 public record JobService(
     ReplicatedState replica, Proposals proposals, SubmissionRules rules, BlobPermits permits) {
-  /** Of what a call has compressed. */
+  /** The maximum size of a request's documents after decompression. */
   static final int DOCUMENTS_BYTES_MAX = 32 * 1024 * 1024;
 
   public void register(OperationTable table) {
@@ -81,7 +81,6 @@ public record JobService(
     table.deferred(JobServiceGrpc.getDeleteMethod(), this::delete);
   }
 
-  // ---- changing ------------------------------------------------------------------------------
 
   public ApplyJobsResponse plan(Caller caller, ApplyJobsRequest request) {
     JobPlan plan = planned(caller, Role.VIEWER, request);
@@ -169,7 +168,7 @@ public record JobService(
       return CompletableFuture.completedStage(plan.answer());
     }
     if (!Roles.seesAll(caller)) {
-      // The state's own message could name jobs that the caller may not see.
+      // Check here, because the state machine's error could name jobs hidden from the caller.
       plan.refuseDisorder();
     }
     Command command =
@@ -226,7 +225,6 @@ public record JobService(
         : CompletableFuture.completedStage(answer.get());
   }
 
-  // ---- reading -------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.KeptJob get(Caller caller, GetJobRequest request) {
     RegisteredJob job = registered(caller, Role.VIEWER, request.getJob());
@@ -358,7 +356,7 @@ public record JobService(
             state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
   }
 
-  /** The state's clock stands at its last entry, and a run that has to wait causes no entry. */
+  /** Also uses the wall clock, because the state's clock advances only with log entries. */
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(

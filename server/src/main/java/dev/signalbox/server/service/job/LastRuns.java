@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * the run has no window, it counts for its own time.
  */
 final class LastRuns {
-  /** A run can be created before its time, when it is named by hand or a clock is ahead. */
+  /** A run can be created before its scheduled time, if started manually or if a clock is ahead. */
   private static final long EARLY_MS_MAX = 86_400_000;
 
   /**
@@ -63,7 +63,7 @@ final class LastRuns {
     }
   }
 
-  /** How early another schedule may have had a time with the same window. */
+  /** The earliest time at which a previous schedule could have run the same window. */
   private long earliestMs(Tick tick, Window window) {
     int days =
         switch (window.truncate()) {
@@ -77,7 +77,7 @@ final class LastRuns {
         : tick.timeMs();
   }
 
-  /** Runs arrive newest first. The same runs count as for {@code after}. */
+  /** Adds a run, newest first. Skips the runs that {@code after} dependencies also ignore. */
   private void add(Run run) {
     Origin origin = run.submission().origin();
     if (origin.version() == 0 || origin.impliedWindow() || origin.scope() == Origin.Scope.PART) {

@@ -25,7 +25,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
       Pattern.compile(
           "(?i)\\battach\\s+(database\\s+)?(or\\s+replace\\s+|if\\s+not\\s+exists\\s+)?'(\\w+:)?/(?!/)");
 
-  /** Otherwise each server would open its own file of that name. */
+  /** Pins tasks that use a database file, or each server would open its own file of that name. */
   public JobSpec toDatabaseFiles(JobSpec job) {
     return networked ? pin(job, this::opensDatabaseFile, Labels.DEFAULT_DATABASE) : job;
   }
@@ -39,7 +39,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
                     .anyMatch(ATTACH.asPredicate())));
   }
 
-  /** The worker's machine is the only one known to have the directory. */
+  /** Pins tasks that use the directory to the only worker that is known to have it. */
   JobSpec toDirectory(JobSpec job, String directory, String worker) {
     return worker.isEmpty() || directory.isEmpty()
         ? job
@@ -77,7 +77,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
     return job.withTasks(tasks);
   }
 
-  /** For a job as it is registered. */
+  /** The first warning about a database file that a registered job's tasks open. */
   Optional<String> warning(JobSpec job) {
     return job.tasks().stream()
         .filter(task -> networked && opensDatabaseFile(task))

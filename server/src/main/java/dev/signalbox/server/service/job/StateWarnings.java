@@ -62,7 +62,7 @@ record StateWarnings(
     return warnings.stream().limit(WARNINGS_MAX).toList();
   }
 
-  /** The job file's own tasks get a hint from the client, which does not know its nested jobs. */
+  /** Warns of shared task state in nested jobs. The client checks only the file's own tasks. */
   private Optional<String> sharedInNestedJob(JobSpec job) {
     if (ValueNames.OF_SCHEDULE.containsAll(References.inText(job.limits().key()))) {
       return Optional.empty();

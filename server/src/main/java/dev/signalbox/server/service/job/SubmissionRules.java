@@ -15,7 +15,7 @@ import dev.signalbox.server.service.torun.RunChains;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a submission must keep to, besides what every job must, and what it can name. */
+/** This server's limits for submissions, and the resources that they can refer to. */
 public record SubmissionRules(
     ServiceLimits limits,
     DataSources dataSources,

@@ -19,7 +19,7 @@ import dev.signalbox.server.service.file.BlobPermits;
 import java.util.List;
 import java.util.Optional;
 
-/** Who sends job documents, and what is needed to check what they refer to. Lives for one call. */
+/** The caller that submits job documents, and the context for validating them. One per call. */
 public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permits, State state) {
 
   /** The alert channels that the caller's jobs may name. */
@@ -68,7 +68,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
         job.withTasks(
             job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
     JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
-    // The file of a registered job writes the same tables and state, so it needs the same rules.
+    // Running a registered job's file writes the same tables and state, so use that job's rules.
     return state.jobs().get(job.name()).filter(RegisteredJob::predatesLevel5).isPresent()
         ? whole.with(TaskOption.PREDATES_LEVEL_5, true)
         : whole;

@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what the task of a git sync has packed, before its end is reported. The pack is as
- * untrusted as a request of the namespace's editor (adr 32).
+ * Applies the job files that a git sync task has packed, before the task's end is reported. They
+ * are as untrusted as a request from the namespace's editor (adr 32).
  */
 public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, Executor blocking) {
   private static final Logger LOG = LoggerFactory.getLogger(SyncReports.class);
@@ -190,7 +190,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
     BlobPort blobs = jobs.rules().blobs();
     Upload.Content content =
         out -> Archives.copyFile(blobs, pack, GitSync.PACK + "/" + archive.sha256(), out);
-    // An upload skips a blob that exists, which may belong to another namespace.
+    // Verify the hash, because an upload skips an existing blob, possibly another namespace's.
     MessageDigest digest = Hashes.sha256();
     content.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     if (!HexFormat.of().formatHex(digest.digest()).equals(archive.sha256())) {

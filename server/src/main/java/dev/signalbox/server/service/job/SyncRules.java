@@ -45,7 +45,7 @@ final class SyncRules {
     return Optional.empty();
   }
 
-  /** Warns of the jobs that have left the repository, but stay because somebody has edited them. */
+  /** Warns of jobs that were removed from the repository, but remain because of manual edits. */
   static List<String> leftBehind(
       JobRegistry now, GitSource source, Set<String> committed, Set<String> deleted) {
     return now.all().stream()

@@ -123,7 +123,9 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     return names;
   }
 
-  /** By task. Loop items, nested tasks and state keys appear once they have stored something. */
+  /**
+   * The job's state by task. Loop items, nested tasks and state keys appear once they store any.
+   */
   private NavigableMap<String, TaskStates.Stored> states(String job) {
     NavigableMap<String, TaskStates.Stored> all = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {

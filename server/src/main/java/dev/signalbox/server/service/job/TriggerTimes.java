@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** The scheduled times that a job without a schedule gets from the windows of its datasets. */
 public record TriggerTimes(State state, RegisteredJob job) {
-  /** The ranges after a named time in which its window is searched. The first match ends that. */
+  /** The ranges after a given time in which to search for its window, tried in order. */
   private static final List<Duration> SEARCHED = List.of(Duration.ofDays(2), Duration.ofDays(400));
 
   /** The time zone of the first schedule that leads to the job. */

@@ -57,7 +57,7 @@ record UpcomingTimes(ReplicatedState replica, long nowMs) {
         .build();
   }
 
-  /** The jobs that may have a due run that waits. */
+  /** The jobs that may have an overdue scheduled run. */
   Set<String> behind(Predicate<String> listed) {
     long clockMs = Math.max(nowMs, replica.read(State::clockMs));
     Set<String> jobs = new HashSet<>();

@@ -51,10 +51,7 @@ record EventDocument(String namespace) {
     };
   }
 
-  /**
-   * A UUID of version 7, with a hash in place of the random bits, so that every server derives the
-   * same.
-   */
+  /** A version 7 UUID with a hash as its random bits, so that every server derives the same id. */
   private UUID runId(LineageEvent event) {
     String name = namespace + " " + event.job() + " " + event.run() + " " + event.createdMs();
     UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));

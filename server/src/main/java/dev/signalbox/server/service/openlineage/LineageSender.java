@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class LineageSender {
   private static final Logger LOG = LoggerFactory.getLogger(LineageSender.class);
 
-  /** One log entry records so many deliveries. */
+  /** The maximum number of deliveries that one log entry records. */
   private static final int BATCH_MAX = 100;
 
   /** These can mean a broken endpoint, or an event that it will never accept. */
@@ -43,7 +43,7 @@ public final class LineageSender {
   /** While it is set, the fields below belong to the thread that sends. */
   private volatile boolean busy;
 
-  /** Ahead of the state until it has been recorded there. */
+  /** The local delivery progress, which may be ahead of the replicated state. */
   private LineageCommand.LineageSent progress = new LineageCommand.LineageSent(0, false);
 
   private int failures;
@@ -63,7 +63,7 @@ public final class LineageSender {
     this.nanos = nanos;
   }
 
-  /** Called a few times a second, by one thread. What may wait runs on the executor. */
+  /** Called a few times a second, by one thread. Blocking work runs on the executor. */
   public void round(Executor blocking) {
     if (busy || !leader.leads() || !leader.level().has(Feature.OPEN_LINEAGE)) {
       return;

@@ -22,12 +22,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Presents the attempts that share a pod as one attempt. The adopter's output starts again at the
- * beginning of the pod's, so what the reader already has is skipped. The token counts that, because
- * the first attempt's output may be lost with its server.
- *
- * <p>The change of attempts is hidden too. Clients that see a higher attempt number discard what
- * they have, and the command line of earlier releases skips rows itself after a hand-over.
+ * Presents attempts that share a pod as one attempt. An attempt that adopts a pod repeats its
+ * output from the start, so the part already delivered is skipped. The fetch token holds those
+ * counts, because the first attempt's output may be lost with its server.
+ * <p>The switch of attempts is hidden too. Clients discard their output when they see a higher
+ * attempt number, and earlier CLI releases then skip rows themselves.
  */
 final class AdoptedOutput {
   private static final int FINGERPRINT_CHARS = 64;
@@ -84,7 +83,7 @@ final class AdoptedOutput {
         && Adoption.isHandedOver(attempt(change.task(), change.attempt()));
   }
 
-  /** What the reader sees of a change. */
+  /** The response for a state change; empty if the change is hidden from the reader. */
   Optional<Response> response(Change change) {
     Response response = RunMessages.change(run, change);
     if (!enabled || !change.ofAttempt()) {
@@ -107,7 +106,7 @@ final class AdoptedOutput {
     return repeated ? Optional.empty() : Optional.of(shown.build());
   }
 
-  /** The reader has passed a change. */
+  /** Updates the delivery counts when the cursor moves past a state change. */
   void passed(Change change) {
     if (isHandOver(change)) {
       tasks.computeIfPresent(
@@ -120,7 +119,7 @@ final class AdoptedOutput {
     }
   }
 
-  /** The reader has got a response of an attempt's output. */
+  /** Counts an output response as delivered. */
   void count(int task, int attempt, Response response) {
     boolean isLine = isLine(response);
     int results = isLine || !enabled ? 0 : results(response);
@@ -166,9 +165,8 @@ final class AdoptedOutput {
   }
 
   /**
-   * Skips what the reader already has of a frame that it has not begun.
-   *
-   * @return how many of the frame's responses; {@link Integer#MAX_VALUE} for all
+   * Skips the responses of a new frame that an earlier attempt has already delivered.
+   * @return the number of responses to skip; {@link Integer#MAX_VALUE} for all
    */
   int skip(int task, Frame frame) {
     Delivered had = tasks.get(task);

@@ -25,7 +25,7 @@ import java.util.function.Function;
 
 /** Replaces the rows of one page with Arrow streams, one for each sequence of adjacent rows. */
 final class ArrowResponses {
-  /** Only a long row makes more. It is not copied, because its memory is budgeted once. */
+  /** Only an oversized row exceeds this. It is not copied, as memory is reserved for one copy. */
   private static final int BYTES_MAX = 2 * 1024 * 1024;
 
   /** A smaller buffer is cheaper to copy than to refer to. */
@@ -72,7 +72,7 @@ final class ArrowResponses {
     return encoded;
   }
 
-  /** The client reads packed rows, but no column batches. */
+  /** Converts a column batch, which the client cannot read. Other rows pass unchanged. */
   private Response alone(Response rows) {
     byte[] packed = PackedBytes.of(rows.getPackedRows());
     if (!ColumnBatch.isLayoutOf(packed)) {

@@ -3,17 +3,16 @@ package dev.signalbox.server.service.output;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** When a piece of work for the processor is done. */
+/** Limits how much CPU-bound work runs concurrently. */
 interface CpuPermits {
   CpuPermits AT_ONCE = Supplier::get;
 
-  /** Waits until it may, and works. */
+  /** Waits for a permit, then runs the work. */
   <T> T take(Supplier<T> work) throws InterruptedException;
 
   /**
-   * As many at once as leave half the cores to others, in the order they came. A thousand streams
-   * that begin together would otherwise take every core until all the sockets are full, and who
-   * only asks for a status waits behind them.
+   * Uses at most half the cores, in arrival order. Otherwise a thousand new streams would occupy
+   * every core until their sockets are full, and delay status calls.
    */
   static CpuPermits ofHalfTheCores() {
     return inOrder(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));

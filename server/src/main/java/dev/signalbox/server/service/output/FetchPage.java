@@ -22,12 +22,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Fills one page of a fetch: from a cursor, what is new in a run as it is now. Lives for one page.
- *
- * <p>Changes go out in their order. Between its ASSIGNED and its end an attempt is open: its output
- * goes out as it comes. The end of an attempt goes out only when its output has been drained, so
- * nothing of an attempt comes after its end. The run must have been read before the output: then an
- * attempt that has ended in it has all its output written.
+ * Fills one page of a fetch with a run's state changes and output after a cursor.
+ * <p>Changes are sent in order. An attempt is open from ASSIGNED until its end, and its output is
+ * sent as it arrives. Its end is sent only after all of its output. The run must be read before the
+ * output, so that every attempt that it shows as ended has complete output.
  */
 final class FetchPage {
   /** How much is read from one output before the next one has its turn. */
@@ -56,13 +54,12 @@ final class FetchPage {
   }
 
   /**
-   * How much goes into a page.
-   *
-   * @param bytesMax of the responses together, unless the first one alone has more
-   * @param sizing what each takes
-   * @param rule ends the page before
-   * @param repeatHeads begin with the heads of results that the reader stands within
-   * @param longRowBytes a row that is longer than a frame may have so many
+   * The limits and options of a page.
+   * @param bytesMax the total size of the responses; only the first may exceed it
+   * @param sizing measures each response
+   * @param rule may end the page earlier
+   * @param repeatHeads whether to start with the column headers of partly read results
+   * @param longRowBytes the size allowed for a row that spans several frames
    */
   record Room(
       int bytesMax,
@@ -73,13 +70,10 @@ final class FetchPage {
       int longRowBytes) {}
 
   /**
-   * A page.
-   *
-   * @param responses in order
-   * @param cursor after them
-   * @param end whether nothing can follow
-   * @param longRowBytes of the row before which the page ends, for it has more than the room
-   *     allows; 0 if there is none
+   * A filled page.
+   * @param cursor the position after the responses
+   * @param end whether this is the last page
+   * @param longRowBytes the size of the oversized row that ended the page; 0 if there is none
    */
   record Filled(List<Response> responses, Cursor cursor, boolean end, int longRowBytes) {}
 
@@ -90,7 +84,7 @@ final class FetchPage {
    */
   static Filled fill(Run run, Cursor cursor, OutputSource output, Room room, boolean merged) {
     if (cursor.changes() > run.changes().size()) {
-      // Another node knew more when it made the token; this one will too.
+      // The token came from a server that is ahead. Return nothing until this one catches up.
       return new Filled(List.of(), cursor, false, 0);
     }
     FetchPage page = new FetchPage(run, cursor, output, room, merged);
@@ -117,11 +111,10 @@ final class FetchPage {
         responses, new Cursor(changes, turn, positions, adopted.delivered()), end, longRowBytes);
   }
 
-  // ---- changes -------------------------------------------------------------------------------
 
   /**
-   * Finds the attempts that are open in the reader's view: how many there are follows from those
-   * that are live now, and which ones is in the last changes that the reader has seen.
+   * Finds the attempts that were open at the cursor. Derives their number from the currently live
+   * attempts, then scans backwards from the cursor to identify them.
    */
   private void open(Cursor cursor) {
     int missing = run.tasks().running();
@@ -191,7 +184,7 @@ final class FetchPage {
     }
   }
 
-  /** Hands out what must come before the change; false if the page is full before that. */
+  /** Adds the output that must precede the change. Returns false if the page fills up first. */
   private boolean drainedBefore(Change change) {
     if (change.ofRun()) {
       return !RunState.values()[change.state()].terminal()
@@ -199,7 +192,7 @@ final class FetchPage {
     }
     if (terminal(change)) {
       Reading reading = open.get(ordinal(change));
-      // Without room to count its output, the reader gets all of it from the adopter.
+      // If the token cannot track this attempt, the attempt that adopts its pod sends all output.
       return reading == null
           || (adopted.isHandOver(change)
               && adopted.needsEntry(reading.task, reading.attempt)
@@ -213,19 +206,18 @@ final class FetchPage {
     return run.task(ofAttempt.task()).attempts().get(ofAttempt.attempt() - 1).ordinal();
   }
 
-  /** Whether an attempt begins with it. */
+  /** Whether the change starts an attempt. */
   private static boolean begins(Change change) {
     return change.ofAttempt() && change.state() == AttemptState.ASSIGNED.ordinal();
   }
 
-  /** Whether an attempt ends with it. */
+  /** Whether the change ends an attempt. */
   private static boolean terminal(Change change) {
     return change.ofAttempt() && AttemptState.values()[change.state()].terminal();
   }
 
-  // ---- output --------------------------------------------------------------------------------
 
-  /** Reads an output that does not grow any more to its end; false if the page is full before. */
+  /** Reads a finished output to its end. Returns false if the page fills up first. */
   private boolean drained(Reading reading) {
     reading.ended = true;
     while (read(reading)) {
@@ -245,7 +237,7 @@ final class FetchPage {
     return true;
   }
 
-  /** Reads the open outputs by turns until there is nothing new in any of them. */
+  /** Reads the open outputs round-robin until none has new data. */
   private void readOpen() {
     boolean news = true;
     while (news && !full) {
@@ -261,7 +253,7 @@ final class FetchPage {
     }
   }
 
-  /** A token has room for so many positions only, one of which is for an output being drained. */
+  /** Whether the token has room for this output's position. One slot is reserved for draining. */
   private boolean mayRead(Reading reading) {
     int needed =
         (reading.position.atStart() ? 1 : 0)
@@ -273,7 +265,7 @@ final class FetchPage {
             < Cursor.POSITIONS_MAX;
   }
 
-  /** Hands out a slice of an output; false if there was nothing. */
+  /** Adds a slice of an output to the page. Returns false if there was no new data. */
   private boolean read(Reading reading) {
     Position before = reading.position;
     int want = Math.min(SLICE_BYTES, room.bytesMax());
@@ -294,7 +286,7 @@ final class FetchPage {
     return full || !reading.position.equals(before);
   }
 
-  /** Hands out what comes of a frame; false if that was not all. */
+  /** Adds a frame's responses to the page. Returns false if some remain. */
   private boolean give(Reading reading, Located frame) {
     if (skipped(reading, frame)) {
       return true;
@@ -308,7 +300,7 @@ final class FetchPage {
     return giveFrame(reading, frame);
   }
 
-  /** Passes what the reader has from an attempt that had the same pod; true if that was all. */
+  /** Skips responses already sent by an attempt with the same pod; true if none remain. */
   private boolean skipped(Reading reading, Located frame) {
     boolean behind = adopted.isBehind(reading.task);
     int count = reading.position.given() == 0 ? adopted.skip(reading.task, frame.frame()) : 0;
@@ -321,7 +313,7 @@ final class FetchPage {
     return count == Integer.MAX_VALUE;
   }
 
-  /** Repeats the head before the first rows that follow skipped ones. */
+  /** Repeats the column header before the first rows that follow skipped ones. */
   private boolean giveHead(Reading reading, Frame next) {
     boolean rows =
         next instanceof Frame.Rows || (next instanceof Frame.RowPiece piece && piece.first());
@@ -342,7 +334,7 @@ final class FetchPage {
       return giveFrame(reading, row.get());
     }
     if (reading.ended) {
-      // Who wrote it was ended in the middle of it.
+      // The writer was stopped in the middle of the row, so skip this piece.
       reading.passed(afterPiece);
     }
     return reading.ended;
@@ -373,7 +365,7 @@ final class FetchPage {
     return part.end();
   }
 
-  /** Says that the last line of a stream, handed out as a part, has ended without a line feed. */
+  /** Signals that a stream's last, partial line ended without a line feed. */
   private static Response unterminated(Responses.Source source, StreamKind stream) {
     LogLine.Builder line =
         LogLine.newBuilder()
@@ -398,16 +390,16 @@ final class FetchPage {
     return true;
   }
 
-  /** Where the reader stands in one open attempt's output. */
+  /** The reader's position in one open attempt's output. */
   private static final class Reading {
     private final int task;
     private final int attempt;
     private Position position;
 
-    /** Its output does not grow any more. */
+    /** Whether the attempt's output is complete. */
     private boolean ended;
 
-    /** Results were skipped in this page, and the reader wants to know whose rows follow. */
+    /** Whether the column header must be repeated, because this page skipped results. */
     private boolean lacksHead;
 
     Reading(int task, int attempt, Position position) {

@@ -108,25 +108,25 @@ public final class FetchService {
     }
   }
 
-  /** To be told of calls that may be handed pages, from their beginning until they are sent. */
+  /** The page memory budget. Each call registers with it until its last page is sent. */
   public PageShare pages() {
     return fetching.pages();
   }
 
-  /** What is new since the token. Waits as long as the request says; reads a disk. */
+  /** Returns the page after the token. Reads a disk, and waits as long as the request allows. */
   public FetchResponse fetch(Caller caller, FetchRequest request, Presence client, Sizing sizing)
       throws InterruptedException {
     FetchRequest started = started(caller, request);
     return rowPages.encode(started, fetching.fetch(RowPages.source(started), client, sizing));
   }
 
-  /** The same for the rows of at most one result, with its head. */
+  /** Fetches the rows of at most one result, with its column header. */
   public RowPage fetchRows(Caller caller, FetchRequest request, Presence client)
       throws InterruptedException {
     return rowPages.fetch(started(caller, request), client);
   }
 
-  /** A run that is named otherwise than by a token is fetched from its beginning. */
+  /** Checks the token, or replaces a run id or job name with a token for the run's start. */
   private FetchRequest started(Caller caller, FetchRequest request) {
     if (request.getToken().isEmpty() || TokenCodec.looksLikeToken(request.getToken())) {
       runs.checkToken(caller, request.getToken());
@@ -136,26 +136,23 @@ public final class FetchService {
     return request.toBuilder().setToken(tokens.encode(runs.start(run))).build();
   }
 
-  /** From a token on, as the reader wants it. Must be closed; reads a disk and waits. */
+  /** Opens a blocking reader at the token's position. The caller must close it. */
   public Reading read(Caller caller, String token, Presence client) {
     runs.checkToken(caller, token);
     return fetching.read(token, client);
   }
 
-  /** Somebody is there for the run, though not fetching just now: its lease is renewed. */
+  /** Renews the run's fetch lease for a client that is connected but not currently fetching. */
   public void present(Caller caller, RunId run) {
     replica.fetched(run);
   }
 
-  /** From a token to the end of the run, step by step. Its steps wait and read a disk. */
+  /** Returns a blocking reader of all pages from the token to the end of the run. */
   public Following follow(Caller caller, FetchRequest request, Sizing sizing) {
     return new Following(fetching, rowPages, started(caller, request), sizing);
   }
 
-  /**
-   * A token of the run: the one that a client comes back with, or else that of the start of its
-   * story. May read a disk or wait.
-   */
+  /** Returns a resuming client's token, or else a token for the run's start. May block. */
   public String tokenOf(Caller caller, GetRequest request, Optional<String> last) {
     RunReference reference = runs.reference(caller, request.getRun());
     if (last.isPresent()) {
@@ -171,13 +168,15 @@ public final class FetchService {
     return tokens.encode(runs.start(run));
   }
 
-  /** The log bytes of a run, step by step. May read a disk or wait, as its steps do. */
+  /** Returns a reader of the run's log bytes. Both this call and the reader may block. */
   public LogReading logs(Caller caller, LogsRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     return LogReading.of(run, request, runs, output, fetching.pages());
   }
 
-  /** A part of what the run's task reads. Waits a few seconds for room; may read a disk. */
+  /**
+   * Sends a chunk of input to the run's task. May read a disk, or wait seconds for buffer space.
+   */
   public InputResponse input(Caller caller, InputRequest request, Presence client)
       throws InterruptedException {
     Run run = runs.found(caller, Role.RUNNER, request.getRun());

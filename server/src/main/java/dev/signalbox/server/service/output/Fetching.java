@@ -197,7 +197,9 @@ public final class Fetching {
     return request.getPageBytes() == 0 ? bytesMax : Math.min(request.getPageBytes(), bytesMax);
   }
 
-  /** They are in the message, because the clients of every release show that when a run ends. */
+  /**
+   * Appends warnings to the status message, which clients of every release show when a run ends.
+   */
   private JobStatus withWarnings(JobStatus status, Run run) {
     List<String> warnings = RuleWarnings.of(run, replica.levels());
     String before = status.getMessage().isEmpty() ? "" : status.getMessage() + "; ";

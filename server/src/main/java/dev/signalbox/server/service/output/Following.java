@@ -10,11 +10,11 @@ import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.Sizing;
 
 /**
- * Follows one run from a token to its end: a fetch after the other. Used by one thread, and closed
- * when the last page was sent.
+ * Fetches a run's pages from a token until the run ends. Used by one thread, and closed after the
+ * last page is sent.
  */
 public final class Following implements AutoCloseable {
-  /** After so long without news a step gives an empty response, so that the line can be probed. */
+  /** After this idle time an empty response is returned, so that the connection can be probed. */
   private static final long STEP_SECONDS = 15;
 
   private final Fetching fetching;
@@ -22,7 +22,7 @@ public final class Following implements AutoCloseable {
   private final Sizing sizing;
   private FetchRequest request;
 
-  /** Who was given the last page. */
+  /** The client that received the last page. */
   private Presence served = new Presence();
 
   Following(Fetching fetching, RowPages rowPages, FetchRequest request, Sizing sizing) {
@@ -32,7 +32,7 @@ public final class Following implements AutoCloseable {
     this.request = request.toBuilder().setWait(Durations.fromSeconds(STEP_SECONDS)).build();
   }
 
-  /** The page that is there just now, which may be empty. Does not wait for news. */
+  /** Returns the first page, which may be empty, without waiting for new data. */
   public FetchResponse first(Presence client) throws InterruptedException {
     served = client;
     FetchResponse response = page(request.toBuilder().clearWait().build(), client);
@@ -41,8 +41,8 @@ public final class Following implements AutoCloseable {
   }
 
   /**
-   * The next page. Waits for news; a page without responses says only that there was none for a
-   * while. After a page that ends, there is no next.
+   * Waits for the next page. An empty page means that the wait timed out. No page follows one that
+   * is marked as the end.
    */
   public FetchResponse next(Presence client) throws InterruptedException {
     served.served();

@@ -21,18 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Hands on what clients send to the tasks that read it. Nothing of it is kept here: what has not
- * been taken when the call ends is sent again by its client.
+ * Forwards clients' input to tasks. Nothing is buffered here: the client resends whatever the task
+ * has not accepted when the call ends.
  */
 final class Inputs {
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
-  /**
-   * How soon a worker is asked again that could not take a part, e.g. because it has just begun.
-   */
+  /** The retry delay when a worker cannot accept a chunk, e.g. because it has just started. */
   private static final Duration AGAIN = Duration.ofMillis(50);
 
-  /** With the most that each may hold, 64 MiB. */
+  /** Limits waiting calls, so that their chunks total at most 64 MiB. */
   private static final int WAITING_MAX = 1_000;
 
   private final ReplicatedState replica;
@@ -44,7 +42,7 @@ final class Inputs {
     this.replica = replica;
   }
 
-  /** Waits a few seconds for the task to begin, or to have room. */
+  /** Sends a chunk. Waits a few seconds for the task to start, or to have buffer space. */
   InputResponse send(Run run, InputRequest request, Presence client) throws InterruptedException {
     if (!run.taskSpec(0).input()) {
       throw new ServiceException(
@@ -93,7 +91,7 @@ final class Inputs {
   }
 
   private InputTaken sendOnce(Run run, InputPart part, long waitNs) throws InterruptedException {
-    // An attempt that is only assigned may not be there yet.
+    // An assigned attempt may not have reached its worker yet.
     var attempt = run.task(0).live().filter(live -> live.startedMs() > 0);
     if (attempt.isEmpty()) {
       return part.notTaken();

@@ -51,7 +51,7 @@ public final class LogReading {
   /** By task: how many of its attempts were added to {@link #open}. */
   private final Map<Integer, Integer> added = new HashMap<>();
 
-  /** Set if the request names a child task, whose log is some lines of its task's. */
+  /** Set if the request names a child task, whose log is a subset of its parent's lines. */
   private final ChildTasks.@Nullable Found child;
 
   private final Map<Integer, WholeLines> childLines = new HashMap<>();
@@ -151,7 +151,7 @@ public final class LogReading {
       throw new ServiceException(
           ErrorCode.SERVER_UNAVAILABLE, "this server is stopping; the log is incomplete");
     }
-    // Not at once: if no server has a leader, a client would read the log again and again.
+    // Delay the error, or clients of a leaderless cluster would reread the log in a tight loop.
     if (runs.replica().barrier().cutOff() && System.nanoTime() - openedNs > WAIT_MAX.toNanos()) {
       throw ApiErrors.cutOff();
     }
@@ -289,7 +289,7 @@ public final class LogReading {
             "", childLines.computeIfAbsent(place.attempt(), _ -> new WholeLines(prefix)).add(log)));
   }
 
-  /** The requested attempts of a task, without the first so many. */
+  /** The requested attempts of a task, after the first {@code skipped}. */
   private java.util.stream.Stream<Place> places(int task, int skipped) {
     boolean wanted =
         request.getTask().isEmpty()

@@ -3,11 +3,11 @@ package dev.signalbox.server.service.output;
 import dev.signalbox.server.rpc.Presence;
 
 /**
- * Rows that are longer than a frame are held whole, each until its client has taken it. Of these
- * only so many are under way at once that they leave the memory to others; one always may be.
+ * Limits the memory for rows that span several frames. Each is held whole until it has been sent.
+ * One row is always allowed, whatever its size.
  */
 final class LongRows {
-  /** A row is held as it was read, and once more in the form in which it goes out. */
+  /** The heap divisor. It allows for two copies of each row: as read, and as encoded. */
   private static final int PART_OF_HEAP = 4;
 
   private static final long LOOK_MS = 250;
@@ -24,10 +24,9 @@ final class LongRows {
   }
 
   /**
-   * Waits until there is room for a row. What it takes is given back when its client is served.
-   *
-   * @param deadlineNs of {@link System#nanoTime}
-   * @return whether there was room before the deadline, and the client was still there
+   * Waits to reserve memory for a row. The memory is released once the response is sent.
+   * @param deadlineNs a time of {@link System#nanoTime}
+   * @return false if the deadline passed or the client disconnected first
    */
   synchronized boolean take(int row, Presence client, long deadlineNs) throws InterruptedException {
     while (bytes > 0 && bytes + row > bytesMax) {

@@ -8,13 +8,12 @@ import dev.signalbox.server.store.output.OutputSource;
 import dev.signalbox.server.store.output.OutputSource.Located;
 import java.util.List;
 
-/** Output that was there once, and is not in its file any more: that is told, like any damage. */
+/** Reports output that an attempt wrote but that is missing from its file. */
 public record MissingOutput(OutputSource output) {
 
   /**
-   * What is read of an attempt.
-   *
-   * @param frames that are there after an offset
+   * Returns the frames, or a notice if the attempt's output is lost.
+   * @param frames the frames read at the offset
    */
   List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
     String text = offset > 0 || !frames.isEmpty() ? "" : notice(run, task, attempt);
@@ -33,7 +32,7 @@ public record MissingOutput(OutputSource output) {
             + " a backup without --outputs, or a data directory that was copied during the attempt");
   }
 
-  /** Whether its process has ended by itself, and is known to have written something. */
+  /** Whether the attempt's process exited by itself, and is known to have written output. */
   private static boolean wrote(Run run, int task, int number) {
     List<Attempt> attempts = run.task(task).attempts();
     if (number < 1 || number > attempts.size()) {

@@ -4,8 +4,8 @@ import dev.signalbox.api.v1.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At most one result's head and rows go into a page. Notices do until the result begins, since they
- * may tell of the row that follows them.
+ * Limits a page to the header and rows of one result. Notices are accepted only before the result,
+ * because a notice may refer to the row that follows it.
  */
 final class OneResult implements PageRule {
   private @Nullable Response first;

@@ -119,7 +119,7 @@ final class OutputService {
             new MissingOutput(output).notice(target.run(), target.task(), target.number()));
   }
 
-  /** The log of a child task is a part of its task's. */
+  /** Redirects a request for a child task to its parent, whose log contains the child's. */
   private static ReadLogRequest ofParent(Run run, ReadLogRequest request) {
     return ChildTasks.find(run, request.getTask())
         .map(
@@ -164,7 +164,7 @@ final class OutputService {
         : Target.of(runs.refresh(target.run()), request.getTask(), attempt);
   }
 
-  /** The detail of a position is the hash of the pending lines that came with it. */
+  /** Whether the window has new content. A position's detail is a hash of its pending lines. */
   private static boolean hasNews(LogWindow window, ReadLogRequest request) {
     return window.getLinesCount() > 0
         || window.getComplete()

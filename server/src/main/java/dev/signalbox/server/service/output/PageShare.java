@@ -3,13 +3,13 @@ package dev.signalbox.server.service.output;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How large a page may be: the more calls are open, the smaller, for each may hold one until its
- * client has taken it, and a client may take its time.
+ * Divides a memory budget for pages among the open calls. Pages shrink as more calls open, because
+ * each call may hold a page until a slow client has read it.
  */
 public final class PageShare {
   static final int BYTES_MIN = 16 * 1024;
 
-  /** Of what may be held as messages and as bytes of several forms. */
+  /** The heap divisor. It is large because a page is held as messages and in several encodings. */
   private static final int PART_OF_HEAP = 32;
 
   private final long bytes;
@@ -23,7 +23,7 @@ public final class PageShare {
     return new PageShare(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
   }
 
-  /** A call that is open until this is closed. */
+  /** Counts as an open call until it is closed. */
   public interface Call extends AutoCloseable {
     @Override
     void close();
@@ -34,9 +34,7 @@ public final class PageShare {
     return open::decrementAndGet;
   }
 
-  /**
-   * @param most if nobody else is there
-   */
+  /** @param most the page size when no other calls compete for memory */
   int bytesMax(int most) {
     long share = bytes / Math.max(1, open.get());
     return (int) Math.min(most, Math.max(BYTES_MIN, share));

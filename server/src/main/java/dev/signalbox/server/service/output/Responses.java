@@ -19,26 +19,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Frames as the API's responses: one for each line, head, row, statement's end and notice. What
- * comes of a frame depends on the frame alone, so a reader's place is the frame's offset and the
- * number of its responses that were given, and reading again gives the same again.
- *
- * <p>The bytes after a log frame's last line feed are a partial line: it goes on in the stream's
- * next frame. At the attempt's end a partial line that nothing follows was simply not terminated.
+ * Converts output frames to API responses: one for each line, column header, row, statement end and
+ * notice. The result depends only on the frame, so a reader's position is the frame's offset and
+ * the number of its responses already sent.
+ * <p>Bytes after a log frame's last line feed are a partial line, which continues in the stream's
+ * next frame. If the attempt ends first, the line is unterminated.
  */
 public final class Responses {
   private Responses() {}
 
-  /** Whose output it is. */
+  /** The attempt that wrote the output. */
   public record Source(String task, int attempt) {}
 
   /**
-   * Some of a frame's responses.
-   *
-   * @param responses in order
-   * @param next how many of the frame's responses are given with them
-   * @param end whether the frame has no more
-   * @param bytes about what they take in a page
+   * A range of a frame's responses.
+   * @param next the index of the first response after this range
+   * @param end whether the frame has no more responses
+   * @param bytes their approximate size in a page
    */
   public record Part(List<Response> responses, int next, boolean end, int bytes) {}
 
@@ -48,11 +45,10 @@ public final class Responses {
   }
 
   /**
-   * The frame's responses from a number on.
-   *
-   * @param from how many were given before
-   * @param bytesMax stop before this is passed, but not before one
-   * @param form applies to a frame of which no row was given yet
+   * Returns a range of the frame's responses.
+   * @param from the number of responses already sent
+   * @param bytesMax the size limit, which only the first response may exceed
+   * @param form applies only if none of the frame's rows has been sent
    */
   public static Part part(Frame frame, Source source, int from, int bytesMax, RowForm form) {
     Collector out = new Collector(source, from, bytesMax);
@@ -75,7 +71,7 @@ public final class Responses {
         FrameCodec.visitRows(rows.packed(), Long.MAX_VALUE, new RowMessages(out));
       }
       case Frame.RowPiece ignored -> {
-        // Its row has come with the first piece.
+        // The whole row was sent with its first piece.
       }
       case Frame.StatementEnd end -> {
         if (out.wants()) {
@@ -123,7 +119,7 @@ public final class Responses {
     return line.setText(raw.toStringUtf8());
   }
 
-  /** A value as the API has it. */
+  /** Converts a value to its API message. */
   static dev.signalbox.api.v1.Value value(Value value) {
     dev.signalbox.api.v1.Value.Builder out = dev.signalbox.api.v1.Value.newBuilder();
     switch (value) {
@@ -160,7 +156,7 @@ public final class Responses {
       this.bytesMax = bytesMax;
     }
 
-    /** Counts a response; whether it must be made. */
+    /** Counts the next response, and returns whether it must be built. */
     @Override
     public boolean wants() {
       seen++;
@@ -176,7 +172,7 @@ public final class Responses {
       return blank.toBuilder();
     }
 
-    /** Whether it was taken: false means that the page is full. */
+    /** Adds the response, or returns false if the page is full. */
     boolean add(Response.Builder builder) {
       Response response = builder.build();
       int size = CodedOutputStream.computeMessageSizeNoTag(response) + 1;

@@ -9,7 +9,7 @@ import dev.signalbox.rows.output.Value.Array;
 import dev.signalbox.rows.output.Value.Kind;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the API's rows of packed ones. Texts and bytes stay where they lie: they may be long. */
+/** Converts packed rows to API messages. Text and binary values may be large, so are not copied. */
 final class RowMessages implements RowVisitor {
   private final Taker taker;
   private Row.@Nullable Builder row;
@@ -18,9 +18,9 @@ final class RowMessages implements RowVisitor {
     this.taker = taker;
   }
 
-  /** Where the rows go. */
+  /** Receives the converted rows. */
   interface Taker {
-    /** Whether the next row is to be made at all. */
+    /** Whether to build the next row, or skip it. */
     boolean wants();
 
     void take(Row.Builder row);
@@ -68,7 +68,7 @@ final class RowMessages implements RowVisitor {
     if (row != null) {
       ByteString text = UnsafeByteOperations.unsafeWrap(utf8, offset, count);
       Value.Builder value = Value.newBuilder();
-      // Of a damaged file it may be anything.
+      // Text from a damaged file may be invalid UTF-8.
       text(kind, text.isValidUtf8() ? text : ByteString.copyFromUtf8(text.toStringUtf8()), value);
       row.addValues(value);
     }
@@ -87,7 +87,7 @@ final class RowMessages implements RowVisitor {
     }
   }
 
-  /** Sets the field that a text of this kind has. */
+  /** Sets the protobuf field for a text value of this kind. */
   static void text(Kind kind, ByteString text, Value.Builder out) {
     switch (kind) {
       case STRING -> out.setStringBytes(text);

@@ -14,13 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of a fetch, of which only rows are wanted.
- *
- * @param status as the reader sees it
+ * A fetched page for a client that wants only rows.
+ * @param status the run's status as the reader sees it
  * @param token for the next page
- * @param end whether nothing can follow
- * @param notices what the service said before the rows
- * @param result null if the page has no rows nor the beginning of a result
+ * @param end whether this is the last page
+ * @param notices the server's notices before the rows
+ * @param result null if the page has neither rows nor the start of a result
  */
 public record RowPage(
     JobStatus.Code status,
@@ -34,12 +33,10 @@ public record RowPage(
 
   /**
    * Rows of one result.
-   *
-   * @param task whose attempt's result it is
-   * @param database the kind of database that it comes from, e.g. {@code duckdb}; empty if that is
-   *     not known
-   * @param head also where the result began on an earlier page
-   * @param rows each a row, or many that are packed
+   * @param task the task that produced the result
+   * @param database the kind of database, e.g. {@code duckdb}; empty if unknown
+   * @param head the column header, even if the result began on an earlier page
+   * @param rows each a single row or a packed batch
    */
   public record Result(String task, int attempt, String database, Head head, List<Response> rows) {
     private static final Set<String> STATIC_DATABASES =
@@ -54,7 +51,7 @@ public record RowPage(
       writeArrow(out, false);
     }
 
-    /** With a fallback for unfit rows, numbers need not become text. */
+    /** If the caller has a fallback format, throws instead of converting numbers to text. */
     void writeArrow(OutputStream out, boolean hasFallback) throws IOException, UnfitValueException {
       Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
       try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Pages whose rows become Arrow, which needs each row's head even if an earlier page had it. */
+/** Encodes pages' rows as Arrow, which needs the column header even from an earlier page. */
 public final class RowPages {
   private final Fetching fetching;
   private final RunFinder runs;
@@ -64,7 +64,10 @@ public final class RowPages {
         .build();
   }
 
-  /** Empty after an adoption, where a page may skip past the head at the token's position. */
+  /**
+   * The column header at the token's position. Empty if the attempt adopted another's pod, because
+   * the page may then skip past that header.
+   */
   private Optional<Head> certainHeadBefore(Run run, Response rows, Token from) {
     int task = run.spec().indexOf(rows.getTask());
     AdoptedOutput adopted = new AdoptedOutput(run, List.of(), from.holdsDelivered());

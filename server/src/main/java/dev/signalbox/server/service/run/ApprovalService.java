@@ -45,7 +45,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
   private Run answer(Caller caller, ApprovalAnswer request, boolean approved) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     int task = run.spec().indexOf(request.getTask());
-    // The state must not decide this: a task that appears in the meantime would be unchecked.
+    // Reject this here: a task added before the command is applied would escape the role check.
     if (task < 0) {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,

@@ -56,7 +56,7 @@ public record ChangeService(ReplicatedState replica) {
           }
           heartbeatNs = System.nanoTime() + HEARTBEAT.toNanos();
         }
-        // Also when nothing was sent, so that other namespaces cannot keep this thread busy.
+        // Pause even if nothing was sent, so that other namespaces cannot keep this thread busy.
         Thread.sleep(PAUSE);
         waiter.await(Duration.ofNanos(heartbeatNs - System.nanoTime()));
         if (replica.wakeups().closed()) {
@@ -70,7 +70,7 @@ public record ChangeService(ReplicatedState replica) {
 
   /** The changes after an index. The index goes back only with a reset. */
   private Changes next(Caller caller, ChangeLog.Reader reader, long after) {
-    // A stream outlives its call's barrier, so each message has its own.
+    // A stream is long-lived, so pass the read barrier again for each message.
     boolean fresh = replica.barrier().await();
     // An index that the cluster has not reached comes from before a restore.
     boolean otherLog = fresh && after > replica.changes().index();

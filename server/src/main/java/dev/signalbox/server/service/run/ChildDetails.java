@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads what a dbt task has logged about one node, which is too large for the state. */
+/** Reads a dbt node's details from the task's log, because they are too large for the state. */
 record ChildDetails(OutputSource output, Run run, ChildTasks.Found found) {
   private static final int SLICE_BYTES = 1024 * 1024;
 
@@ -28,7 +28,7 @@ record ChildDetails(OutputSource output, Run run, ChildTasks.Found found) {
 
   NodeDetails message() {
     TaskSpec task = run.taskSpec(found.task());
-    // The task logs them at its end.
+    // The task logs the details when it ends.
     boolean ended = run.task(found.task()).attempts().get(attempt() - 1).state().terminal();
     Map<String, StringBuilder> details = ended ? read() : Map.of();
     Function<String, String> text =

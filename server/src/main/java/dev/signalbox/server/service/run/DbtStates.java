@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 record DbtStates(RunFinder runs, Caller caller) {
   private static final int RUNS_SEARCHED_MAX = 50;
 
-  /** A retry keeps what its run had. */
+  /** Adds the dbt state to tasks that lack it. A retry keeps that of its original run. */
   Submission addTo(Submission submission) {
     JobSpec job = submission.spec();
     return job.tasks().stream().noneMatch(task -> lacksState(job, task))

@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What happens elsewhere, and the jobs that start by it. Nothing of an event is kept but its runs:
- * their request ids say which event has started which job.
+ * Starts jobs for external events. Events are not stored: the runs' request ids record which event
+ * started which job.
  */
 public record EventService(JobService jobs, SubmitService runs, int batchMax) {
   /** Each batch is in memory several times, and the limits on live runs apply between batches. */
@@ -39,7 +39,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
     table.blocking(JobServiceGrpc.getSendEventMethod(), this::send);
   }
 
-  /** Answers when all runs are durable. May wait for other members. */
+  /** Returns when all started runs are durable. May block on other servers. */
   public SendEventResponse send(Caller caller, SendEventRequest request) {
     if (!Bounds.isName(request.getEvent())) {
       throw ApiErrors.badRequest(
@@ -104,7 +104,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
     return false;
   }
 
-  /** Empties the batch. */
+  /** Submits the batch and clears it. */
   private void submit(Caller caller, List<RunRequest> batch, SendEventResponse.Builder answer) {
     if (!batch.isEmpty()) {
       RunManyRequest all = RunManyRequest.newBuilder().addAllRequests(batch).build();

@@ -17,7 +17,9 @@ final class MatchingRuns {
   /** Bounds the work of one call whose filter no index can answer. */
   private static final int REJECTED_MAX = 2_000;
 
-  /** A large run takes longer to read, so it counts once more for this many tasks. */
+  /**
+   * Large runs are slower to read, so each group of this many tasks counts as another rejection.
+   */
   private static final int TASKS_PER_REJECTION = 100;
 
   private final ListedRuns runs;

@@ -96,7 +96,7 @@ final class Retries {
             : Optional.empty();
   }
 
-  /** The current version of the submission's job; 0 if it has that version, or none. */
+  /** The job's current version; 0 if the submission already has that version, or has none. */
   static int newerVersion(Submission submission, JobRegistry jobs) {
     int own = submission.origin().version();
     return jobs.get(jobs.currentName(submission.spec().name()))
@@ -106,9 +106,8 @@ final class Retries {
   }
 
   /**
-   * What the new run is made of.
-   *
-   * @throws ServiceException SB-SPEC-400 with what is wrong
+   * Builds the submission for the retry.
+   * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   Submission submission(SubmissionRules rules) {
     return TaskSelections.checkSize(build(rules).submission());
@@ -164,7 +163,7 @@ final class Retries {
         .with(TaskOption.PREDATES_LEVEL_5, false);
   }
 
-  /** The queue that needs no role: that of the job that runs, unless the run gets another name. */
+  /** The job's own queue, which needs no role check; empty if the request renames the run. */
   String queue() {
     JobSpec job = options.getLatest() ? registered.orElseThrow().spec() : before.spec();
     return request.getName().isEmpty() ? job.queue() : "";
@@ -295,7 +294,9 @@ final class Retries {
     return !request.getUnfinished() && options.getTasksCount() == 0;
   }
 
-  /** Otherwise the retry has to continue with the tasks that the run has expanded. */
+  /**
+   * Whether the retry runs the whole job with reused results, instead of the run's expanded tasks.
+   */
   private boolean reusesResults() {
     return options.getLatest()
         || (runs.replica().levels().latest().has(Feature.REUSED_RESULTS)
@@ -321,7 +322,7 @@ final class Retries {
         .toList();
   }
 
-  /** The run, and those that it retried back to one that has the whole job. */
+  /** The run and the runs that it retried, back to one that contains the whole job. */
   private List<Run> chain() {
     List<Run> chain = new ArrayList<>(List.of(before));
     while (!chain.getLast().submission().origin().hasWholeJob()) {
@@ -345,7 +346,7 @@ final class Retries {
     return before.submission().spec().withTasks(chain().getLast().submission().spec().tasks());
   }
 
-  /** Those that the run was given, without any that the job no longer declares. */
+  /** The original run's parameters, without those that the job no longer declares. */
   private Map<String, String> params(JobSpec job) {
     Map<String, String> params =
         new TreeMap<>(ValueNames.withoutVariables(before.submission().values()).encoded());
@@ -376,7 +377,7 @@ final class Retries {
             problem -> {
               throw rejected("params", problem);
             });
-    // Limits are about what runs beside it now.
+    // Use the job's current limits, because the retry runs alongside current runs.
     JobSpec limited =
         registered
             .map(now -> job.as(now.name(), job.queue(), job.timeoutMs()).withLimits(now.limits()))
@@ -390,7 +391,7 @@ final class Retries {
         options.getLatest()
             ? registered.orElseThrow().latest().number()
             : before.submission().origin().version();
-    // Under another name, it must not get the identity, the state or the successes of that job.
+    // A renamed run must not inherit the registered job's identity, state or successes.
     String name = registered.map(RegisteredJob::name).orElse(before.spec().name());
     int version = request.getName().isEmpty() || request.getName().equals(name) ? own : 0;
     boolean ownAssets =

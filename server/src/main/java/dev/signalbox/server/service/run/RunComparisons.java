@@ -26,7 +26,7 @@ import java.util.TreeSet;
 
 /** Compares the inputs of two runs for one caller. */
 record RunComparisons(RunFinder runs, Caller caller) {
-  /** How many earlier successes are searched for one of the whole job. */
+  /** How many earlier successful runs are searched for one that ran the whole job. */
   private static final int CANDIDATES_MAX = 50;
 
   RunComparison compare(CompareRunsRequest request) {
@@ -89,7 +89,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
     return new Diffs.Definition(JobWriter.yaml(shown, 0), job.assets());
   }
 
-  /** A retry of some tasks has only those, so the run that it retried has the whole job. */
+  /** Follows partial retries back to the submission that contains the whole job. */
   Submission whole(Run run) {
     Run found = run;
     while (!found.submission().origin().hasWholeJob()) {

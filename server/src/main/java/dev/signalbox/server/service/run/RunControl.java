@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** What people decide for runs that are live: to stop them, or what is to become of a task. */
+/** The API calls that control live runs: cancel, suspend, resume, and mark a task's outcome. */
 public record RunControl(
     RunFinder runs, Proposals proposals, Suspensions suspensions, Executor blocking) {
   public void register(OperationTable table) {
@@ -43,7 +43,7 @@ public record RunControl(
         SignalboxGrpc.getResumeMethod(), (caller, request) -> suspend(caller, request, false));
   }
 
-  /** The run as it is once it has been asked to stop; it may take its grace period to end. */
+  /** Requests cancellation and returns the run, which may take its grace period to end. */
   public CompletionStage<dev.signalbox.api.v1.Run> cancel(Caller caller, CancelRequest request) {
     if (!RunReference.isJob(request.getRun())) {
       RunReference reference = runs.reference(caller, request.getRun());
@@ -55,7 +55,7 @@ public record RunControl(
         .thenCompose(reference -> cancel(caller, reference, request));
   }
 
-  /** Whether that is known without blocking. */
+  /** Whether the caller can be authorized to change the run without blocking. */
   private boolean mayChangeNow(Caller caller, RunReference reference) {
     return (!reference.byToken() && caller.grants().allowsEverywhere(Role.RUNNER))
         || runs.live(caller, reference)
@@ -96,13 +96,13 @@ public record RunControl(
     if (decision instanceof Decision.Accepted accepted && accepted.run() != null) {
       return RunMessages.full(accepted.run());
     }
-    // It had ended before, which is what was wanted, or this is the outcome of a resent command.
+    // The run had already ended, or the command was resent. Both count as success.
     return RunMessages.full(
         runs.findAgain(caller, reference)
             .orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run())));
   }
 
-  /** The run once somebody has decided for one of its tasks. May read a disk. */
+  /** Sets a task's outcome manually, and returns the updated run. May read a disk. */
   public CompletionStage<dev.signalbox.api.v1.Run> mark(Caller caller, MarkRequest request) {
     TaskState state =
         switch (request.getState()) {
@@ -131,7 +131,7 @@ public record RunControl(
         .thenApplyAsync(decision -> marked(caller, reference, decision), blocking);
   }
 
-  /** Lets no further step of a run on Argo begin, or lets them again. Waits for Kubernetes. */
+  /** Suspends or resumes the start of new steps in a run on Argo. Waits for Kubernetes. */
   public dev.signalbox.api.v1.Run suspend(Caller caller, GetRequest request, boolean suspended) {
     Run run = runs.found(caller, Role.RUNNER, request.getRun());
     if (run.state().terminal()) {
@@ -153,7 +153,7 @@ public record RunControl(
             .formatted(run.id()));
   }
 
-  /** Who decided something, and why, as a run keeps it. */
+  /** Formats the author and reason of a manual action, as stored in the run. */
   static String by(String author, String reason) {
     return "by "
         + (author.isBlank() ? "a client" : Bounds.cut(author, Bounds.NAME_CHARS_MAX))

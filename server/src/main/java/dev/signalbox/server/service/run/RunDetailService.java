@@ -189,7 +189,7 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
     return TaskState.valueOf(word);
   }
 
-  /** As submitted if possible, because expanding a task drops its loop and condition. */
+  /** The task's definition, as submitted if possible: expansion drops its loop and condition. */
   private static String definition(Run run, String name) {
     JobSpec submitted = run.submission().spec();
     JobSpec job = submitted.indexOf(name) < 0 ? run.spec() : submitted;

@@ -57,7 +57,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     String note =
         Bounds.message(
             "(" + String.join(", ", request.getTasksList()) + " from " + earlier.id() + ")");
-    // It is an experiment, so it neither repairs a run nor counts as a success of the job.
+    // This partial run neither repairs a failed run nor counts as a success of the job.
     return TaskSelections.checkSize(
         planned
             .submission()
@@ -68,7 +68,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
                     .withStartedBy(origin.startedBy())));
   }
 
-  /** The earlier outputs belong to that run's parameters and window. */
+  /** Copies the earlier run's parameters and window, because its outputs depend on them. */
   private RunRequest withParamsOf(Run earlier) {
     Map<String, String> params =
         new TreeMap<>(ValueNames.withoutVariables(earlier.submission().values()).texts());
@@ -93,7 +93,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
                 || !text.contains("params"));
   }
 
-  /** Otherwise anybody who may submit a job could supply the inputs of a registered one. */
+  /** Validates the earlier run, so that an ad hoc run cannot supply a registered job's inputs. */
   private void check(Run earlier, Submission next) {
     String run = "run " + earlier.id();
     String job = next.spec().name();

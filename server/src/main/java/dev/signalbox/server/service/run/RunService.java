@@ -134,7 +134,7 @@ public record RunService(
     return notes == 0 ? message : message.toBuilder().setNoteCount(notes).build();
   }
 
-  /** Empty if the run lacks the error. */
+  /** The run's message; empty if the run does not match the error filter. */
   private static Optional<dev.signalbox.api.v1.Run> withError(ListedRuns.Listed run, String error) {
     return error.isEmpty()
         ? Optional.of(run.message())

@@ -32,10 +32,7 @@ import dev.signalbox.server.service.job.Submitter;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Reads what a client asks for into the model, or says everything that is wrong with it. Lives for
- * one request.
- */
+/** Converts one API request to a submission, or reports all of its problems. */
 final class SpecConversion {
   private final SubmissionRules rules;
   private final List<Problem> problems = new ArrayList<>();
@@ -45,9 +42,8 @@ final class SpecConversion {
   }
 
   /**
-   * Reads a request.
-   *
-   * @throws ServiceException SB-SPEC-400 with what is wrong
+   * Converts a request that contains a spec or a document.
+   * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission submission(RunRequest request, Submitter from, RunWindows windows) {
     SpecConversion conversion = new SpecConversion(from.rules());
@@ -57,9 +53,8 @@ final class SpecConversion {
   }
 
   /**
-   * Reads a request for a run of a kept job.
-   *
-   * @throws ServiceException SB-SPEC-400 with what is wrong
+   * Converts a request to run a registered job.
+   * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission submission(
       RunRequest request, RegisteredJob job, SubmissionRules rules, RunWindows windows) {
@@ -74,9 +69,8 @@ final class SpecConversion {
   }
 
   /**
-   * Reads the rest of a request for which {@link Retries} has found the job.
-   *
-   * @throws ServiceException SB-SPEC-400 with what is wrong
+   * Converts a retry request, after {@link Retries} has found its job.
+   * @throws ServiceException SB-SPEC-400 if the request is invalid
    */
   static Submission retry(
       RunRequest request, dev.signalbox.core.job.JobSpec job, int priority, SubmissionRules rules) {
@@ -135,7 +129,7 @@ final class SpecConversion {
             cause(spec)));
   }
 
-  /** The request may have another name, queue and timeout for the job. */
+  /** Applies the request's overrides of the job's name, queue and timeout. */
   private Submission submission(
       RunRequest request, dev.signalbox.core.job.JobSpec job, int priority, Cause cause) {
     String name = request.getName().isEmpty() ? job.name() : request.getName();
@@ -160,13 +154,13 @@ final class SpecConversion {
     return submission;
   }
 
-  /** What a SQL program reads are statements that somebody types. */
+  /** A SQL task that reads input is an interactive session. */
   private static Cause cause(JobSpec spec) {
     boolean typed = spec.getTasksList().stream().anyMatch(t -> t.hasSql() && t.getInput());
     return typed ? Cause.SESSION : Cause.MANUAL;
   }
 
-  /** What the model's records refuse by throwing is checked here first, with better words. */
+  /** Validates fields before the records' constructors do, to give better error messages. */
   private void header(RunRequest request, JobSpec spec) {
     if (!request.hasSpec()) {
       problem("spec", "missing; set spec, document or job");
@@ -241,7 +235,7 @@ final class SpecConversion {
       case COMMAND -> ActionCodec.ofCommand(task.getCommand().getArgvList());
       case SCRIPT -> new Action.Script(task.getScript().getText());
       case SQL ->
-          // What goes into the log holds no password that anyone could read.
+          // Encrypt a URL with a password before it enters the log.
           new Action.Sql(
               task.getSql().getText(),
               rules.dataSources().kept(datasource(task)),

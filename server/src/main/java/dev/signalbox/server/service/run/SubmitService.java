@@ -117,12 +117,12 @@ public final class SubmitService {
         .thenCompose(decision -> job(submission, decision));
   }
 
-  /** Each item succeeds or fails for itself; the call fails only as a whole batch. */
+  /** Items succeed or fail individually. The call fails only if the whole batch does. */
   public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) {
     return runAll(caller, request, run -> run);
   }
 
-  /** The same for the runs that an event starts. */
+  /** Submits the runs that an event starts. */
   CompletionStage<RunManyResponse> runForEvent(Caller caller, RunManyRequest request) {
     return runAll(
         caller,
@@ -133,7 +133,7 @@ public final class SubmitService {
                 : run);
   }
 
-  /** The same for a webhook. The editor who has applied its job had the roles for its runs. */
+  /** Submits a webhook's runs as the system. Roles were checked when the job was registered. */
   public CompletionStage<RunManyResponse> runForWebhook(RunManyRequest request) {
     return runAll(Caller.SYSTEM, request, RunMetadata::startedByWebhook);
   }
@@ -177,7 +177,10 @@ public final class SubmitService {
                     .build());
   }
 
-  /** The dispatcher skips the barrier for submissions, because most carry their whole job. */
+  /**
+   * Passes the read barrier if a request reads the state. The dispatcher skips it for submissions,
+   * because most contain their whole job.
+   */
   private void awaitState(List<RunRequest> requests) {
     if (requests.stream().anyMatch(this::readsState)
         && !replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
@@ -230,9 +233,8 @@ public final class SubmitService {
 
   /**
    * Checks the submission after all overrides, and records its caller.
-   *
-   * @param approvedQueue needs no role, because whoever chose it for the job had one. Unless it is
-   *     empty, the same goes for the pools.
+   * @param approvedQueue a queue that needs no role check, because the job's author passed one. If
+   * it is not empty, the pools need no check either.
    */
   private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
     JobSpec job = submission.spec();
@@ -246,7 +248,7 @@ public final class SubmitService {
     }
     if (submission.origin().version() == 0
         && job.tasks().stream().anyMatch(task -> !task.get(TaskOption.SETS_VARS).isEmpty())) {
-      // Setting variables takes this role, which whoever registered a job had.
+      // Setting variables needs this role. Registered jobs were checked at registration.
       Roles.require(caller, Role.EDITOR, job.name());
     }
     PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
@@ -349,13 +351,13 @@ public final class SubmitService {
     }
     return CompletableFuture.supplyAsync(
         () -> {
-          // It was found where the leader is, and may not be known here yet.
+          // The leader found the run, but this server may not have applied it yet.
           if (!repeated) {
             OwnWrites.await(replica);
           } else if (!replica.barrier().await() && runs.history().find(id).isEmpty()) {
             throw ApiErrors.notAppliedYet();
           }
-          // If it has ended its log index is in history. A run of which nothing is left has none.
+          // A finished run's log index is in the history. An expired run gets index 0.
           return runs.history()
               .find(id)
               .map(run -> job(run, repeated))

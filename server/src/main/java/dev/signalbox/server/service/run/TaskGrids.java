@@ -39,7 +39,7 @@ final class TaskGrids {
   private static final int RUNS_MAX = 60;
   private static final int ROWS_MAX = 100;
 
-  /** The run that all runs of the grid are before, and the first row. */
+  /** A page token holds the exclusive upper bound of the run ids, and the first row's index. */
   private static final Pattern PAGE_TOKEN = Pattern.compile("(r[0-9]+)-([0-9]{1,6})");
 
   private final TaskGrid.Builder grid = TaskGrid.newBuilder();

@@ -37,7 +37,7 @@ final class TaskPages {
     return page((int) Arrays.stream(matching).filter(each -> each < index).count());
   }
 
-  /** The first page if no task with this name matches. */
+  /** The page that contains the named task, or else the first page. */
   ListTasksResponse.Builder containing(String name) {
     return page(
         IntStream.range(0, matching.length)

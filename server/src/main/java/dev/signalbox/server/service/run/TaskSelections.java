@@ -40,7 +40,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
     }
   }
 
-  /** A run that is no retry, with only the named tasks. */
+  /** Restricts a new run, which is not a retry, to the named tasks. */
   Submission only(Submission whole, List<String> tasks) {
     requireLevel();
     Selection selection = new Selection(tasks, false, List.of());
@@ -62,8 +62,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
 
   /**
    * Plans a run with the results of earlier runs.
-   *
-   * @param owner what has the tasks, for errors
+   * @param owner the run or job to name in errors
    */
   PlannedRetry plan(Submission next, RetryFamily family, Selection selection, String owner) {
     PlannedRetry planned =
@@ -81,7 +80,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
   }
 
   private Submission dated(Submission next) {
-    // The plan names the tasks of nested jobs.
+    // Check roles first, because the plan reveals the tasks of nested jobs.
     Roles.requireSubJobs(caller, role, next.spec(), replica.jobs()::subJobs);
     return replica.read(state -> ScheduleDecisions.withLatest(state, next));
   }
@@ -111,7 +110,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
     }
   }
 
-  /** The reused outputs travel through the log together with the job. */
+  /** Checks that the job and the reused outputs fit into one log entry. */
   static Submission checkSize(Submission submission) {
     if (Entry.encode(new RunCommand.SubmitRun(submission)).length > Proposals.COMMAND_BYTES_MAX) {
       throw rejected(

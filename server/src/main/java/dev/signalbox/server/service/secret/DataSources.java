@@ -27,8 +27,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data sources of a server. A password is read when a program starts and handed to the child
- * that runs it, in its environment: it is on no disk and in no argument list.
+ * The data sources of a server. A password is read when a program starts, and passed to the SQL
+ * process in its environment, never in a file or an argument.
  */
 public final class DataSources {
 
@@ -52,7 +52,7 @@ public final class DataSources {
     this.environment = environment;
   }
 
-  /** What is wrong with a data source that a submission names, in words for its sender. */
+  /** Validates a submission's data source, and returns an error message for the user. */
   public Optional<String> problem(String given, String namespace, SharedValues values) {
     if (SecretSeal.isSealed(given)) {
       return Optional.of("the URL is encrypted; send the original URL");
@@ -81,7 +81,7 @@ public final class DataSources {
     return known ? Optional.empty() : Optional.of(missing(given, namespace, values));
   }
 
-  /** Whether it means the same in every namespace. */
+  /** Whether the data source is a URL, the default or configured, and so needs no namespace. */
   public boolean isKnown(String given) {
     return Datasource.isUrl(given) || given.equals(Datasource.DEFAULT) || named.containsKey(given);
   }
@@ -107,7 +107,7 @@ public final class DataSources {
     return names;
   }
 
-  /** A URL with a password, sealed; anything else as it is. */
+  /** Encrypts a URL that may contain a password, and returns anything else unchanged. */
   public String kept(String given) {
     return Datasource.isUrl(given) && Datasource.mayHoldPassword(given)
         ? seal.seal(Datasource.kind(given), given)
@@ -127,15 +127,15 @@ public final class DataSources {
     return Datasource.isUrl(url) ? Datasource.kind(url) : "";
   }
 
-  /** Whether a data source, as {@link #kept} gave it, is a file other than the default one. */
+  /** Whether a data source in its stored form is a file other than the default one. */
   public boolean isFile(String kept) {
-    // A variable may come to name any of the configured ones.
+    // A variable could later resolve to any configured data source.
     return (EarlyVariables.areIn(kept) && !Datasource.isUrl(kept))
         ? named.values().stream().anyMatch(each -> Datasource.isFile(each.url()))
         : Datasource.isFile(url(kept));
   }
 
-  /** The URL of a data source, as {@link #kept} gave it. It may contain a password. */
+  /** The URL of a data source in its stored form. It may contain a password. */
   public String url(String kept) {
     DataSourceConfig config = named.get(kept);
     String url = SecretSeal.isSealed(kept) ? seal.open(kept).orElse("") : kept;

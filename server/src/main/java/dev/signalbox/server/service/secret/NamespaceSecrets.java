@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Seals the secrets of namespaces before anything else sees them, and opens those that a task names
- * when it starts. All servers of a cluster have the same key.
+ * Encrypts namespaces' secrets on arrival, and decrypts those that a task needs when it starts. All
+ * servers of a cluster have the same key.
  */
 public final class NamespaceSecrets {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceSecrets.class);
@@ -32,14 +32,13 @@ public final class NamespaceSecrets {
     return value.map(opened -> seal.seal(fullName, opened)).orElse(sealed);
   }
 
-  /** What the state may have of a secret. It opens under this name only. */
+  /** Encrypts a secret for the replicated state. It can be decrypted only under this name. */
   public String seal(String fullName, String value) {
     return seal.seal(fullName, value);
   }
 
   /**
-   * The same with the values themselves. One that cannot be opened, or that is in an external
-   * store, is left out.
+   * Decrypts a task's secrets. Omits those that cannot be decrypted or are in an external store.
    */
   public TaskSecrets open(TaskSecrets sealed) {
     if (sealed.values().isEmpty()) {

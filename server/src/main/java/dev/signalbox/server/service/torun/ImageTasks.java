@@ -115,7 +115,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
   private TaskSpec container(ExtendedStatement.Run run, String network, List<String> labels) {
     int offset = run.image().offset();
     if (REFERENCE.matcher(run.select()).find()) {
-      // In a variable it would be replaced, and a value could become SQL.
+      // The query is passed in a variable, where substitution would allow SQL injection.
       throw RunProgram.rejected("the query of TO RUN cannot contain a ${…} reference", offset);
     }
     if (run.command().isEmpty()
@@ -123,7 +123,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
       throw RunProgram.rejected("this pod cannot use the image's own command. Add CMD", offset);
     }
     Map<String, String> env = new TreeMap<>(task.env());
-    // It is for the registry of the SQL image.
+    // This login is for the SQL image's registry, not for this image.
     env.remove(Container.LOGIN_VARIABLE);
     env.put(RunStage.IMAGE_VARIABLE, run.image().text());
     env.put("SQLFLOW_TO_RUN_SELECT", run.select());
@@ -171,7 +171,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
     return new Action.Command(argv);
   }
 
-  /** Without the URL. */
+  /** Omits the URL, which may contain a password. */
   @Override
   public String toString() {
     return "the containers of " + task.name();

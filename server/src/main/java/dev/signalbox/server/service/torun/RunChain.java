@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * that other tasks wait for the whole chain.
  */
 final class RunChain {
-  /** For the suffixes of tasks and files. */
+  /** Leaves room for the suffixes of task and file names. */
   private static final int NAME_CHARS_MAX = Bounds.NAME_CHARS_MAX - 16;
 
   /** The options that apply to each task of the chain. */

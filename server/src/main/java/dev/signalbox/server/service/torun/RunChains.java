@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 
 /** Replaces each SQL task that has TO RUN with its chain of tasks. */
 public record RunChains(DataSources sources, DefaultEngines engines, SharedValues values) {
-  /** Spares nearly all other programs the splitter. */
+  /** A cheap filter that avoids parsing nearly all programs without TO RUN. */
   private static final Pattern MAY_HAVE_RUN = Pattern.compile("(?i)[\\s/]run\\b");
 
   /** Returns the expanded job, unless it adds problems. A job is expanded only once. */

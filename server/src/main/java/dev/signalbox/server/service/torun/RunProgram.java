@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RunProgram(
     String text, Dialect dialect, List<ExtendedStatement.Run> runs, List<List<Statement>> gaps) {
-  /** Each adds up to three tasks that hold the whole text. */
+  /** Each TO RUN statement adds up to three tasks, which each hold the whole program. */
   static final int RUNS_MAX = 25;
 
   private static final Set<String> SESSION_STATEMENTS =

@@ -27,17 +27,14 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
   private static final String S3_KEY = "/s3/object/key";
   private static final String S3_SEQUENCER = "/s3/object/sequencer";
 
-  /**
-   * A sender keeps these when it repeats a delivery. The first comes first because it is signed.
-   */
+  /** Headers that stay the same on redelivery. webhook-id is preferred because it is signed. */
   private static final List<String> ID_HEADERS =
       List.of("webhook-id", "x-github-delivery", "idempotency-key", "x-amz-sns-message-id");
 
   /**
-   * What one run is made of.
-   *
-   * @param id the same for each repetition
-   * @param unique whether the sender gives every other notification another id
+   * One notification, which starts one run.
+   * @param id unchanged on redelivery
+   * @param unique whether the sender gives each notification a distinct id
    */
   record Item(String id, boolean unique, Values fields) {}
 
@@ -52,7 +49,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
     }
     String snsType = text(json, "/Type");
     if (snsType.equals("SubscriptionConfirmation")) {
-      // Never fetched: the sender must not choose what a server connects to.
+      // Only log the URL, because the sender must not choose what a server connects to.
       LOG.warn(
           "event=webhook-subscription job={} confirm={}",
           request.getJob(),
@@ -92,7 +89,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
     return new Item(id(json, position), hasId(json), fields.build());
   }
 
-  /** Whether more than an arbitrary body identifies the item. S3 numbers an object's events. */
+  /** Whether the item has an id apart from its body. S3 events have a sequence number. */
   private boolean hasId(String json) {
     return !webhook.id().isEmpty()
         || ID_HEADERS.stream().anyMatch(name -> header(name).isPresent())
@@ -108,7 +105,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
           .map(id -> position + " " + id)
           .orElse(json);
     }
-    // Empty is reported later, because a delivery that the condition rejects needs no id.
+    // A missing id is reported later, because a delivery that fails the condition needs none.
     return value(json, source)
         .map(TypedValue::text)
         .filter(id -> !id.isEmpty())

@@ -109,7 +109,7 @@ public final class WebhookService {
                   : Result.STARTED;
       return response;
     } catch (ServiceException e) {
-      // The holder tells the audit log that the sender was authenticated.
+      // Setting a token holder tells the audit log that the sender was authenticated.
       throw result == Result.FAILED ? e.withToken("", "webhook") : e;
     } finally {
       counts.merge(result, 1L, Long::sum);
@@ -248,7 +248,7 @@ public final class WebhookService {
     }
   }
 
-  /** Below the feature level, all servers of a cluster must derive the id that older ones do. */
+  /** Until the feature level is raised, derives the same request id as older servers do. */
   private String requestId(RegisteredJob job, Payload.Item item) {
     boolean byBody =
         !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
@@ -257,8 +257,7 @@ public final class WebhookService {
   }
 
   /**
-   * Looks the id up alone, because a submission for a changed job would conflict with the earlier
-   * one.
+   * Finds an earlier run by request id alone. Resubmitting would conflict if the job has changed.
    */
   private boolean addEarlier(
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {

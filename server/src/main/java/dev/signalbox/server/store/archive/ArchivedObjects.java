@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * misses nothing. Safe from any thread.
  */
 public final class ArchivedObjects {
-  /** Long enough for the pages of one reader. */
+  /** Long enough for one client to page through an object. */
   public static final Duration CACHED_FOR = Duration.ofSeconds(10);
 
   private static final int CACHED_KEYS_MAX = 10_000;
@@ -67,7 +67,7 @@ public final class ArchivedObjects {
         null, () -> Settings.NONE, _ -> CompletableFuture.completedFuture(true));
   }
 
-  /** Whether a missing file may have moved. */
+  /** Whether a missing file may have moved to the bucket. */
   public boolean isUsed() {
     return connection != null || state.get().count(ArchiveOwner.KIND) > 0;
   }
@@ -86,7 +86,7 @@ public final class ArchivedObjects {
     return connection != null && !caughtUp;
   }
 
-  /** Empty until the leader has created it. */
+  /** This cluster's directory in the bucket; empty until the leader has created it. */
   public Optional<OwnDirectory> own() throws BucketException {
     Optional<ArchiveOwner> owner = state.get().get(ArchiveOwner.KIND, ArchiveOwner.OWN);
     return owner.isEmpty()

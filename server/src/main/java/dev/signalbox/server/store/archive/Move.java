@@ -4,8 +4,7 @@ import java.io.IOException;
 
 /**
  * A file that is due to move to the bucket.
- *
- * @param stem of its key
+ * @param stem its key without the version
  * @param bytes its size
  */
 public record Move(String stem, long bytes, Action action) {

@@ -28,7 +28,9 @@ public final class ObjectKeys {
 
   private ObjectKeys() {}
 
-  /** A restored cluster repeats the numbers of a live run's attempts, but not their fences. */
+  /**
+   * Includes the fencing number, because a restored cluster reuses a live run's attempt numbers.
+   */
   public static String stem(RunId run, int task, Attempt attempt) {
     return outputsFrom(attempt.endedMs())
         + "-r"

@@ -11,7 +11,7 @@ import java.util.List;
  * are relative to it.
  */
 public record OwnDirectory(Bucket bucket, String id) {
-  /** Shows that a server's settings lead to the cluster's objects. */
+  /** An object whose presence confirms that a server is configured with the right bucket. */
   private static final String MARKER = "/cluster";
 
   public void create() throws IOException {

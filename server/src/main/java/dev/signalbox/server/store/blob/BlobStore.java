@@ -36,9 +36,7 @@ public final class BlobStore {
   private final long freeBytesMin;
   private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(_ -> new Object()).toArray();
 
-  /**
-   * @param freeBytesMin what blobs leave free, so that they never stop the log
-   */
+  /** @param freeBytesMin the disk space to leave free, so that blobs never block the Raft log */
   public BlobStore(Path directory, long freeBytesMin) {
     this.directory = directory;
     this.freeBytesMin = freeBytesMin;
@@ -48,7 +46,7 @@ public final class BlobStore {
     return directory.resolve(blob.sha256());
   }
 
-  /** Has the size in its name: an upload with a wrong size must not spoil a correct one. */
+  /** The name includes the size, so that an upload with a wrong size cannot spoil a correct one. */
   private Path partial(Blob blob) {
     return directory.resolve(blob.sha256() + "-" + blob.bytes() + PARTIAL);
   }
@@ -61,14 +59,14 @@ public final class BlobStore {
     return file(blob).toFile().length() == blob.bytes();
   }
 
-  /** Whether what is missing of it fits on the disk. */
+  /** Whether the rest of the blob fits on the disk. */
   public boolean hasRoom(Blob blob) {
     File place = Files.exists(directory) ? directory.toFile() : directory.toFile().getParentFile();
     long missing = blob.bytes() - partial(blob).toFile().length();
     return has(blob) || missing <= place.getUsableSpace() - freeBytesMin;
   }
 
-  /** Restarts its retention. Returns whether it is here. */
+  /** Restarts the blob's retention period, and returns whether this server has it. */
   public boolean touch(Blob blob) throws IOException {
     synchronized (lock(blob.sha256())) {
       boolean here = has(blob);
@@ -79,7 +77,7 @@ public final class BlobStore {
     }
   }
 
-  /** Adds data if it continues what is here. Returns how many bytes are here now. */
+  /** Appends data that continues the partial upload. Returns the number of bytes now stored. */
   public long append(Blob blob, long offset, byte[] data) throws IOException {
     synchronized (lock(blob.sha256())) {
       if (has(blob)) {
@@ -152,7 +150,7 @@ public final class BlobStore {
     }
   }
 
-  /** Deletes one of those, unless it has been used meanwhile. */
+  /** Deletes a file from {@link #unusedSince}, unless it has been used meanwhile. */
   public void expire(Path file, long timeMs) throws IOException {
     synchronized (lock(String.valueOf(file.getFileName()))) {
       if (file.toFile().lastModified() < timeMs) {

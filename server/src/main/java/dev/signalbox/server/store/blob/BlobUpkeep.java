@@ -36,7 +36,7 @@ public final class BlobUpkeep {
   private final ClusterBlobs blobs;
   private final BlobStore store;
 
-  /** Of runs that have ended since the last round. */
+  /** The blobs of runs that have ended since the last round. */
   private final Set<Blob> released = ConcurrentHashMap.newKeySet();
 
   private JobRegistry fetchedFor = JobRegistry.NONE;
@@ -54,7 +54,7 @@ public final class BlobUpkeep {
   }
 
   /** Returns the milliseconds until the next call. */
-  @SuppressWarnings("ReferenceEquality") // Every change makes a new one.
+  @SuppressWarnings("ReferenceEquality") // Every change creates a new registry.
   public long fetchForJobs() {
     JobRegistry jobs = replica.jobs();
     if (jobs == fetchedFor || replica.alone()) {
@@ -120,7 +120,7 @@ public final class BlobUpkeep {
                 stem,
                 bytes,
                 to -> {
-                  // A download fails if the file does not have its hash.
+                  // The download verifies the hash, so a corrupt file is not uploaded.
                   long uploaded =
                       to.version(stem) >= Math.max(0, freshMs)
                           ? 0
@@ -144,12 +144,12 @@ public final class BlobUpkeep {
     boolean deletes = !candidates.isEmpty() && replica.barrier().await();
     Set<Blob> used = new HashSet<>();
     if (deletes) {
-      // Renewing the younger ones would keep them from moving to the bucket.
+      // Touch only old blobs: touching newer ones would keep them from moving to the bucket.
       Set<Path> old = Set.copyOf(candidates);
       retained.stream().filter(blob -> old.contains(store.file(blob))).forEach(used::add);
       replica.copyState().forEachBlob(used::add);
     }
-    // After the state, so that a run that ends in between is in one of the two.
+    // Read these after the state, so that a run that ends in between is not missed.
     for (Blob blob : List.copyOf(released)) {
       released.remove(blob);
       used.add(blob);

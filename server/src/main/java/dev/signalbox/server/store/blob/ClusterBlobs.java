@@ -82,7 +82,7 @@ public final class ClusterBlobs implements BlobPort {
       try {
         return remote(collector.get(), false).write(blob, at, data);
       } catch (Unavailable e) {
-        // This server takes over, and its answer makes the client start again.
+        // This server takes over the upload, and its response makes the client start again.
       }
     }
     return store.hasRoom(blob) ? writeHere(blob, at, data, true) : writeElsewhere(blob, at, data);
@@ -95,7 +95,7 @@ public final class ClusterBlobs implements BlobPort {
     return passedOn.isPresent() ? passedOn.get() : writeHere(blob, at, data, true);
   }
 
-  /** Only saves an upload, so it does not wait for a server that has not been answering. */
+  /** Whether a server has the blob. This only saves an upload, so skips unresponsive servers. */
   private boolean holds(Member member, Blob blob) {
     try {
       return !others.channels().isSilent(member)
@@ -170,7 +170,7 @@ public final class ClusterBlobs implements BlobPort {
     }
   }
 
-  /** Forgets results that nobody has come back for. */
+  /** Discards upload results that no client has collected. */
   public void forgetFinished() {
     finishing.values().removeIf(FutureTask::isDone);
   }
@@ -200,10 +200,7 @@ public final class ClusterBlobs implements BlobPort {
     }
   }
 
-  /**
-   * Whether a copy here is not needed, because no other server has one either and it may have
-   * moved.
-   */
+  /** Whether the blob may have moved to the bucket, because no server has a copy. */
   boolean mayHaveMoved(Blob blob) {
     if (!archive.isUsed() || store.has(blob)) {
       return false;
@@ -246,7 +243,7 @@ public final class ClusterBlobs implements BlobPort {
     store.complete(blob);
   }
 
-  /** What this server does for others. Its reads give no data for a blob that is not here. */
+  /** The local store as served to other servers. Reading a missing blob returns no data. */
   BlobPort here(boolean withCopy) {
     return new BlobPort() {
       @Override

@@ -141,7 +141,7 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
       return Optional.empty();
     }
     ServerTls server = new ServerTls();
-    // It is not renewed, and the other servers may come much later.
+    // This certificate is not renewed, and the other servers may start much later.
     Duration lifetime = Duration.ofDays(365);
     CertificateAuthority ca = bootstrap.get().authority();
     server.useIssued(ca.certify(new NodeName(id, true), tls().keys(), List.of(), lifetime), ca);

@@ -23,7 +23,7 @@ public final class DataFormat {
   /** Written by an operator, with 1 or 2, if the other files do not tell the level. */
   private static final String REPLAY_LEVEL = "replay-level";
 
-  /** Both early releases write the same entry version, but only the second creates these files. */
+  /** Releases 0.1.0 and 0.2.0 write the same entry version, but only 0.2.0 creates these files. */
   private static final List<String> SINCE_LEVEL_2 =
       List.of("clock", "founding", ConfigLoader.MEMBER, ConfigLoader.LAST_ADDRESSES);
 
@@ -35,7 +35,9 @@ public final class DataFormat {
     this.hadLog = has("raft/VERSION");
   }
 
-  /** A new server may receive the cluster's log from its first entry. */
+  /**
+   * Records the log's first feature level, because a joining server may replay it from the start.
+   */
   void joins(int firstLevel) throws IOException {
     if (firstLevel == FeatureLevel.L1.number()) {
       dataDir.mark(STARTS_AT_LEVEL_1);
@@ -62,7 +64,7 @@ public final class DataFormat {
   private FeatureLevel detectedLevel() throws IOException {
     boolean neverRaised = hadLog && read("raft/VERSION").equals("1");
     if (has(STARTS_AT_LEVEL_1)) {
-      // This release raises the level before it serves, so the second one may have served since.
+      // This release would have raised the level before serving, so 0.2.0 may have served since.
       if (neverRaised && dataDir.founded() && has(ConfigLoader.LAST_ADDRESSES)) {
         throw unknownLevel();
       }
@@ -71,7 +73,7 @@ public final class DataFormat {
     if (!neverRaised || SINCE_LEVEL_2.stream().anyMatch(this::has)) {
       return FeatureLevel.L2;
     }
-    // The second release has opened the log, but nothing shows that it ever served.
+    // Release 0.2.0 has opened the log, but nothing shows that it ever served.
     if (has("raft/group.conf")) {
       throw unknownLevel();
     }

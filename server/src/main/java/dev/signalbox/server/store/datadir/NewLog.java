@@ -12,15 +12,13 @@ import dev.signalbox.server.store.history.HistoryArchive;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * Makes a data directory that of a new cluster's only server, with a log that starts at a state.
- */
+/** Resets a data directory to a new single-server cluster, whose log starts at a given state. */
 public record NewLog(DataDir dataDir, HistoryArchive history) {
   public void startAt(State state) throws IOException {
     write(state, Recovery.restart(state, recorded()));
   }
 
-  /** For a state that may take finished runs for unfinished. */
+  /** Also cancels all live runs, for a state that may wrongly show finished runs as live. */
   List<Run> startAtWithoutLiveRuns(State state) throws IOException {
     List<Run> cancelled =
         Recovery.restartWithoutLiveRuns(state, recorded()).stream()

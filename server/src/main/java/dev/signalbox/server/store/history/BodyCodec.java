@@ -7,8 +7,8 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * How a body is kept: a byte that says how, then the bytes. Small ones stay as they are, since
- * deflating them costs more time than it saves space; a long program shrinks to a third and less.
+ * Stores a run's body as a format byte followed by the data. Small bodies are not worth
+ * compressing, but a long program deflates to a third or less.
  */
 final class BodyCodec {
   private static final int RAW = 0;
@@ -60,7 +60,7 @@ final class BodyCodec {
   private static byte[] inflate(byte[] lengthAndBytes, int packedBytes) {
     ByteReader in = new ByteReader(lengthAndBytes);
     int length = in.i32();
-    // Deflate never shrinks by more than a thousandth: a damaged length must not take the heap.
+    // Deflate's ratio is at most about 1000:1. Reject a corrupt length before allocating it.
     if (length < 0 || length / 1_100 > packedBytes) {
       throw new ByteReader.MalformedException("a body of " + length + " bytes");
     }

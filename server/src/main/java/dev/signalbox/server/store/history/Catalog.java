@@ -11,10 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The list of sealed segments, in a small file, so that a start with hundreds of them opens none.
- *
- * @param sealed by growing number
- * @param hiddenBeforeMs runs that ended before are expired: no read shows them
+ * A small file that lists the sealed (read-only) segments, so that start-up need not open them.
+ * @param sealed in ascending order of number
+ * @param hiddenBeforeMs runs that ended before this time are expired, and hidden from reads
  */
 record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
   static final String FILE = "catalog";
@@ -25,7 +24,7 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
     sealed = List.copyOf(sealed);
   }
 
-  /** The same for one segment: runs that were reported stay hidden, for their output is gone. */
+  /** The expiry cutoff for one segment. Runs whose output was already deleted stay hidden. */
   long hiddenBeforeMs(long segment) {
     for (Sealed each : sealed) {
       if (each.number() == segment) {
@@ -36,12 +35,10 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
   }
 
   /**
-   * A sealed segment.
-   *
+   * A segment that is closed to writes.
    * @param bytes the file's length
-   * @param reportedBeforeMs its runs that ended before have been handed to the owner of their
-   *     output
-   * @param reportedRuns how many those are
+   * @param reportedBeforeMs runs that ended before this time were reported for output deletion
+   * @param reportedRuns the number of those runs
    */
   record Sealed(SegmentInfo info, long bytes, long reportedBeforeMs, long reportedRuns) {
     long number() {

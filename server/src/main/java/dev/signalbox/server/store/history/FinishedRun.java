@@ -4,14 +4,13 @@ import java.util.Arrays;
 
 /**
  * A run that has ended.
- *
- * @param id the run's number; a run comes once
+ * @param id the run's unique number
  * @param name the job's name
  * @param queue the queue's name
  * @param state the ordinal of its RunState
  * @param createdMs milliseconds since 1970
  * @param endedMs milliseconds since 1970
- * @param summary what lists show besides, encoded by the caller; kept small, may be empty
+ * @param summary extra fields for lists, encoded by the caller; small, and may be empty
  * @param body the whole run, encoded by the caller
  */
 public record FinishedRun(
@@ -25,12 +24,12 @@ public record FinishedRun(
     byte[] body) {
   static final byte[] NOTHING = {};
 
-  /** About what it takes in memory. */
+  /** The approximate size in memory. */
   long bytes() {
     return 200L + name.length() + queue.length() + summary.length + body.length;
   }
 
-  /** The same if it ended then or later, else as if it had ended then. */
+  /** Returns this run with its end time raised to at least {@code ms}. */
   FinishedRun endedFrom(long ms) {
     return endedMs >= ms
         ? this

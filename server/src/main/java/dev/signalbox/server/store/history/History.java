@@ -48,10 +48,9 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * Opens the history, or makes an empty one. A damaged file is moved aside with a warning: its
-   * runs are gone, but for those that the log can give again. SQLite's native library is kept
-   * beside the directory, in "lib".
-   *
+   * Opens or creates the history. A damaged file is moved aside with a warning, and its runs are
+   * lost unless the log can replay them. SQLite's native library is stored in the sibling directory
+   * "lib".
    * @throws IOException if the directory cannot be used, or holds a newer format
    */
   public static History open(Path dir, HistoryConfig config) throws IOException {
@@ -90,19 +89,18 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * Adds runs that ended at a log index; nothing if that index is not new, as in a replay. Blocks
-   * only while as much is pending as the config allows, which takes a disk that is full for long:
-   * nothing is dropped. Called by one thread, with growing indexes.
-   *
+   * Adds the runs that ended at a log index. Ignores an index that is not new, as in a replay. If
+   * the backlog reaches its limit, as when the disk stays full, it blocks instead of dropping runs.
+   * Called by one thread, with increasing indexes.
    * @throws IllegalStateException if the history is closed
    */
   public void append(long index, List<FinishedRun> runs) {
-    // What ends now is not old, whatever its date says: the clock may have been set back.
+    // A run that just ended must not count as expired, even if the clock was set back.
     long hiddenBeforeMs = segments.view().catalog().hiddenBeforeMs();
     writer.append(index, runs.stream().map(run -> run.endedFrom(hiddenBeforeMs)).toList());
   }
 
-  /** Adds runs that ended before the first of all that was appended, or that are lacking. */
+  /** Adds runs that this history lacks, such as those that ended before its first append. */
   public void restore(List<FinishedRun> runs) throws IOException, InterruptedException {
     if (!runs.isEmpty()) {
       await(
@@ -116,17 +114,16 @@ public final class History implements AutoCloseable {
   }
 
   /**
-   * The log index up to which everything is committed: it survives a kill of the process. A power
-   * loss may take it back, never before the last {@link #flush}.
+   * The log index up to which everything is committed, and survives a process kill. A power loss
+   * may roll it back, but not past the last {@link #flush}.
    */
   public long durableIndex() {
     return writer.durableIndex();
   }
 
   /**
-   * Waits until everything appended is on the disk, power loss included.
-   *
-   * @return false if that took too long, e.g. while the disk is full
+   * Waits until everything appended is synced to disk.
+   * @return false after the timeout, e.g. while the disk is full
    */
   public boolean flush(Duration timeout) throws InterruptedException {
     if (!writer.awaitCommitted(timeout.toMillis())) {
@@ -147,7 +144,7 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /** What keeps the history from being written, or what of it cannot be read; empty if nothing. */
+  /** Describes a write failure or an unreadable segment; empty if the history is healthy. */
   public Optional<String> problem() {
     return writer.problem().or(() -> damages.values().stream().findFirst());
   }
@@ -160,7 +157,7 @@ public final class History implements AutoCloseable {
         .findFirst();
   }
 
-  /** Whether opening has moved a sealed segment aside, of which no record remains. Ask at once. */
+  /** Whether opening moved a damaged segment aside, leaving no record. Call right after opening. */
   boolean hasLostSegment() {
     return !damages.keySet().stream().allMatch(segments.view()::has);
   }
@@ -182,7 +179,7 @@ public final class History implements AutoCloseable {
   /** The run with its body. */
   public Optional<FinishedRun> find(long id) {
     Catalog catalog = segments.view().catalog();
-    // Memory first, files then: a run leaves memory only after it is in a file.
+    // Check memory before the files, because a run leaves memory only after it is written.
     FinishedRun pending = writer.pending().get(id);
     if (pending != null) {
       return Optional.of(pending).filter(run -> run.endedMs() >= catalog.hiddenBeforeMs());
@@ -267,7 +264,7 @@ public final class History implements AutoCloseable {
     return read(key, List.of(), SegmentReader::rows);
   }
 
-  /** A segment that may have matches; none of its ids in question is greater than the bound. */
+  /** A segment that may have matches, with an upper bound on their ids. */
   private record Candidate(Readers.Key key, long idBound) {}
 
   private List<Candidate> candidates(long beforeId) {
@@ -296,7 +293,7 @@ public final class History implements AutoCloseable {
             ErrorCode.HISTORY_UNREADABLE.message("the history cannot be read: " + e.getMessage()),
             e);
       }
-      // One bad file must not hide all others; the node's health shows it.
+      // One bad file must not hide the others. The server's health check reports it.
       if (damages.putIfAbsent(key.number(), file + " is damaged or missing") == null) {
         LOG.warn("history segment is damaged file={}", file, e);
       }
@@ -304,9 +301,9 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /** Is told which runs go, so that their output can go before. */
+  /** Receives expiring runs, so that their output can be deleted first. */
   public interface Dropping {
-    /** These are expired. May be told twice of a run, after a crash. */
+    /** Reports expired runs. A run may be reported again after a crash. */
     void expired(long[] runIds) throws IOException;
   }
 
@@ -395,7 +392,7 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /** Writes what is pending, for a few seconds at most; the log still has what is left. */
+  /** Writes pending runs for at most a few seconds. The Raft log can replay the rest. */
   @Override
   public void close() {
     writer.close();

@@ -18,9 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file VERSION of the log's directory: the version of all that lies beside it, and the lock
- * that keeps a second process out while it is open.
- *
+ * The VERSION file in the log's directory. It holds the format version, and is locked while open to
+ * keep out other processes.
  * <p>The version is 1 up to feature level 2, and the feature level from then on. Every release
  * checks it, so none opens a log of a level that it does not support.
  */
@@ -103,7 +102,7 @@ final class DiskFormat implements AutoCloseable {
     return new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).strip();
   }
 
-  /** A crash between creating and writing the file leaves it empty and alone. */
+  /** Ignores VERSION, because a crash right after creating it leaves only that empty file. */
   private static boolean isEmpty(Path dir) throws IOException {
     try (Stream<Path> files = Files.list(dir)) {
       return files.allMatch(file -> file.endsWith(FILE));

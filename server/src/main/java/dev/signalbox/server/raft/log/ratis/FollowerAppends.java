@@ -30,7 +30,7 @@ final class FollowerAppends {
     this.division = division;
   }
 
-  /** Waits for the disk. */
+  /** Blocks until the entries are on disk. */
   AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
     lock.lock();
     return IOUtils.getFromFuture(appendAndUnlock(request), () -> "an append");
@@ -57,8 +57,9 @@ final class FollowerAppends {
   }
 
   /**
-   * The entries may still be in the queue of this server's own time as the leader. And a vote that
-   * it cast during the append did not count them, so the old leader must not count them either.
+   * Fails a successful reply if the entries are not flushed, or the term has changed. They may
+   * still be queued from this server's own leadership. A vote cast during the append did not count
+   * them, so the old leader must not count them either.
    */
   private AppendEntriesReplyProto verified(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {

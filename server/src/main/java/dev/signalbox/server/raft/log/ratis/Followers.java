@@ -19,10 +19,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * The other members while this one leads. They learn that an entry is committed with the next one,
- * or else with the next heartbeat, up to 200 ms later. So the leader sends an extra heartbeat as a
- * commit notice: at once if a task or a read waits for it, and otherwise after a short delay, in
- * which the next entry can make it unnecessary.
+ * The leader's view of its followers. A follower learns of a commit with the next entry or
+ * heartbeat, up to 200 ms later. The leader therefore sends an extra heartbeat as a commit notice:
+ * at once if a task or read is waiting, and otherwise after a short delay, in which the next entry
+ * can make it unnecessary.
  */
 final class Followers {
   static final Executor AFTER_NOTICE_DELAY =
@@ -58,7 +58,7 @@ final class Followers {
     this.checks = checks;
   }
 
-  /** Each new leadership has new ones; those of an older one are idle. */
+  /** Replaces the follower's appender. Ratis creates new ones for each leadership. */
   LogAppender add(LogAppender appender) {
     positions.remove(appender.getFollowerId());
     appenders.put(appender.getFollowerId(), appender);
@@ -109,7 +109,7 @@ final class Followers {
   CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
     CompletionStage<Void> confirmed = checks.start(term, commitIndex);
     announce(commitIndex);
-    // The reader gets the index that is applied by then, and waits for its own server to reach it.
+    // A reader waits for its server to reach the applied index, so announce that commit now.
     return confirmed.thenRun(() -> appenders.values().forEach(this::announceCommitted));
   }
 
@@ -123,7 +123,7 @@ final class Followers {
     appenders.values().forEach(this::heartbeatIfDue);
   }
 
-  /** The notice for this entry is sent as soon as it has been {@link #applied}. */
+  /** Marks an entry whose commit notice is sent as soon as it has been {@link #applied}. */
   void urgent(long index) {
     due.accumulateAndGet(index, Math::max);
   }

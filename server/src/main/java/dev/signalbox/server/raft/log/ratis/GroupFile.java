@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who is in the group: Ratis writes that anew at each start, into the same file, and a full disk
- * empties it. So there is a copy, which is replaced as a whole.
+ * Keeps an atomically replaced copy of Ratis's membership file. Ratis rewrites that file in place
+ * at each start, so a full disk empties it.
  */
 final class GroupFile {
   private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
@@ -27,8 +27,8 @@ final class GroupFile {
   private final Path copy;
 
   /**
-   * @param ratisDir where Ratis has its file
-   * @param ownDir for the copy
+   * @param ratisDir the directory of Ratis's file
+   * @param ownDir the directory of the copy
    */
   GroupFile(Path ratisDir, Path ownDir) {
     this.ratisDir = ratisDir;
@@ -37,7 +37,7 @@ final class GroupFile {
     this.copy = ownDir.resolve(COPY);
   }
 
-  /** Before Ratis reads it. */
+  /** Repairs a truncated file, or copies an intact one. Must run before Ratis reads it. */
   void mend() throws IOException {
     if (!Files.exists(file)) {
       return;
@@ -48,7 +48,7 @@ final class GroupFile {
       LOG.warn("event=group_file_mended file={}", file);
       Disk.replace(ratisDir.resolve(FILE), Files.readAllBytes(copy));
     } else if (logBegins()) {
-      // Its first entry says who founded the group.
+      // The log still has its first entry, which lists the founding members.
       Files.delete(file);
     } else {
       throw new LogDamagedException(
@@ -69,7 +69,7 @@ final class GroupFile {
         || logs.stream().anyMatch(n -> n.startsWith("log_0-") || n.equals("log_inprogress_0"));
   }
 
-  /** The group has changed. */
+  /** Updates the copy after a membership change. */
   void changed(long term, long index, RaftConfigurationProto group) throws IOException {
     try {
       keep(
@@ -80,7 +80,7 @@ final class GroupFile {
               .build()
               .toByteArray());
     } catch (IOException e) {
-      // Nothing is better than a group of before, which might think that it is a majority.
+      // Delete the stale copy: an outdated membership could form a false quorum.
       Files.deleteIfExists(copy);
       throw e;
     }

@@ -39,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft's messages, carried by {@link MemberCalls}: a member has one port for everything, and one
- * that is alone has no thread for others. Ratis finds it by its class name, so it is public and has
- * a constructor without arguments.
+ * Sends Raft messages through {@link MemberCalls}, so that a server needs only one port, and a
+ * single server needs no RPC threads. Ratis loads this class by name, so it is public and has a
+ * no-argument constructor.
  */
 public final class MemberRpc implements RpcType {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRpc.class);
@@ -120,8 +120,8 @@ public final class MemberRpc implements RpcType {
   }
 
   /**
-   * Ratis does not look. A newcomer at the address of a lost member would take what is meant for
-   * that one, and with it a group that it is no part of.
+   * Checks the request's recipient id, which Ratis does not. Otherwise a new server at a lost
+   * member's address would accept its messages, and adopt a group that it does not belong to.
    */
   private static RaftServer addressed(RaftServer server, RaftRpcRequestProto request)
       throws IOException {
@@ -170,7 +170,7 @@ public final class MemberRpc implements RpcType {
     }
   }
 
-  /** The caller's side. */
+  /** Sends Raft requests to other members. */
   private record Rpc(
       RpcType type,
       MemberCalls calls,
@@ -191,14 +191,14 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public InetSocketAddress getInetSocketAddress() {
-      // Only ever shown: port 0 of the loopback is nobody's.
+      // A placeholder that is only displayed.
       return InetSocketAddress.createUnresolved("localhost", 0);
     }
 
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
       for (RaftPeer peer : peers) {
-        // A member that is alone may have none.
+        // The member of a single-server group may have no address.
         if (peer.getAddress() != null) {
           addresses.put(peer.getId(), peer.getAddress());
         }
@@ -207,7 +207,7 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public void handleException(RaftPeerId member, Exception e, boolean reconnect) {
-      // Connections are the business of who carries the calls.
+      // MemberCalls manages the connections.
     }
 
     @Override

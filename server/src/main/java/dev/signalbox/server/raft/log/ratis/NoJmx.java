@@ -6,14 +6,14 @@ import javax.management.MBeanServerDelegate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No JMX while the log starts. Ratis registers a bean then, which nobody needs, and for which the
- * JDK would set up all of its own: 100 ms of every start. Ratis goes on without; whoever asks later
- * gets JMX as ever. The JDK finds this class by its name, so it is public.
+ * Disables JMX while the log starts. Ratis registers an unused bean, which makes the JDK set up all
+ * platform beans and adds 100 ms to start-up. Ratis works without it, and JMX is available
+ * afterwards. Public because the JDK loads it by name.
  */
 public final class NoJmx extends MBeanServerBuilder {
   private static final String BUILDER = "javax.management.builder.initial";
 
-  /** Runs with no JMX, unless somebody has chosen a builder, or uses JMX from the outside. */
+  /** Runs the action with JMX disabled, unless a builder or remote JMX is configured. */
   static <E extends Exception> void during(Starting<E> starting) throws E {
     if (System.getProperty(BUILDER) != null
         || System.getProperty("com.sun.management.jmxremote") != null) {
@@ -28,7 +28,7 @@ public final class NoJmx extends MBeanServerBuilder {
     }
   }
 
-  /** What is to be done meanwhile. */
+  /** The action to run while JMX is disabled. */
   @FunctionalInterface
   interface Starting<E extends Exception> {
     void run() throws E;

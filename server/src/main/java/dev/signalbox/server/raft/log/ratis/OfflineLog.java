@@ -71,7 +71,7 @@ public final class OfflineLog {
     try (DiskFormat format = DiskFormat.open(next)) {
       format.require(level);
     }
-    // Above any term that elections reach, so that no leader of the old cluster is obeyed.
+    // Use a term that elections never reach, so that the old cluster's leaders are ignored.
     long term = Instant.now().getEpochSecond();
     RatisConfig config = RatisConfig.single(next);
     SnapshotStore snapshots = new SnapshotStore(RatisNode.snapshotDir(config));

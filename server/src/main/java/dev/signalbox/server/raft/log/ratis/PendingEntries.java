@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of the service's own that wait, in order, for space or for the log to be reopened.
- * Bounded. An entry stays until it was handed on, so that a later one can't pass it.
+ * A bounded queue of internal entries that wait for disk space or for the log to reopen. An entry
+ * stays queued until it has been submitted, so that later ones cannot overtake it.
  */
 final class PendingEntries {
   private static final int ENTRIES_MAX = 4096;
@@ -36,7 +36,7 @@ final class PendingEntries {
     return queue.peek();
   }
 
-  /** The first has been handed on. */
+  /** Removes the first entry after it has been submitted to Raft. */
   synchronized void leave() {
     bytes -= queue.remove().entry().length;
     occupied = !queue.isEmpty();

@@ -10,9 +10,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append on its way. In the log an entry is 8 bytes (the index its proposer had applied, most
- * significant first) and the caller's bytes. The 8 bytes let {@link SegmentCheck} tell a torn write
- * from damage: whatever an entry says was applied cannot be torn.
+ * An append in flight. The stored entry is the proposer's applied index (8 bytes, big-endian),
+ * followed by the caller's bytes. {@link SegmentCheck} uses that index to tell a torn write from
+ * corruption, because an applied entry cannot be torn.
  */
 final class Proposal implements Message {
   static final int HEADER_BYTES = 8;
@@ -22,7 +22,7 @@ final class Proposal implements Message {
   private final ByteString content;
   private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-  /** Set when it is about to enter the log: from here on a failure leaves the outcome open. */
+  /** Set just before the entry enters the log. A later failure has an unknown outcome. */
   private volatile boolean entered;
 
   Proposal(byte[] entry, @Nullable Object local, long appliedIndex) {
@@ -38,7 +38,7 @@ final class Proposal implements Message {
     return content.substring(HEADER_BYTES).toByteArray();
   }
 
-  /** What the proposer of an entry had applied, or -1 if the content is none of ours. */
+  /** The proposer's applied index from the entry's header, or -1 if there is no header. */
   static long appliedIndexOf(ByteString content) {
     return content.size() < HEADER_BYTES ? -1 : content.asReadOnlyByteBuffer().getLong();
   }
@@ -69,10 +69,9 @@ final class Proposal implements Message {
   }
 
   /**
-   * Fails it, on a thread of its own: Ratis may hold its locks here, and what depends on the result
-   * may append again.
-   *
-   * @param ifNotEntered the kind if the entry certainly never entered the log
+   * Fails the proposal on a new thread, because Ratis may hold its locks here, and a callback may
+   * append again.
+   * @param ifNotEntered the kind of failure if the entry certainly never entered the log
    */
   void fail(Kind ifNotEntered, String why, @Nullable Throwable cause) {
     Kind kind = entered ? Kind.OUTCOME_UNKNOWN : ifNotEntered;

@@ -10,10 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The threads of one Raft server: all that it starts are in one group, so that one of them can be
- * found.
- */
+/** Keeps a Raft server's threads in one group, so that its log writer can be found. */
 final class RaftThreads {
   private static final Logger LOG = LoggerFactory.getLogger(RaftThreads.class);
   private static final String LOG_WORKER = "-SegmentedRaftLogWorker";
@@ -39,12 +36,11 @@ final class RaftThreads {
     closing = true;
   }
 
-  /** One thread for what is done now and then. */
+  /** Creates a single-threaded scheduler for background work. */
   static ScheduledThreadPoolExecutor daemon(String name) {
     return new Scheduler(name);
   }
 
-  /** An action that may fail as files do. */
   @FunctionalInterface
   interface Action<T> {
     T run() throws IOException;
@@ -77,9 +73,8 @@ final class RaftThreads {
   }
 
   /**
-   * Wakes the log's writer when it is told to end: it looks up once a second only, which would make
-   * every close last so long. By then all that was acknowledged is on disk.
-   *
+   * Interrupts Ratis's log writer during a close. It checks for shutdown only once a second, which
+   * would delay every close. All acknowledged entries are on disk by then.
    * @param logOpen true until the log begins to close
    */
   void hurryLogWorker(BooleanSupplier logOpen) {
@@ -91,7 +86,7 @@ final class RaftThreads {
                 for (int wait = 0; wait < WAITS_MAX && logOpen.getAsBoolean(); wait++) {
                   TimeUnit.MILLISECONDS.sleep(2);
                 }
-                // The writer is told a moment after the log is closed to others.
+                // Ratis signals the writer shortly after it marks the log as closed.
                 TimeUnit.MILLISECONDS.sleep(25);
                 interruptLogWorker();
               } catch (InterruptedException e) {

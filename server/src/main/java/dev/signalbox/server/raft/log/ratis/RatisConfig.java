@@ -7,45 +7,41 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How the log of one member is set up.
- *
- * @param dir its directory, of its own
+ * The configuration of one member's log.
+ * @param dir a directory that only the log uses
  */
 public record RatisConfig(
     Path dir, Membership membership, Snapshots snapshots, DiskGate.Limits disk) {
 
   /**
-   * This member and the others. Once there is a log, who is in the group stands there alone.
-   *
+   * The initial membership. Once a log exists, the members are read only from it.
    * @param self the id of this member
-   * @param founders the members of a new group, this one among them; empty for one that waits to be
-   *     taken into a group
-   * @param calls how it reaches others
+   * @param founders the members of a new group, including this one; empty when joining a group
+   * @param calls the transport to other members
    */
   public record Membership(String self, List<Group.Member> founders, MemberCalls calls) {
     public Membership {
       founders = List.copyOf(founders);
     }
 
-    /** Founds a group of its own, which others may join. */
+    /** The membership of a server that starts a new group, which others may join. */
     public static Membership founder(String self, String address, MemberCalls calls) {
       return new Membership(self, List.of(new Group.Member(self, address)), calls);
     }
 
-    /** Waits until the leader of a group takes it in. */
+    /** The membership of a server that waits for a leader to add it to a group. */
     public static Membership joiner(String self, MemberCalls calls) {
       return new Membership(self, List.of(), calls);
     }
   }
 
   /**
-   * When snapshots are taken: whichever comes first since the last one. See also {@link
+   * A snapshot is taken when any of these limits is reached since the last one. See also {@link
    * SnapshotTrigger#APPLY_MAX_NS}.
-   *
    * @param entriesMax entries applied
    * @param bytesMax bytes of entries applied
-   * @param segmentsMax log files; each start of a node begins a new one, so this bounds how many
-   *     files a node reads that is started often and has little to do
+   * @param segmentsMax log files; each start adds one, so this bounds the files that a mostly idle
+   * server reads after many restarts
    */
   public record Snapshots(long entriesMax, long bytesMax, int segmentsMax) {
     public static final Snapshots DEFAULT = new Snapshots(50_000, 64L << 20, 16);
@@ -57,7 +53,7 @@ public record RatisConfig(
     }
   }
 
-  /** One member that stays alone, with defaults. */
+  /** The default configuration for a single-member group. */
   public static RatisConfig single(Path dir) {
     return new RatisConfig(
         dir,

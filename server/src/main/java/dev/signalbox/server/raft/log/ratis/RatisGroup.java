@@ -22,20 +22,20 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** The members as Ratis has them. */
+/** A {@link Group} backed by Ratis's configuration. */
 final class RatisGroup implements Group {
   private static final Members NOBODY = new Members(List.of(), List.of());
 
   private final Relocations relocations = new Relocations();
 
-  /** A vote or a snapshot in progress holds Ratis's lock while it writes to the disk. */
+  /** Counts votes and snapshot chunks in progress, which hold Ratis's lock during disk writes. */
   private final AtomicInteger blockingCalls = new AtomicInteger();
 
   private final String self;
   private final Supplier<@Nullable RatisNode> node;
   private volatile @Nullable Converted converted;
 
-  /** Nearly every call asks for the members, and Ratis's configurations are immutable. */
+  /** Caches the members of an immutable configuration, because nearly every call needs them. */
   private record Converted(RaftConfiguration group, Members members) {}
 
   /**
@@ -109,7 +109,7 @@ final class RatisGroup implements Group {
     return last.members();
   }
 
-  /** Whether this member needs nobody to lead. */
+  /** Whether this member is the only voter. */
   boolean alone() {
     List<Member> voters = members().voters();
     return voters.size() == 1 && voters.getFirst().id().equals(self);

@@ -23,16 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log on Ratis. When the Raft server underneath breaks (a write failed), it is closed and
- * opened again from disk once there is space; the process goes on.
+ * The log, implemented with Ratis. If the Raft server fails, as after a write error, it is closed
+ * and reopened from disk once there is space. The process keeps running.
  */
 public final class RatisLog implements Log {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
 
-  /** How often space is looked for while entries or the reopening wait for it. */
+  /** How often disk space is polled while entries or a reopening wait for it. */
   private static final long WAIT_MS = 20;
 
-  /** How long entries of the service wait for a leader before they fail. */
+  /** How long internal entries wait for a leader before they fail. */
   private static final long LEADER_WAIT_NS = 10_000_000_000L;
 
   private static final long UNDER_WAY_BYTES_MAX = 64L << 20;
@@ -40,7 +40,7 @@ public final class RatisLog implements Log {
   private static final long REOPEN_WAIT_MS_MAX = 5_000;
   private static final long WATCH_MS = 5_000;
 
-  /** Reopenings in a row that fail at once before the log gives up: about three minutes. */
+  /** The limit on consecutive immediate failures to reopen the log: about three minutes. */
   private static final int REOPENINGS_MAX = 50;
 
   private enum State {
@@ -62,7 +62,7 @@ public final class RatisLog implements Log {
   private final AtomicLong underWay = new AtomicLong();
   private final Snapshotter snapshotter;
 
-  /** Looks after waiting entries and broken servers; its thread starts with the first need. */
+  /** Submits queued entries and reopens a failed Raft server. Its thread starts on first use. */
   private final ScheduledThreadPoolExecutor care = RaftThreads.daemon("log-care");
 
   private volatile State state = State.OPEN;
@@ -84,13 +84,12 @@ public final class RatisLog implements Log {
   }
 
   /**
-   * Takes the directory; nothing is read, and nothing can be appended, before {@link #start}.
-   *
-   * @throws LogDamagedException if what is on disk is of another version (SB-LOG-505)
+   * Locks the directory. Nothing is read, and nothing can be appended, before {@link #start}.
+   * @throws LogDamagedException if the files have another format version (SB-LOG-505)
    * @throws IOException if the directory can't be used, or is in use (SB-LOG-423)
    */
   public static RatisLog prepare(RatisConfig config, Applier applier) throws IOException {
-    // Ratis would read it as a list of directories.
+    // Ratis would read a path with a comma as a list of directories.
     if (config.dir().toAbsolutePath().toString().contains(",")) {
       throw new CodedIOException(
           ErrorCode.CONFIG_INVALID_VALUE,
@@ -110,10 +109,9 @@ public final class RatisLog implements Log {
   }
 
   /**
-   * Opens the log: the applier is restored from the newest snapshot when this returns, and the rest
-   * is replayed soon after; a group of one leads then.
-   *
-   * @throws LogDamagedException if what is on disk can't be used (SB-LOG-500)
+   * Opens the log, and restores the applier from the newest snapshot. Later entries are replayed in
+   * the background, after which a single member becomes the leader.
+   * @throws LogDamagedException if the files can't be used (SB-LOG-500)
    */
   public void start() throws IOException {
     snapshots.open();
@@ -130,13 +128,13 @@ public final class RatisLog implements Log {
             new RatisNode.Wiring(config, applier, next, snapshots, gate),
             new StateMachineBridge.Opened(extent.first(), trigger),
             group.relocations());
-    // Before it starts: a leader may append at once.
+    // Set this before the start, because a leader may append at once.
     next.node = node;
     NoJmx.during(node::start);
     care(() -> watch(next, -1), WATCH_MS);
   }
 
-  /** Locks out releases that lack the level; false if that was done before. */
+  /** Stops releases without this feature level from opening the log; false if already done. */
   public boolean requireLevel(FeatureLevel level) throws IOException {
     return format.require(level);
   }
@@ -263,7 +261,7 @@ public final class RatisLog implements Log {
     return failed.minimalCompletionStage();
   }
 
-  // Waiting and healing: all on the care thread.
+  // Queued entries and recovery are all handled on this one background thread.
 
   private void care(Runnable task, long delayMs) {
     synchronized (care) {
@@ -328,8 +326,8 @@ public final class RatisLog implements Log {
   }
 
   /**
-   * A group of one leads from the end of its replay on. If it does not, something broke that nobody
-   * told us of (the election could not write its vote, say).
+   * Reopens the log if a single member is not the leader after its replay. That indicates an
+   * unreported failure, such as a vote that could not be written.
    */
   private void watch(Opening watched, long lastApplied) {
     if (state != State.OPEN || opening != watched) {
@@ -416,7 +414,7 @@ public final class RatisLog implements Log {
     }
   }
 
-  /** One opening of the log, from the side of its events. */
+  /** Handles the events of one Raft server instance. Each reopening creates a new one. */
   private final class Opening implements StateMachineBridge.Events {
     private volatile @Nullable RatisNode node;
     private volatile boolean hasLed;
@@ -455,7 +453,7 @@ public final class RatisLog implements Log {
 
     @Override
     public void applierFailed(Throwable cause) {
-      // First, so that the server's own closing, which follows, is not taken for a reason to heal.
+      // Set this first, so that the Raft server's close does not trigger a reopening.
       state = State.FAILED;
       RatisLog.this.care(() -> fail(cause), 0);
     }

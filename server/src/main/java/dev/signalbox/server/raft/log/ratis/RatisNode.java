@@ -41,11 +41,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One opening of the log: a Raft server from its start on checked files to its close. */
+/** One Ratis server instance, from its start on verified files until it is closed. */
 final class RatisNode {
   private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
 
-  /** The one group there is; part of the disk format. */
+  /** The id of the only Raft group. It is part of the disk format. */
   private static final RaftGroupId GROUP =
       RaftGroupId.valueOf(UUID.fromString("51697a1b-0c00-4000-8000-000000000001"));
 
@@ -73,7 +73,7 @@ final class RatisNode {
     this.appends = new FollowerAppends(server, division);
   }
 
-  /** What an opening needs beside the files. */
+  /** The dependencies of a Raft server instance. */
   record Wiring(
       RatisConfig config,
       Applier applier,
@@ -85,16 +85,16 @@ final class RatisNode {
     return config.dir().resolve(GROUP.getUuid().toString()).resolve("sm");
   }
 
-  /** Ratis is a guest here: neither a failure nor a stray exception of it ends the process. */
+  /** Prevents Ratis from exiting the JVM after a failure or an uncaught exception. */
   private static void forbidExit() {
-    // ExitUtils takes the default handler for itself when it is loaded; it stays ours.
+    // Loading ExitUtils replaces the default handler, so save and restore ours.
     Thread.UncaughtExceptionHandler ours = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     ExitUtils.setTerminateOnUncaughtException(false);
     Thread.setDefaultUncaughtExceptionHandler(ours);
   }
 
-  /** Sets it up; nothing runs before {@link #start}. */
+  /** Creates the Raft server. Nothing runs before {@link #start}. */
   static RatisNode create(Wiring wiring, StateMachineBridge.Opened opened, Relocations relocations)
       throws IOException {
     RatisConfig config = wiring.config();
@@ -105,7 +105,7 @@ final class RatisNode {
     return new RatisNode(server, bridge, threads);
   }
 
-  /** What RaftServer.newBuilder() calls by reflection, which costs 20 ms of a start. */
+  /** Bypasses RaftServer.newBuilder(), whose reflection adds 20 ms to start-up. */
   private static RaftServer newServer(
       RatisConfig config, StateMachineBridge bridge, Relocations relocations) throws IOException {
     RaftPeerId self = RaftPeerId.valueOf(config.membership().self());
@@ -161,7 +161,7 @@ final class RatisNode {
     return extent;
   }
 
-  /** Who was in the group last, or who founds it. */
+  /** The last stored membership, or else the founding members. */
   static RaftGroup group(RatisConfig config) throws IOException {
     Path last = current(config).resolve("raft-meta.conf");
     if (Files.exists(last)) {
@@ -177,7 +177,7 @@ final class RatisNode {
         GROUP, config.membership().founders().stream().map(RatisGroup::peer).toList());
   }
 
-  /** Whether this member needs nobody else to lead. */
+  /** Whether this member is the only voter. */
   private static boolean votesAlone(RatisConfig config) throws IOException {
     return voters(config).equals(List.of(config.membership().self()));
   }
@@ -205,7 +205,7 @@ final class RatisNode {
     return division;
   }
 
-  /** Asks this member, as the leader, to change who is in the group. */
+  /** Requests a membership change. This member must be the leader. */
   CompletableFuture<RaftClientReply> change(SetConfigurationRequest.Arguments wanted)
       throws IOException {
     CompletableFuture<RaftClientReply> reply =
@@ -216,7 +216,7 @@ final class RatisNode {
     return reply.whenCompleteAsync(
         (answer, failure) -> {
           pendingChanges.decrementAndGet();
-          // A silent learner is left to maintain: it would make the next join time out as well.
+          // Leave unresponsive learners to maintain(), or the next join would time out too.
           bridge.followers().restartStopped(division, RESPONSIVE_MS);
         },
         Thread::startVirtualThread);
@@ -230,7 +230,7 @@ final class RatisNode {
     }
   }
 
-  /** Has another member lead. */
+  /** Transfers leadership to another member. */
   CompletableFuture<RaftClientReply> handOver(RaftPeerId next) throws IOException {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(
@@ -245,7 +245,7 @@ final class RatisNode {
     return bridge;
   }
 
-  /** Hands the proposal to Raft. Its result says how it went. */
+  /** Submits the proposal to Raft. The proposal's future receives the outcome. */
   void submit(Proposal proposal) {
     underWay.add(proposal);
     RaftClientRequest request =
@@ -259,7 +259,7 @@ final class RatisNode {
             .build();
     CompletableFuture<RaftClientReply> reply;
     try {
-      // The division itself answers on this thread; the server would change threads twice.
+      // Calling the division directly avoids the server's two thread switches.
       reply =
           division instanceof RaftClientAsynchronousProtocol direct
               ? direct.submitClientRequestAsync(request)
@@ -286,7 +286,7 @@ final class RatisNode {
           case ResourceUnavailableException e -> Kind.OVERLOADED;
           case null, default -> Kind.NOT_LEADER;
         };
-    // Raft may have taken it just when the log was being closed.
+    // Raft may have accepted the entry just as the log was closing.
     String why =
         cause == null
             ? "the log was closed before it was applied"
@@ -295,9 +295,8 @@ final class RatisNode {
   }
 
   /**
-   * Lets go of log entries that the snapshots make needless.
-   *
-   * @param index the last of them
+   * Deletes log entries that the snapshots cover.
+   * @param index the last entry to delete
    */
   void purge(long index) {
     if (index <= 0 || closed.get()) {
@@ -315,7 +314,7 @@ final class RatisNode {
                 });
   }
 
-  /** Stops calling the applier, closes the server and fails what is under way. */
+  /** Stops calling the applier, closes the server and fails the appends in flight. */
   void close() {
     bridge.detach();
     bridge.receiver().close();
@@ -337,7 +336,7 @@ final class RatisNode {
     try {
       return division.getRaftLog().isOpened();
     } catch (IllegalStateException e) {
-      return false; // It never was.
+      return false; // The log was never opened.
     }
   }
 }

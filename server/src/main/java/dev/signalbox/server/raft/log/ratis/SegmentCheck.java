@@ -20,10 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log's files before Ratis does. A write that was cut short by a crash leaves a torn end,
- * which nobody was told about: it is cut off. Damage to anything else could hide an acknowledged
- * entry: the log refuses to start. Ratis alone would refuse some torn ends and overlook some
- * damage.
+ * Verifies the log's files before Ratis reads them. A torn tail from a crash was never
+ * acknowledged, so it is truncated. Any other damage could hide an acknowledged entry, so it
+ * prevents start-up. Ratis alone would reject some torn tails and overlook some damage.
  */
 final class SegmentCheck {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentCheck.class);
@@ -177,9 +176,9 @@ final class SegmentCheck {
   }
 
   /**
-   * Writes of one sync may reach the disk in any order, so that valid records may follow a torn
-   * one. But a record that was proposed when the torn one had been applied proves that this one was
-   * whole.
+   * Distinguishes a torn write from corruption. The writes of one sync may reach the disk in any
+   * order, so valid records may follow a torn one. But a record proposed after the bad one was
+   * applied proves that the bad one was once intact.
    */
   private static void checkTorn(Segment segment, ByteBuffer bytes, int from, long torn)
       throws IOException {

@@ -10,11 +10,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a Ratis segment file: length (a varint), a LogEntryProto of that length, and the
- * CRC32C of both (4 bytes, most significant first). Ratis keeps this format to itself; the tests of
- * {@link SegmentCheck} run on files which it wrote, so a change shows.
- *
- * @param end the position after it
+ * One record of a Ratis segment file: a varint length, a LogEntryProto of that length, and the
+ * CRC32C of both (4 bytes, big-endian). The format is private to Ratis, so the tests of {@link
+ * SegmentCheck} use files that Ratis wrote to detect changes.
+ * @param end the offset after the record
  */
 record SegmentRecord(long term, long index, int end) {
   private static final byte[] FILE_HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
@@ -29,7 +28,7 @@ record SegmentRecord(long term, long index, int end) {
     return bytes.limit() >= FILE_HEADER_BYTES && headerMatch(bytes) == FILE_HEADER_BYTES;
   }
 
-  /** True if the file has a part of the header and zeros. */
+  /** Whether the file is a prefix of the header, followed only by zeros. */
   static boolean headerBegun(ByteBuffer bytes) {
     return zeroFrom(bytes, headerMatch(bytes));
   }
@@ -70,7 +69,7 @@ record SegmentRecord(long term, long index, int end) {
     if (length < 2 || length > BODY_BYTES_MAX || length > bytes.limit() - body - CRC_BYTES) {
       return null;
     }
-    // Cheap, and rules out nearly every position that is no record's beginning.
+    // This cheap check rules out nearly every offset that does not start a record.
     if (bytes.get(body) != TERM_TAG) {
       return null;
     }
@@ -95,14 +94,14 @@ record SegmentRecord(long term, long index, int end) {
     }
   }
 
-  /** The content of this record, which begins at a position. */
+  /** Parses this record, which starts at offset {@code at}. */
   LogEntryProto entry(ByteBuffer bytes, int at) throws IOException {
     int body = at;
     while (bytes.get(body++) < 0) {}
     return LogEntryProto.parseFrom(bytes.slice(body, end - CRC_BYTES - body));
   }
 
-  /** What had been applied when this record, which begins at a position, was proposed; or -1. */
+  /** The proposer's applied index stored in this record, which starts at {@code at}; or -1. */
   long appliedIndex(ByteBuffer bytes, int at) {
     try {
       LogEntryProto entry = entry(bytes, at);

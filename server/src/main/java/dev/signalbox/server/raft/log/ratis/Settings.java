@@ -10,7 +10,7 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Our settings of Ratis: each differs from its default for the reason given. */
 final class Settings {
-  /** Space taken ahead, so that a sync of an append need not change the size of the file. */
+  /** Space is preallocated so that syncing an append need not change the file's size. */
   static final long PREALLOCATED_BYTES = 1 << 20;
 
   /** Small segments: a purge can only drop whole ones. */
@@ -19,13 +19,12 @@ final class Settings {
   /** Each chunk is one message between members. Ratis's default of 16 MiB exceeds their limit. */
   private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
 
-  /** What Ratis and we put around the caller's bytes. */
+  /** The maximum overhead that Ratis and our header add to an entry. */
   private static final int ENVELOPE_BYTES_MAX = 64 << 10;
 
   /**
-   * A member that hears nothing of a leader for so long stands for election. Shorter means that a
-   * dead leader is replaced sooner; a pause of the leader's process must not be taken for its
-   * death.
+   * The election timeout. A shorter one replaces a dead leader sooner, but may mistake a pause of
+   * the leader's process for a failure.
    */
   private static final TimeDuration ELECTION_MIN = millis(400);
 
@@ -35,19 +34,17 @@ final class Settings {
 
   private Settings() {}
 
-  /**
-   * @param alone whether there is no other voter when it starts
-   */
+  /** @param alone whether this member is the only voter at start-up */
   static RaftProperties of(RatisConfig config, boolean alone) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(config.dir().toFile()));
     log(properties);
     limits(properties);
-    // Snapshots are ours from the trigger to the purge, see StateMachineBridge.
+    // We trigger snapshots and purge the log ourselves; see StateMachineBridge.
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
-    // A retry is found by the request id in our own state, not by Ratis.
+    // Our state detects retries by request id, so Ratis's cache is not needed.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(1));
-    // A process that was stopped for minutes goes on; a group of more steps down first.
+    // Keep running after a long process pause. A leader with followers steps down first.
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     properties.set("raft.rpc.type", MemberRpc.class.getName());
     elections(properties, alone);
@@ -58,15 +55,15 @@ final class Settings {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ELECTION_MIN);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ELECTION_MAX);
     if (alone) {
-      // Nobody to wait for: elect at once.
+      // There are no other voters to wait for, so start the election at once.
       RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(1));
       RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(1));
     }
-    // Who no longer reaches most of the others says so to clients, instead of letting them wait.
+    // A leader without a quorum steps down, so that clients get an error instead of waiting.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STEP_DOWN);
     // A joining member is silent while it syncs a snapshot, or collects garbage while loading it.
     RaftServerConfigKeys.setStagingTimeout(properties, seconds(10));
-    // A group of one becomes one of three in a single change; new members have caught up by then.
+    // Allows growing from one member to three in one change, once the new ones have caught up.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
   }
 
@@ -75,13 +72,13 @@ final class Settings {
     RaftServerConfigKeys.Log.setPreallocatedSize(properties, bytes(PREALLOCATED_BYTES));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, bytes(16 << 20));
-    // An entry and a sync more per commit, only to know the commit index sooner after a restart.
+    // Metadata costs an entry and a sync per commit, and only restores the commit index sooner.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // One sync for whatever has queued up while the last one ran.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 1024);
-    // It acknowledges entries that it has dropped; see FollowerAppends.
+    // With this option Ratis acknowledges entries that it has dropped; see FollowerAppends.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-    // Never go on over a hole. SegmentCheck has cut a torn tail before Ratis reads it.
+    // Never skip corrupt entries. SegmentCheck has already truncated a torn tail.
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
@@ -94,7 +91,7 @@ final class Settings {
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, bytes(SNAPSHOT_CHUNK_BYTES));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, bytes(entryBytesMax + 8));
-    // Ours (RatisLog) are reached first and have a name for the caller.
+    // Higher than RatisLog's limits, which apply first and give the caller a specific error.
     RaftServerConfigKeys.Write.setElementLimit(properties, 16_384);
     RaftServerConfigKeys.Write.setByteLimit(properties, bytes(256 << 20));
     RaftServerConfigKeys.Log.setQueueElementLimit(properties, 16_384);

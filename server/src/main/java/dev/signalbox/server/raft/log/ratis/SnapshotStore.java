@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories {@code snapshot.<term>_<index>}. One appears whole or not at all: it is written
- * under another name, synced and renamed. The last two are kept, and the log from the older one on,
- * so that damage to the newest costs nothing.
+ * Manages the directories {@code snapshot.<term>_<index>}. Each is written under a temporary name,
+ * synced and renamed atomically. The last two are kept, with the log from the older one on, so that
+ * damage to the newest loses no data.
  */
 final class SnapshotStore implements StateMachineStorage {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
@@ -43,9 +43,7 @@ final class SnapshotStore implements StateMachineStorage {
 
   private final Path dir;
 
-  /**
-   * Found damaged, or refused by the applier, in this life of the store: gone with the next one.
-   */
+  /** Snapshots found damaged or rejected by the applier. Deleted after the next snapshot. */
   private final Set<Path> unusable = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable FileListSnapshotInfo latest;
@@ -58,7 +56,7 @@ final class SnapshotStore implements StateMachineStorage {
   @Override
   public void init(RaftStorage storage) {}
 
-  /** Removes what a crash has left. */
+  /** Removes temporary files left by a crash. */
   void open() throws IOException {
     Files.createDirectories(dir);
     Disk.deleteTree(getTmpDir().toPath());
@@ -99,9 +97,8 @@ final class SnapshotStore implements StateMachineStorage {
   }
 
   /**
-   * Restores the applier from the newest snapshot that can be read, or empty.
-   *
-   * @return where it stands, empty for the beginning
+   * Restores the applier from the newest readable snapshot, or to an empty state.
+   * @return the snapshot's log position; empty if there is none
    */
   Optional<TermIndex> restore(Applier applier) throws IOException {
     for (Found found : newestFirst()) {
@@ -218,7 +215,7 @@ final class SnapshotStore implements StateMachineStorage {
         }
       }
     }
-    // The comparators of the JDK are linked anew at each start.
+    // Avoids Comparator's factory methods, whose lambdas are linked again at each start-up.
     all.sort((a, b) -> Long.compare(b.at.getIndex(), a.at.getIndex()));
     return all;
   }
@@ -250,7 +247,7 @@ final class SnapshotStore implements StateMachineStorage {
   @Override
   public void format() {}
 
-  /** Nothing: {@link #write} drops what is old. */
+  /** Does nothing, because {@link #write} deletes old snapshots. */
   @Override
   public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
 }

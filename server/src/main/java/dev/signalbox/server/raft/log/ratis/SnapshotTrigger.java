@@ -13,7 +13,7 @@ final class SnapshotTrigger {
   private boolean segmentsDone;
   private long notBeforeNs;
 
-  /** Nanoseconds of no particular origin. */
+  /** A monotonic clock. */
   interface Clock {
     long nanoTime();
   }
@@ -21,8 +21,8 @@ final class SnapshotTrigger {
   static final long RETRY_AFTER_NS = 10_000_000_000L;
 
   /**
-   * Bounds the replay after a crash. The count and size of entries do not: one small entry can
-   * update the inboxes of many jobs.
+   * Bounds the replay time after a crash. The count and size of entries do not, because one small
+   * entry can update many jobs.
    */
   static final long APPLY_MAX_NS = 10_000_000_000L;
 
@@ -63,7 +63,7 @@ final class SnapshotTrigger {
     segmentsDone = true;
   }
 
-  /** The next try is not before a while, and then with the next entry. */
+  /** Makes the snapshot due again with the first entry after the retry delay. */
   synchronized void failed() {
     writing = false;
     entries = limits.entriesMax();

@@ -35,7 +35,7 @@ final class Snapshotter {
     schedule(() -> writeRequested(node), 0);
   }
 
-  /** Stops the node from applying entries, and queues a snapshot of its final state. */
+  /** Stops the server from applying entries, and queues a snapshot of its final state. */
   void writeFinal(RatisNode node) {
     try {
       node.bridge().copyFinalState().ifPresent(copy -> writeLater(node, copy));
@@ -67,7 +67,7 @@ final class Snapshotter {
       trigger.written();
       return true;
     }
-    // The next is about as large as the last; a disk filled by it would stop the log.
+    // Estimate the size from the last snapshot. Filling the disk would stop the log.
     if (!gate.fits(store.latestBytes() * 3 / 2)) {
       LOG.warn("event=snapshot_put_off index={} reason=disk_space", index);
       trigger.failed();

@@ -26,23 +26,23 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis on one side, the {@link Applier} on the other; one for each opening of the log. After
- * {@link #detach} it calls the applier no more, whatever Ratis still does.
+ * Adapts the {@link Applier} to Ratis's state machine. A new bridge is created each time the log
+ * opens. After {@link #detach} it never calls the applier again.
  */
 final class StateMachineBridge extends BaseStateMachine {
-  /** What the bridge tells the log. */
+  /** Callbacks from the bridge to the log. */
   interface Events {
     void applied(long index);
 
     void leading(boolean leads);
 
-    /** Takes a snapshot's writer to where it may take its time. */
+    /** Schedules the snapshot to be written in the background. */
     void snapshotDue(StateCopy copy);
 
-    /** This opening of the log is over, but for its pieces. */
+    /** The Raft server has failed, and must be closed and reopened. */
     void broken(Throwable cause);
 
-    /** The applier is wrong: no opening will help. */
+    /** The applier has thrown an exception. Reopening the log will not help. */
     void applierFailed(Throwable cause);
   }
 
@@ -136,7 +136,7 @@ final class StateMachineBridge extends BaseStateMachine {
     try {
       restored(snapshots.restoreInstalled(applier));
     } catch (IOException | RuntimeException e) {
-      // Ratis is not told, as in apply. Reopening either reads the snapshot or reports the damage.
+      // Hide the failure from Ratis, as apply does. Reopening reads the snapshot or reports damage.
       detached = true;
       events.broken(e);
     }
@@ -177,7 +177,7 @@ final class StateMachineBridge extends BaseStateMachine {
     return followers;
   }
 
-  /** Returns when no call of the applier is under way, and lets none begin. */
+  /** Waits for the current call to the applier, and prevents further calls. */
   synchronized void detach() {
     detached = true;
     checks.stepDown();
@@ -213,18 +213,17 @@ final class StateMachineBridge extends BaseStateMachine {
         proposal.applied();
       }
       checks.applied(entry.getIndex());
-      // Last, because the proposer may have appended the next entry, which carries the notice.
+      // Do this last: the proposer may have appended an entry that announces the commit anyway.
       followers.applied(entry.getIndex());
     }
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
   /**
-   * Applies an entry, unless this opening of the log is over: then it passes by, and is applied
-   * when the log is next opened. Ratis is told neither of that nor of a failure: its updater, if it
-   * fails while the server is being closed, neither stops nor goes on, and the close waits for it.
-   *
-   * @return whether it was applied
+   * Applies an entry. A detached bridge skips it, and it is applied when the log reopens. Skips and
+   * failures are hidden from Ratis: if its updater fails while the server is closing, it hangs and
+   * blocks the close.
+   * @return whether the entry was applied
    */
   private synchronized boolean apply(TermIndex at, byte[] bytes, @Nullable Proposal proposal) {
     if (detached) {
@@ -293,9 +292,7 @@ final class StateMachineBridge extends BaseStateMachine {
     }
   }
 
-  /**
-   * Comes on the apply thread right after the configuration entry that a new leader begins with.
-   */
+  /** Called on the apply thread, right after a new leader's initial configuration entry. */
   @Override
   public synchronized void notifyLeaderReady() {
     long term = configurationTerm;
@@ -312,14 +309,14 @@ final class StateMachineBridge extends BaseStateMachine {
       return;
     }
     if (term <= deposedTerm) {
-      // Deposed meanwhile, by another thread, whose word may have come before ours.
+      // Another thread reported a step-down meanwhile, possibly before our call to leading().
       stopLeading();
     }
   }
 
   /**
-   * Comes on any thread, with Ratis' own locks held: so this takes none of ours, lest the apply
-   * thread, holding ours and appending, wait for theirs.
+   * Called on any thread with Ratis's locks held. Taking our lock here could deadlock with the
+   * apply thread, which holds it while appending.
    */
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
@@ -342,7 +339,7 @@ final class StateMachineBridge extends BaseStateMachine {
 
   @Override
   public long takeSnapshot() {
-    // Never asked for: the trigger is ours, and so is the purge.
+    // Never called, because we trigger snapshots and purge the log ourselves.
     return -1;
   }
 

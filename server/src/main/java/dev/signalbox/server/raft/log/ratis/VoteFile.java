@@ -10,15 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis' file raft-meta: the term of the last election and who got this member's vote. Ratis writes
- * it anew at each start, and on a full disk puts a part of it, or nothing, in the place of the old
- * one. It would never start again.
+ * Repairs Ratis's file raft-meta, which holds the last election's term and this member's vote.
+ * Ratis rewrites it at each start. A full disk truncates it, and Ratis then cannot start again.
  */
 final class VoteFile {
   private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
   private static final String NAME = "raft-meta";
 
-  /** More elections than there can have been since the last entry. */
+  /** An upper bound on the number of elections since the last log entry. */
   private static final long ELECTIONS_MAX = 1_000_000;
 
   private static final Pattern WHOLE =
@@ -27,12 +26,11 @@ final class VoteFile {
   private VoteFile() {}
 
   /**
-   * Writes the file anew if it is cut. Two votes in one term could make two leaders, so who may
-   * have voted goes on in a term that nobody has reached yet.
-   *
-   * @param dir of Ratis' files; it may be missing
-   * @param lastTerm of all entries and snapshots
-   * @param voted whether this member may have given its vote to another
+   * Rewrites the file if it is truncated. Voting twice in one term could elect two leaders, so a
+   * member that may have voted skips to a term that no server has reached.
+   * @param dir Ratis's directory, which may not exist
+   * @param lastTerm the highest term of all entries and snapshots
+   * @param voted whether this member may have voted for another
    */
   static void mend(Path dir, long lastTerm, boolean voted) throws IOException {
     Path file = dir.resolve(NAME);
