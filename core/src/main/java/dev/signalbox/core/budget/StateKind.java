@@ -25,7 +25,7 @@ public enum StateKind {
     this.remedy = remedy;
   }
 
-  /** Its name in the API and in metrics, such as {@code task-state}. */
+  /** The name of this kind in the API and in metrics, such as {@code task-state}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -34,7 +34,7 @@ public enum StateKind {
     return description;
   }
 
-  /** How a user frees it. */
+  /** Advice for users on how to free this kind of state. */
   public String remedy() {
     return remedy;
   }

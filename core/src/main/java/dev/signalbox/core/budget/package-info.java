@@ -1,6 +1,6 @@
 /**
- * The memory that the replicated state takes, by namespace and kind, and the one rule that limits
- * it. Features charge what they store, and ask before they add to it. It knows none of them.
+ * Tracks and limits the memory of the replicated state, by namespace and kind. Features charge what
+ * they store, and check the budget before they add more. Must not know any feature.
  */
 @NullMarked
 package dev.signalbox.core.budget;

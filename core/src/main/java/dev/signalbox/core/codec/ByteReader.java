@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Reads what {@link ByteWriter} wrote. Whatever does not fit is a {@link MalformedException}. */
+/** Reads what {@link ByteWriter} wrote. Invalid input throws a {@link MalformedException}. */
 public final class ByteReader {
   private final byte[] bytes;
   private final int end;
@@ -139,7 +139,7 @@ public final class ByteReader {
     return value;
   }
 
-  /** A text of which there are few different ones among many: equal ones take memory once. */
+  /** Reads and interns a string, which saves memory for frequently repeated values. */
   public String word() {
     return string().intern();
   }
@@ -172,7 +172,6 @@ public final class ByteReader {
     return found;
   }
 
-  /** Passes over the next {@code count} bytes. */
   public void skip(int count) {
     require(count);
     at += count;
@@ -195,7 +194,7 @@ public final class ByteReader {
     return slice;
   }
 
-  /** The length's own bytes are gone before it is compared with what is left. */
+  /** Reads a length prefix, and checks it against the bytes that remain after the prefix. */
   private int length() {
     int length = count(end);
     require(length);
@@ -208,7 +207,7 @@ public final class ByteReader {
     }
   }
 
-  /** The bytes are not what their format says. */
+  /** The bytes do not match the expected format. */
   public static final class MalformedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Appends numbers and strings to a growing array. Not for many threads. */
+/** Appends numbers and strings to a growing array. Not thread-safe. */
 public final class ByteWriter {
   private byte[] bytes;
   private int size;
@@ -28,7 +28,7 @@ public final class ByteWriter {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** The array behind; valid up to {@link #size()} until the next write. */
+  /** The backing array; valid up to {@link #size()} until the next write. */
   public byte[] array() {
     return bytes;
   }
@@ -51,7 +51,7 @@ public final class ByteWriter {
     newest = null;
   }
 
-  /** Takes back what was written after a size that it had before. */
+  /** Discards everything written after the first {@code to} bytes. */
   public void truncate(int to) {
     size = to;
   }
@@ -86,7 +86,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /** A number that may be negative, small in size when it is near zero. */
+  /** Writes a signed number in zigzag encoding, which is short for values near zero. */
   public ByteWriter zigzag(long value) {
     return varint((value << 1) ^ (value >> 63));
   }
@@ -131,7 +131,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /** In the map's own order, which must not depend on chance. */
+  /** Writes the entries in iteration order, which must be deterministic. */
   public ByteWriter map(Map<String, String> map) {
     varint(map.size());
     map.forEach((key, value) -> string(key).string(value));

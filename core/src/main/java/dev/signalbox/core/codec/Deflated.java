@@ -5,14 +5,14 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
-/** Bytes that are compressed if there are many of them. */
+/** Writes and reads byte blocks, compressing the large ones. */
 public final class Deflated {
-  /** What is shorter stays as it is. */
+  /** Blocks up to this size are stored uncompressed. */
   private static final int PLAIN_BYTES_MAX = 64 * 1024;
 
   private Deflated() {}
 
-  /** Writes all that another writer has. */
+  /** Writes the contents of {@code from} to {@code out} as one block. */
   public static void write(ByteWriter from, ByteWriter out) {
     from.newestFeature().ifPresent(out::uses);
     if (from.size() <= PLAIN_BYTES_MAX) {
@@ -36,8 +36,7 @@ public final class Deflated {
 
   /**
    * Reads what {@link #write} wrote.
-   *
-   * @throws MalformedException if it is something else, or longer than it may be
+   * @throws MalformedException if the block is invalid or inflates to more than {@code bytesMax}
    */
   public static ByteReader read(ByteReader in, int bytesMax) {
     int size = in.count(bytesMax);

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by name, in order. Immutable: a change makes a new one, which has all parts in common with
- * the old one but those that are changed. So a change of one among a million costs as little as one
- * among some thousands.
+ * An immutable map sorted by name. It is split into parts, and an update copies only the parts that
+ * change. Updating a map of a million entries therefore costs about as much as copying a few
+ * thousand.
  */
 public final class ByName<V> {
   private static final int PART_MAX = 512;
 
-  /** The parts by a name that is not after any of theirs, and after all of the part before. */
+  /** The parts, keyed by a lower bound that is greater than every name in the previous part. */
   private final NavigableMap<String, NavigableMap<String, V>> parts;
 
   private final int size;
@@ -46,7 +46,7 @@ public final class ByName<V> {
     return parts.floorEntry(name).getValue().get(name);
   }
 
-  /** Those whose names come after this one; all after the empty name. */
+  /** The values whose names sort after {@code name}. The empty name selects all values. */
   public Collection<V> after(String name) {
     return new AbstractCollection<>() {
       @Override
@@ -66,7 +66,7 @@ public final class ByName<V> {
         .map(part -> part.tailMap(name, false));
   }
 
-  /** With these, and without those that are gone. */
+  /** Returns a copy with the given entries put and the given names removed. */
   public ByName<V> with(Map<String, V> changed, Collection<String> gone) {
     if (size == 0 && gone.isEmpty() && !changed.isEmpty()) {
       return of(inOrder(changed));
@@ -91,7 +91,7 @@ public final class ByName<V> {
     for (String name : gone) {
       count -= own(all, name, copied).remove(name) == null ? 0 : 1;
     }
-    // But for the first, which is where names belong that are before all others.
+    // Drop empty parts, except the first: it receives names that sort before all others.
     all.tailMap("", false).values().removeIf(Map::isEmpty);
     return new ByName<>(all, count);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * An immutable list whose changed copies cost little, however long it is: a copy has its own path
- * to what is different, and shares the rest. The elements are the leaves of a tree that is 32 wide.
+ * An immutable list with structural sharing: an update copies only the path to the changed element.
+ * The elements are the leaves of a 32-way tree.
  */
 public final class SharedList<E> extends AbstractList<E> implements RandomAccess {
   private static final int LEVEL_BITS = 5;
@@ -15,7 +15,7 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
 
   private final int size;
 
-  /** The bits of an index below those that choose within the root. */
+  /** How far to shift an index right to get its slot in the root. */
   private final int shift;
 
   private final Object[] root;
@@ -26,7 +26,7 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
     this.root = root;
   }
 
-  /** The same elements; a list of one or none takes the least memory as it is. */
+  /** Returns an immutable copy. Lists of at most one element stay JDK lists, to save memory. */
   public static <E> List<E> copyOf(List<E> list) {
     if (list.size() <= 1 || list instanceof SharedList<E>) {
       return list.size() <= 1 ? List.copyOf(list) : list;
@@ -38,12 +38,12 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
     return made;
   }
 
-  /** With one element more at the end. */
+  /** Returns a copy with the element appended. */
   public static <E> List<E> grown(List<E> list, E element) {
     return list.isEmpty() ? List.of(element) : shared(list).plus(element);
   }
 
-  /** With another element at the index. */
+  /** Returns a copy with the element at the index replaced. */
   public static <E> List<E> replaced(List<E> list, int index, E element) {
     return list.size() == 1 ? List.of(element) : shared(list).with(index, element);
   }

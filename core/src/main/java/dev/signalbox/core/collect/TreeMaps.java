@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Builds trees of what is in order already, as all in a snapshot is, without a search for each. */
+/** Builds tree maps in linear time from sorted entries, such as those of a snapshot. */
 public final class TreeMaps {
   private TreeMaps() {}
 
-  /** Puts all into a map: in linear time if that is an empty tree and the keys ascend. */
+  /** Puts all entries, in linear time if the map is an empty tree map and the keys ascend. */
   public static <K extends Comparable<K>, V> void putAll(
       Map<K, V> map, List<Map.Entry<K, V>> entries) {
     for (int i = 1; i < entries.size(); i++) {
@@ -28,8 +28,8 @@ public final class TreeMaps {
     map.putAll(new Ascending<>(entries));
   }
 
-  /** A {@link TreeMap} trusts the order of a {@link SortedMap} only, and just iterates over it. */
-  @SuppressWarnings("JdkObsolete") // It is this interface that TreeMap asks for.
+  /** Presents entries as a {@link SortedMap}, which {@link TreeMap} copies without sorting. */
+  @SuppressWarnings("JdkObsolete") // TreeMap's bulk load requires SortedMap.
   private static final class Ascending<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
     private final List<Entry<K, V>> entries;
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Announcement(
     String dataset, @Nullable DataWindow window, Map<String, String> fields) {
-  /** Of all names and values. */
+  /** The maximum total size of all field names and values. */
   public static final int FIELDS_BYTES_MAX = 4_096;
 
   public static final int FIELDS_MAX = 50;

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Alerts about the waits behind a failed run, and lets a user release them. */
+/** Sends alerts for work that is blocked by a failed run, and lets a user release that work. */
 public final class BlockedWaits {
   private BlockedWaits() {}
 
@@ -43,7 +43,7 @@ public final class BlockedWaits {
     }
   }
 
-  /** The first blocker, as everyone who can view the job may read it. */
+  /** Describes the most urgent blocker, naming only jobs in this job's namespace. */
   static Optional<String> describe(DatasetView state, String job, List<Blocker> blockers) {
     return mostUrgent(blockers)
         .map(each -> each.describe(state.lineage(), FullName.sameNamespace(job)));
@@ -78,7 +78,7 @@ public final class BlockedWaits {
         .toList();
   }
 
-  /** One wait that a release ends. */
+  /** A blocked run or task, with the action that releases it. */
   private record Wait(
       DatasetCondition need,
       List<Blocker> blockers,
@@ -87,7 +87,7 @@ public final class BlockedWaits {
       this(DatasetCondition.NONE, blockers, release);
     }
 
-    /** Whether it would end if no run had failed. Without a condition, it needs every input. */
+    /** Whether only failed runs block this wait. Without a condition, every input is needed. */
     boolean isOnlyForFailures() {
       List<String> otherwise =
           blockers.stream()

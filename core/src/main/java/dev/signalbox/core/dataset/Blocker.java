@@ -16,7 +16,7 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
     NO_DATA,
     /** A run that will change the input is live. */
     ACTIVE,
-    /** Such a run is due, triggered or part of a backfill, and has not been submitted yet. */
+    /** A run that will change the input is due, triggered or in a backfill, but not submitted. */
     PENDING,
     FAILED
   }
@@ -40,7 +40,7 @@ public record Blocker(Kind kind, String dataset, String job, long run, String de
         };
   }
 
-  /** The same, with what a user can do about a failure. */
+  /** Like {@link #describe}, plus advice on how to resolve a failure. */
   String advise(String consumer, Lineage lineage, Predicate<String> visible) {
     return describe(lineage, visible)
         + (kind == Kind.FAILED

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record Coverage(List<Series> series, long wholeMs) {
   static final Coverage NONE = new Coverage(List.of(), 0);
 
-  /** Beyond it, the end of the list that is farther from a new window is forgotten. */
+  /** Above this limit, series are dropped from the end that is farther from the new window. */
   static final int SERIES_MAX = 1_000;
 
   public record Series(DataWindow first, long count) {
@@ -36,7 +36,7 @@ public record Coverage(List<Series> series, long wholeMs) {
       return first.shifted(count - 1);
     }
 
-    /** Its windows around the start of another one. */
+    /** The windows of this series near the start of {@code other}. */
     Stream<DataWindow> near(DataWindow other) {
       return near(other.tick().fromMs());
     }
@@ -59,30 +59,30 @@ public record Coverage(List<Series> series, long wholeMs) {
     return covers(window, List.of());
   }
 
-  /** The same, if times that all of these schedules leave out are not gaps. */
+  /** Whether the window is covered, ignoring times that all of these schedules skip. */
   boolean covers(DataWindow window, List<OffTimes> schedules) {
     return (wholeMs > 0 && wholeMs >= window.completeMs())
         || coveredUntil(window, window.unitMs(), schedules) >= window.range(window.unitMs()).to()
         || firstGapMs(window, schedules) >= window.tick().toMs();
   }
 
-  /** Whether it has a window that ends after this one. */
+  /** Whether any covered window ends after the given one. */
   boolean hasLater(DataWindow window) {
     return series.stream().anyMatch(each -> window.endsBefore(each.last()));
   }
 
-  /** The same without the series that have not started at this time, such as a mistyped year. */
+  /** Like {@link #hasLater}, but ignores series in the future, such as from a mistyped year. */
   boolean hasLaterBefore(DataWindow window, long nowMs) {
     return series.stream()
         .anyMatch(each -> each.first().tick().fromMs() <= nowMs && window.endsBefore(each.last()));
   }
 
-  /** Whether its data reaches the end of the window that follows this one. */
+  /** Whether the covered data reaches the end of the window after the given one. */
   boolean reachesNext(DataWindow window) {
     return series.stream().anyMatch(each -> !each.last().endsBefore(window.shifted(1)));
   }
 
-  /** The window with its ends moved to those of its neighbors here, so that they are contiguous. */
+  /** Moves the window's bounds to meet the adjacent covered windows, so that no gap remains. */
   DataWindow align(DataWindow window) {
     List<DataWindow> neighbors =
         series.stream()
@@ -110,8 +110,8 @@ public record Coverage(List<Series> series, long wholeMs) {
   }
 
   /**
-   * The dataset's first window, if the data starts too late for this one and has passed its end. No
-   * further update is expected for it then.
+   * The first covered window, if the data begins too late to cover {@code window} and already
+   * extends past its end. No further update is then expected for {@code window}.
    */
   public Optional<DataWindow> startsAfter(DataWindow window) {
     return series.stream()
@@ -125,7 +125,7 @@ public record Coverage(List<Series> series, long wholeMs) {
                         .anyMatch(each -> each.range(1).to() >= window.tick().toMs()));
   }
 
-  /** The first time from the window's start that no update has in its window. */
+  /** The earliest uncovered time at or after the window's start. */
   long firstGapMs(DataWindow window, List<OffTimes> schedules) {
     return coveredUntil(window, 1, schedules);
   }
@@ -143,12 +143,12 @@ public record Coverage(List<Series> series, long wholeMs) {
     return OffTimes.skip(schedules, until, unitMs);
   }
 
-  /** The shortest of its windows that is or includes this one. */
+  /** The shortest covered window that equals or includes the given one. */
   Optional<DataWindow> enclosing(DataWindow window) {
     return shortest(window, 0);
   }
 
-  /** The window around this one that continues the nearest series of days, or of parts of days. */
+  /** Extrapolates the nearest daily or sub-daily series to the window around the given one. */
   Optional<DataWindow> projected(DataWindow window) {
     long startMs = window.tick().fromMs();
     return nearest(
@@ -158,14 +158,14 @@ public record Coverage(List<Series> series, long wholeMs) {
         .filter(each -> each.includes(window));
   }
 
-  /** The shortest of its windows that includes this one, if that is longer. Otherwise this one. */
+  /** The shortest covered window that strictly includes {@code window}, or else the argument. */
   DataWindow widen(DataWindow window) {
     return shortest(window, window.lengthMs())
         .filter(each -> !window.includes(each))
         .orElse(window);
   }
 
-  /** Its windows that count for the first or last dates of this one, but reach beyond its times. */
+  /** The covered windows that share the window's first or last date but exceed its bounds. */
   Stream<DataWindow> daysAtEndsOf(DataWindow window) {
     return series.stream()
         .flatMap(each -> Stream.concat(each.near(window), each.near(window.tick().toMs())))

@@ -30,7 +30,7 @@ public record DataWindow(Tick tick) {
   static final long DAY_MS = 24 * HOUR_MS;
   private static final int YEAR_MAX = 9_999;
 
-  /** By start and then by all other fields. No window comes first. */
+  /** Orders by start and then by all other fields, with null first. */
   static final Comparator<@Nullable DataWindow> ORDER =
       Comparator.nullsFirst(
           Comparator.comparing(
@@ -52,7 +52,7 @@ public record DataWindow(Tick tick) {
           .thenComparingLong(DataWindow::phaseMs)
           .thenComparing(ORDER);
 
-  /** A half-open interval in the coordinates of a comparison. */
+  /** A half-open interval in the unit of a comparison: days, hours or milliseconds. */
   record Range(long from, long to) {
     /** Includes every window, and leaves room for arithmetic. */
     static final Range ALL = new Range(Long.MIN_VALUE / 4, Long.MAX_VALUE / 4);
@@ -142,7 +142,7 @@ public record DataWindow(Tick tick) {
     }
   }
 
-  /** As the parameter {@code window_start} has it. */
+  /** The start, formatted as in the parameter {@code window_start}. */
   public String start() {
     return tick.params().getOrDefault("window_start", "");
   }
@@ -155,7 +155,7 @@ public record DataWindow(Tick tick) {
     return tick.toMs() - tick.fromMs();
   }
 
-  /** The precision with which it is compared to windows of the same unit. */
+  /** The precision for comparing this window: a day, an hour or a millisecond. */
   long unitMs() {
     // A day has 23 hours when daylight saving time begins.
     if (lengthMs() >= DAY_MS - HOUR_MS && range(DAY_MS).length() > 0) {
@@ -205,8 +205,8 @@ public record DataWindow(Tick tick) {
   }
 
   /**
-   * This window from the end of the previous one to the start of the next. If that would leave less
-   * than its days or hours, it keeps the least length that counts as those.
+   * Fits this window between the end of {@code previous} and the start of {@code next}. The result
+   * stays long enough to count as the same number of days or hours.
    */
   DataWindow between(@Nullable DataWindow previous, @Nullable DataWindow next) {
     // An earlier start would leave too little for the window before this one.
@@ -216,7 +216,7 @@ public record DataWindow(Tick tick) {
     long toMs = next == null ? tick.toMs() : next.tick.fromMs();
     int toOffset = next == null ? tick.toOffset() : next.tick.fromOffset();
     long wholeMs = range(unitMs()).length() * unitMs();
-    // Days of 23 hours bring the windows back to the times of their inputs.
+    // Allow a 23-hour day, so that shifted windows can realign with those of their inputs.
     long leastMs = wholeMs - (unitMs() == DAY_MS && next == null ? HOUR_MS : 0);
     long timeMs = tick.timeMs();
     int offset = tick.offsetSeconds();
@@ -239,8 +239,8 @@ public record DataWindow(Tick tick) {
   }
 
   /**
-   * This window at the time of day of a distant one, if they differ by more than a clock change.
-   * The windows in between then fit.
+   * Shifts this window to the time of day of {@code other}, if they differ by more than a daylight
+   * saving change. The windows between the two then fit without gaps.
    */
   DataWindow inPhaseWith(DataWindow other) {
     long byMs = other.phaseMs() - phaseMs();
@@ -258,7 +258,7 @@ public record DataWindow(Tick tick) {
             .orElse(this);
   }
 
-  /** The 24 hours from its start, if it has whole days. */
+  /** The first 24 hours of this window, if its unit is days. */
   private DataWindow startingDay() {
     int offset = tick.fromOffset();
     long toMs = tick.fromMs() + DAY_MS;
@@ -267,7 +267,7 @@ public record DataWindow(Tick tick) {
         : this;
   }
 
-  /** How far its end is from the start of its last date in UTC, or from the full hour. */
+  /** The offset of the window's end from UTC midnight of its end date, or from the full hour. */
   private long phaseMs() {
     return tick.toMs() - range(unitMs()).to() * unitMs();
   }
@@ -278,12 +278,12 @@ public record DataWindow(Tick tick) {
     return own.from() < part.to() && part.from() < own.to();
   }
 
-  /** The window so many of its lengths later. */
+  /** This window shifted forward by {@code count} times its length. */
   DataWindow shifted(long count) {
     return later(count * lengthMs());
   }
 
-  /** The same in whole days or hours, which a day with a clock change does not have. */
+  /** Like {@link #shifted}, but by whole days or hours, ignoring daylight saving changes. */
   DataWindow neighbor(long count) {
     return later(count * range(unitMs()).length() * unitMs());
   }

@@ -7,9 +7,8 @@ import java.util.function.Function;
 
 /**
  * A dataset that has been updated.
- *
  * @param updates the latest ones, oldest first
- * @param freshMs the time of the last update that was not for an earlier window than the newest
+ * @param freshMs the time of the last update, ignoring updates of windows older than the newest
  */
 public record Dataset(List<DatasetUpdate> updates, Coverage coverage, long freshMs)
     implements DatasetRecord {

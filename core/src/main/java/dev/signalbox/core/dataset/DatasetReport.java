@@ -46,12 +46,12 @@ public record DatasetReport(
     return !hasUse() && observations.isEmpty();
   }
 
-  /** Whether the attempt has read or updated anything. */
+  /** Whether the attempt has read or updated any dataset. */
   public boolean hasUse() {
     return !reads.isEmpty() || !updates.isEmpty();
   }
 
-  /** With these observations in place of its own. Those of one dataset are merged. */
+  /** Returns a copy with these observations instead, merged by dataset. */
   public DatasetReport with(List<Observation> others) {
     Map<String, Observation> merged = new TreeMap<>();
     others.forEach(each -> merged.merge(each.dataset(), each, Observation::and));

@@ -36,10 +36,9 @@ public sealed interface DatasetRequest {
       implements DatasetRequest {}
 
   /**
-   * The leader has continued the search for a job's {@link OffTimes}.
-   *
-   * @param afterMs where the search stood
-   * @param untilMs where it stands now
+   * Records the leader's progress in computing a job's {@link OffTimes}.
+   * @param afterMs the previous position of the search
+   * @param untilMs the new position of the search
    */
   record RecordOffTimes(String job, int version, long afterMs, long untilMs, List<DataWindow> spans)
       implements DatasetRequest {

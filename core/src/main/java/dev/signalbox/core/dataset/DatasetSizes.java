@@ -6,19 +6,22 @@ import dev.signalbox.core.budget.StateKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the records of datasets take in the state budget, and which namespace pays for each. */
+/** Estimates the memory of dataset records, and charges it to their namespaces' state budgets. */
 public final class DatasetSizes {
-  /** A record with its places in the indexes. */
+  /** The estimated size of a record, including its index entries. */
   private static final long RECORD_BYTES = 500;
 
   private static final long UPDATE_BYTES = 200;
 
-  /** With the texts of its two bounds. */
+  /** The estimated size of a window, including the strings of its two bounds. */
   static final long WINDOW_BYTES = 250;
 
   private DatasetSizes() {}
 
-  /** Null stands for a record that does not exist. Pending updates: see {@link PendingBudget}. */
+  /**
+   * Charges the size difference; null means no record. {@link PendingBudget} charges pending
+   * updates.
+   */
   static void charge(
       StateBudget budget, @Nullable DatasetRecord before, @Nullable DatasetRecord after) {
     if (before != null) {
@@ -34,7 +37,7 @@ public final class DatasetSizes {
     budget.charge(owner(record), kind, sign * of(record), record instanceof Dataset ? sign : 0);
   }
 
-  /** The full name of the job or dataset that holds it. */
+  /** The full name of the job or dataset that the record is charged to. */
   public static String owner(DatasetRecord record) {
     return switch (record) {
       case Freshness limit -> limit.job();

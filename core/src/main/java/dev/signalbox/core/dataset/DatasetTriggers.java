@@ -49,11 +49,11 @@ public final class DatasetTriggers {
     return true;
   }
 
-  /** Finds the first run that can start, and sets the entries before it aside. */
+  /** Finds the first run that can start, and marks the inbox entries before it as waiting. */
   private static Optional<Match> nextReady(Step<? extends DatasetView> step, RegisteredJob job) {
     DatasetView state = step.state();
     Inbox inbox = state.datasets().inbox(job.name());
-    // The merged run comes first, because a run for one window would consume its updates.
+    // Try the run without a window first: a run for one window would consume its updates.
     Optional<Match> ready =
         Match.withoutWindow(job, inbox)
             .filter(match -> isReleased(inbox, match) || isReady(step, job, match));

@@ -22,9 +22,8 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
   private static final int FIELD_BYTES = 130;
 
   /**
-   * A task of a run, or else an outside caller with its request id.
-   *
-   * @param run 0 for an outside caller
+   * The source of an update: a task of a run, or an external caller with its request id.
+   * @param run 0 for an external caller
    * @param backfill whether the run is part of a backfill, or was triggered by one
    */
   public record Producer(
@@ -34,7 +33,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
     return content.dataset();
   }
 
-  /** Its size in memory, roughly. */
+  /** The approximate size in memory. */
   long bytes() {
     return OBJECT_BYTES
         + (long) FIELD_BYTES * content.fields().size()

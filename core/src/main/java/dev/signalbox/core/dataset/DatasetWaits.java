@@ -32,12 +32,12 @@ public final class DatasetWaits {
         .map(name -> TaskDatasets.fullName(run, task, name));
   }
 
-  /** The second from the wait's {@code at}, or else the window of its run. */
+  /** The awaited window: one second starting at the wait's {@code at}, or else the run's window. */
   static Optional<DataWindow> window(DatasetView state, Run run, int task) {
     if (!(run.taskSpec(task).action() instanceof Action.DatasetWait wait) || wait.at().isEmpty()) {
       return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
     }
-    // A run has the values of its variables.
+    // No variable lookup is needed, because the run stores the values of its variables.
     var context = new RunContext(state.jobs(), _ -> Optional.empty(), state.level());
     try {
       return Times.parse(context.resolver(run, task).text(wait.at()), ZoneOffset.UTC).stream()

@@ -28,17 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of datasets. One thread changes it; the methods that say so may be called by
- * any.
+ * The replicated state of datasets. One thread changes it. Other threads may call only the methods
+ * marked thread-safe.
  */
 public final class Datasets {
-  /** Beyond it, the least recently updated dataset that no job names is forgotten. */
+  /** Above this count, the least recently updated dataset that no job refers to is evicted. */
   public static final int COUNT_MAX = 100_000;
 
-  /** Of one dataset. */
+  /** The maximum number of updates retained per dataset. */
   public static final int UPDATES_MAX = 100;
 
-  /** While all updates exceed it, the history of each updated dataset shrinks. */
+  /** While all updates together exceed this size, updating a dataset shrinks its history. */
   private static final long BYTES_MAX = 64L * 1024 * 1024;
 
   private final NavigableMap<String, Dataset> datasets = new ConcurrentSkipListMap<>();
@@ -67,12 +67,12 @@ public final class Datasets {
     this.pending = new PendingBudget(budget);
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public Optional<Profile> profile(String name) {
     return Optional.ofNullable(profiles.get(name));
   }
 
-  /** The names of the datasets with a profile that follow this one. For any thread. */
+  /** The names of the profiled datasets that sort after {@code name}. Thread-safe. */
   public Stream<String> profilesAfter(String name) {
     return profiles.tailMap(name, false).keySet().stream();
   }
@@ -99,7 +99,7 @@ public final class Datasets {
     return !offTimes.isEmpty();
   }
 
-  /** Those whose search the leader has to continue. */
+  /** The {@link OffTimes} that the leader has not finished computing. */
   public Stream<OffTimes> incompleteOffTimes() {
     return incompleteOffTimes.stream().flatMap(job -> offTimes(job).stream());
   }
@@ -109,38 +109,38 @@ public final class Datasets {
     return get(name).map(dataset -> dataset.last().number()).orElse(0L);
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public Optional<Dataset> get(String name) {
     return Optional.ofNullable(datasets.get(name));
   }
 
-  /** Those whose names follow this one. For any thread. */
+  /** The datasets whose names sort after {@code name}. Thread-safe. */
   public Stream<Dataset> after(String name) {
     return datasets.tailMap(name, false).values().stream();
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public Coverage coverage(String name) {
     return get(name).map(Dataset::coverage).orElse(Coverage.NONE);
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public Inbox inbox(String job) {
     Inbox inbox = inboxes.get(job);
     return inbox == null ? Inbox.empty(job) : inbox;
   }
 
-  /** Those that are not empty. For any thread. */
+  /** The non-empty inboxes. Thread-safe. */
   public Stream<Inbox> inboxes() {
     return inboxes.values().stream();
   }
 
-  /** Sorted by dataset. For any thread. */
+  /** All freshness limits, sorted by dataset. Thread-safe. */
   public Stream<Freshness> limits() {
     return limits.values().stream();
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public List<Freshness> limits(String dataset) {
     return List.copyOf(limits.subMap(dataset + " ", dataset + "!").values());
   }
@@ -149,7 +149,7 @@ public final class Datasets {
     return Optional.ofNullable(limits.get(dataset + " " + job));
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   public Lineage lineage(JobRegistry jobs) {
     return new Lineage(jobs, reportedGraph);
   }
@@ -163,12 +163,12 @@ public final class Datasets {
     return Optional.ofNullable(due.higher(job));
   }
 
-  /** The limit that is exceeded next. */
+  /** The freshness limit that expires next. */
   public Optional<Freshness> nextStale() {
     return fresh.isEmpty() ? Optional.empty() : Optional.of(fresh.first());
   }
 
-  /** Describes what the dataset lacks for a scheduled time. For any thread. */
+  /** Describes the data that the dataset is missing for a scheduled time. Thread-safe. */
   public Optional<String> lacks(String name, Tick tick) {
     DataWindow window = DataWindow.of(tick).orElse(null);
     return has(name, window, tick.timeMs())
@@ -231,7 +231,7 @@ public final class Datasets {
         || !budget.fits(name, 1, StateBudget.Purpose.REQUEST);
   }
 
-  /** The dataset to forget before this one is added. From level 5, it is of the same namespace. */
+  /** The dataset to evict to make room, if any. From feature level 5, in the same namespace. */
   Optional<Dataset> surplus(String added, DatasetGraph named, FeatureLevel level) {
     boolean own = level.has(Feature.STATE_BUDGET);
     if (own

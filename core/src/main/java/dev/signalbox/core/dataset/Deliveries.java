@@ -17,7 +17,8 @@ final class Deliveries {
   private Deliveries() {}
 
   /**
-   * @param run null for an update from outside
+   * Delivers the update to its consumers.
+   * @param run null for an external update
    * @param before the dataset's windows before the update
    */
   static void deliver(
@@ -62,8 +63,8 @@ final class Deliveries {
   }
 
   /**
-   * Whether an update can complete a window although it overlaps none of its entries: a day off has
-   * no entry, and three inputs can have three lengths of windows.
+   * Whether an update can complete a window without overlapping any of its inbox entries. This
+   * happens if a schedule skips days, or if three inputs have different window lengths.
    */
   private static boolean mayCompleteOthers(DatasetView state, JobDatasets keys) {
     List<String> inputs = keys.trigger().datasets();
@@ -74,7 +75,7 @@ final class Deliveries {
                 .anyMatch(times -> !times.spans().isEmpty()));
   }
 
-  /** The times of the entries whose runs an update can complete without an entry of its own. */
+  /** The time range of inbox entries to recheck, because the update may complete their inputs. */
   private static DataWindow.Range reach(
       DatasetView state, JobDatasets keys, @Nullable DataWindow window, Coverage before) {
     long marginMs = Wakeups.longestWindowMs(state.datasets(), keys.trigger().datasets());

@@ -6,15 +6,14 @@ import dev.signalbox.core.job.FullName;
 
 /**
  * A job's limit on the age of a dataset.
- *
- * @param name the dataset's
- * @param sinceMs its last update or, without one, when the limit was set; by the wall clock
+ * @param name the dataset's name
+ * @param sinceMs the wall time of the last update or, without one, of when the limit was set
  */
 public record Freshness(String name, String job, long maxAgeMs, long sinceMs, boolean stale)
     implements DatasetRecord {
   static final int KIND = 3;
 
-  /** Whether a job of the dataset's own namespace has set it. */
+  /** Whether a job in the dataset's own namespace set this limit. */
   public boolean isOwners() {
     return FullName.sameNamespace(name).test(job);
   }

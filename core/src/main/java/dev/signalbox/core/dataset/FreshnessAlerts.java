@@ -52,7 +52,10 @@ public final class FreshnessAlerts {
     restart(step, dataset, step.state().clockMs());
   }
 
-  /** A source is as fresh as its newest row or its last update. A negative time is unknown. */
+  /**
+   * Updates freshness to the later of the newest row's time and the last update. A negative {@code
+   * loadedMs} means unknown.
+   */
   static void loaded(Step<? extends DatasetView> step, String dataset, long loadedMs) {
     if (loadedMs >= 0) {
       long updatedMs = step.state().datasets().get(dataset).map(Dataset::freshMs).orElse(0L);

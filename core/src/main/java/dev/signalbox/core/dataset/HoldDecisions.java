@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the {@link Hold}s in step with the runs. */
+/** Creates, updates and releases {@link Hold}s as a run progresses. */
 public final class HoldDecisions {
   private final Step<? extends DatasetView> step;
   private final DatasetView state;
@@ -43,7 +43,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** A loop or a nested job has added the tasks from this index on. */
+  /** Updates the holds after a loop or nested job has added tasks from {@code firstTask} on. */
   public void expanded(int firstTask) {
     add(firstTask);
     holds.ofRun(run.id().value()).forEach(hold -> releaseIfDone(hold, firstTask - 1));
@@ -75,7 +75,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** The run has started, or has updated a dataset. */
+  /** Updates the holds after the run has started or has updated a dataset. */
   public void progressed() {
     for (Hold hold : holds.ofRun(run.id().value())) {
       if (!running(hold).equals(hold)) {
@@ -111,7 +111,7 @@ public final class HoldDecisions {
         || (delegated != null && delegated.datasets().contains(hold.dataset()));
   }
 
-  /** An announcement says that the data is ready, unless another task is known to write it too. */
+  /** Releases the holds on a dataset that the task announced, unless another task writes it too. */
   void announced(int task, String dataset) {
     holds.ofRun(run.id().value(), dataset).stream()
         .filter(hold -> !lastsUntilEnd(hold))
@@ -150,7 +150,7 @@ public final class HoldDecisions {
     }
   }
 
-  /** A success also repairs the datasets that it had no reason to update, as after a condition. */
+  /** The failed holds that this success clears, even for datasets it skipped by a condition. */
   private List<Hold> repairedFailures(Origin origin) {
     DataWindow window =
         DataWindow.ofRun(run.submission().effectiveParams(), state.level()).orElse(null);
@@ -170,7 +170,7 @@ public final class HoldDecisions {
             .toList();
   }
 
-  /** Jobs wait for a scheduled time, whichever window its run had. */
+  /** The holds for the same scheduled time. Dependent jobs wait by time, regardless of window. */
   private Stream<Hold> ofSameTick(Origin origin) {
     return run.submission().tickMs().stream()
         .filter(_ -> origin.version() > 0)
@@ -199,7 +199,9 @@ public final class HoldDecisions {
         : (changedData || outputs.remains(hold, 0, true));
   }
 
-  /** The inputs of a triggered or backfilled run have changed, so its outputs are outdated. */
+  /**
+   * Also true for any triggered or backfilled run: its inputs changed, so its outputs are stale.
+   */
   private boolean hasChangedData() {
     return RunMetadata.of(run).updates() != null
         || RunMetadata.isOfBackfill(run)

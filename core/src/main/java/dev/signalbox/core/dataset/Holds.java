@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All {@link Hold}s with their indexes. Readers need the state's lock. */
 public final class Holds {
-  /** Of one namespace. Beyond it, the oldest are forgotten. */
+  /** The maximum number of failed holds per namespace. The oldest are evicted first. */
   static final int FAILED_MAX = 50_000;
 
   private static final Comparator<Hold> BY_RUN =
@@ -41,7 +41,7 @@ public final class Holds {
     return byRun.find(hold).isPresent();
   }
 
-  /** The stored form of the same work. */
+  /** The stored hold with the same run, dataset and window. */
   Optional<Hold> find(Hold hold) {
     return byRun.find(hold);
   }
@@ -59,14 +59,17 @@ public final class Holds {
         .toList();
   }
 
-  /** Those that can make a consumer of the window wait. A queued run needs a window for that. */
+  /** The holds that can block a consumer of the window. Queued runs count only with a window. */
   Stream<Hold> on(String dataset, @Nullable DataWindow window) {
     return Stream.concat(
         begunOn(dataset, window),
         Stream.ofNullable(window).flatMap(queued.getOrDefault(dataset, NONE)::overlapping));
   }
 
-  /** Those of running and failed runs that overlap the window or have none. All for null. */
+  /**
+   * The holds of running and failed runs that overlap the window or have no window. A null window
+   * selects all of them.
+   */
   Stream<Hold> begunOn(String dataset, @Nullable DataWindow window) {
     WindowIndex<Hold> index = begun.getOrDefault(dataset, NONE);
     return window == null
@@ -78,7 +81,7 @@ public final class Holds {
     return ofWholeJob.getOrDefault(job, NONE).items().stream();
   }
 
-  /** The failures of the job for the same window, or for none. */
+  /** The job's failed holds for the window. Null selects the holds without a window. */
   List<Hold> failuresOf(String job, @Nullable DataWindow window) {
     WindowIndex<Hold> index = failedByJob.getOrDefault(job, NONE);
     return (window == null
@@ -89,7 +92,7 @@ public final class Holds {
         .toList();
   }
 
-  /** The failure to forget if the job's namespace has too many. */
+  /** The failed hold to evict if the job's namespace has too many. */
   Optional<Hold> surplus(String job) {
     return Optional.ofNullable(failedByNamespace.get(FullName.namespace(job)))
         .filter(failed -> failed.size() > FAILED_MAX)

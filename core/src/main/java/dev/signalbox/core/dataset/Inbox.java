@@ -10,14 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a job's dataset trigger. Immutable.
- *
  * <p>An entry that cannot start its run is set aside until something changes near its window. So
  * the cost of an update does not depend on how many windows are pending.
- *
- * @param name the job's
- * @param due whether it may be able to start a run
+ * @param name the job's name
+ * @param due whether the trigger may be able to start a run
  * @param notice why an update was last ignored or dropped; may be empty
- * @param alerted the latest failed runs that a wait of the job has sent an alert about
+ * @param alerted the latest failed runs that blocked this job and already caused an alert
  */
 public record Inbox(
     String name,
@@ -27,26 +25,27 @@ public record Inbox(
     String notice,
     List<Long> alerted)
     implements DatasetRecord {
-  /** Beyond it the oldest is dropped, with an alert. It holds two backfills of the largest size. */
+  /** Fits two maximum-size backfills. Above this, the oldest entry is dropped with an alert. */
   public static final int PENDING_MAX = 2 * BackfillOrder.TICKS_MAX;
 
   private static final int ALERTED_MAX = 100;
 
   /** Ordinals are part of the disk format. */
   enum Status {
-    /** It has to be checked. An entry without a window stays so until it is released. */
+    /** The entry needs a readiness check. Entries without a window stay open until released. */
     OPEN,
-    /** A user has let its run start, ready or not. */
+    /** A user has allowed the entry's run to start even if its inputs are not ready. */
     RELEASED,
-    /** It waits for data. */
+    /** The entry waits for missing data. */
     INCOMPLETE,
-    /** It waits for a run. */
+    /** The entry waits for another run. */
     HELD
   }
 
   /**
-   * @param order of arrival
-   * @param heldWindow the window of its run, while it is {@link Status#HELD}
+   * The pending updates of one dataset and window.
+   * @param order the arrival sequence number
+   * @param heldWindow the window of the entry's run, while it is {@link Status#HELD}
    */
   record Entry(long order, Pending pending, Status status, @Nullable DataWindow heldWindow) {
     Entry in(Status next) {
@@ -125,7 +124,7 @@ public record Inbox(
     return entries.all().items().stream().mapToLong(entry -> entry.pending().count()).sum();
   }
 
-  /** Whether an update for this window may complete a run that other updates have asked for. */
+  /** Whether an update for this window may complete the inputs of a pending run. */
   public boolean awaits(DataWindow window) {
     return withoutWindow().findAny().isPresent() || overlapping(window).findAny().isPresent();
   }
@@ -147,7 +146,7 @@ public record Inbox(
     return entries.all().overlapping(window);
   }
 
-  /** In the order of arrival. */
+  /** The entries that the match's run consumes, in arrival order. */
   List<Entry> consumedBy(Match match) {
     return Stream.concat(
             withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))
@@ -190,7 +189,7 @@ public record Inbox(
     return with(rest);
   }
 
-  /** With these entries in place of their earlier forms. */
+  /** Returns a copy in which these entries replace their previous versions. */
   Inbox changed(Stream<Entry> changed) {
     Entries all = entries;
     for (Entry entry : changed.toList()) {
@@ -199,12 +198,12 @@ public record Inbox(
     return with(all);
   }
 
-  /** Makes these entries be checked again. */
+  /** Returns a copy in which these entries are due for another readiness check. */
   Inbox reopened(Stream<Entry> affected) {
     return changed(affected.filter(Entry::isSetAside).map(entry -> entry.in(Status.OPEN)));
   }
 
-  /** After a change of the job: without the datasets and windows that it no longer uses. */
+  /** Returns a copy without the datasets and windows that the changed job no longer uses. */
   Inbox fittedTo(JobDatasets keys) {
     List<String> datasets = keys.trigger().datasets();
     Entries fitted = Entries.NONE;

@@ -30,7 +30,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
         jobs.datasets().ofDataset(dataset).stream(), reported.ofDataset(dataset).stream());
   }
 
-  /** The jobs that have this relation to the dataset. */
+  /** The jobs that have an edge of this kind to the dataset. */
   public List<String> jobsOf(String dataset, DatasetEdge.Kind kind) {
     return ofDataset(dataset)
         .filter(edge -> edge.kind() == kind)
@@ -77,7 +77,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     return outputs(job, this::ofJob);
   }
 
-  /** The same without those that were only reported at run time. */
+  /** Like {@link #outputsOf}, without the datasets that were only reported at run time. */
   Set<String> declaredOutputsOf(String job) {
     return outputs(job, name -> jobs.datasets().ofJob(name).stream());
   }
@@ -151,7 +151,8 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
   }
 
   /**
-   * A clause that follows the dataset's name. Runs store it, so rewording it needs a feature level.
+   * A message clause that names the dataset's producers. Runs store it, so rewording it needs a
+   * feature level.
    */
   public String producedBy(String dataset, Predicate<String> visible) {
     List<String> all = jobsOf(dataset, DatasetEdge.Kind.PRODUCES);

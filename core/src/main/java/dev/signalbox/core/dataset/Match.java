@@ -14,11 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run that pending updates ask for.
- *
+ * A candidate run for a job's pending dataset updates.
  * @param window null if the updates have none
  * @param need the part of the job's trigger that applies
- * @param absent the datasets in it that have no data for the run
+ * @param absent the datasets in {@code need} that have no data for the run
  */
 public record Match(@Nullable DataWindow window, DatasetCondition need, List<String> absent) {
   /** Leaves room below the limit of one value. */
@@ -79,7 +78,9 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         .orElse(window);
   }
 
-  /** The dataset's window around this one. On a day off, it is the window that it would have. */
+  /**
+   * The dataset's window that encloses the given one, extrapolated if its schedule skips the day.
+   */
   private static DataWindow enclosing(DatasetView state, String dataset, DataWindow window) {
     Coverage coverage = state.datasets().coverage(dataset);
     return coverage

@@ -8,12 +8,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What one attempt has found out about a dataset.
- *
- * @param dataset without a namespace
- * @param description empty if it is not known, like the columns
- * @param rows in the whole dataset, or -1
- * @param rowsWritten by the attempt, or -1
+ * The metadata and check results that one attempt reports for a dataset.
+ * @param dataset the name without a namespace
+ * @param description empty if unknown, as is {@code columns}
+ * @param rows the dataset's total row count, or -1
+ * @param rowsWritten the rows that the attempt wrote, or -1
  */
 public record Observation(
     String dataset,
@@ -46,7 +45,7 @@ public record Observation(
           Math.max(loadedMs, other.loadedMs));
     }
 
-    /** What is known after a later attempt. A build replaces the inputs, even with none. */
+    /** Merges in a later attempt's report. A new build replaces the inputs, even if it has none. */
     Build updatedBy(Build later) {
       return new Build(
           later.durationMs < 0 && later.inputs.isEmpty() ? inputs : later.inputs,
@@ -84,7 +83,7 @@ public record Observation(
     return new Observation(dataset, "", List.of(), -1, -1, List.of(), Build.NONE);
   }
 
-  /** With what a later observation of the same attempt adds. */
+  /** Merges in a later observation of the same attempt. */
   public Observation and(Observation later) {
     return new Observation(
         dataset,
@@ -100,7 +99,7 @@ public record Observation(
     return new Observation(dataset, text, columns, rows, rowsWritten, checks, build);
   }
 
-  /** From a list that alternates between names and types. */
+  /** Returns a copy with the columns from a list of alternating names and types. */
   public Observation withColumns(List<String> namesAndTypes) {
     List<Column> all =
         IntStream.range(0, namesAndTypes.size() / 2)
@@ -121,7 +120,7 @@ public record Observation(
     return new Observation(dataset, description, columns, rows, rowsWritten, checks, other);
   }
 
-  /** Only what is recorded over time. */
+  /** Returns a copy with only the fields for the history: row counts, checks and duration. */
   public Observation measurements() {
     return new Observation(
         dataset,
@@ -133,7 +132,7 @@ public record Observation(
         new Build(List.of(), build.durationMs, -1));
   }
 
-  /** Its size in memory, roughly. */
+  /** The approximate size in memory. */
   public long bytes() {
     return 150L
         + description.length()

@@ -12,12 +12,11 @@ import java.util.stream.Stream;
 /**
  * The times that a producer's schedule has no window for, such as weekends. The leader computes
  * them around the windows that the job has updated, because {@code core} does not evaluate cron.
- *
- * @param name the job's
+ * @param name the job's name
  * @param unitMs the precision with which the job's windows are compared
- * @param fromMs where the search has started
- * @param knownMs where it continues
- * @param wantedMs it continues until it has passed this time
+ * @param fromMs where the search started
+ * @param knownMs how far the search has come
+ * @param wantedMs the time that the search must pass
  * @param spans sorted, without overlaps
  */
 public record OffTimes(
@@ -25,7 +24,7 @@ public record OffTimes(
     implements DatasetRecord {
   static final int KIND = 7;
 
-  /** Beyond it, the earliest are forgotten. */
+  /** Above this limit, the earliest spans are dropped. */
   static final int SPANS_MAX = 2_000;
 
   /** How many windows of a dataset's earlier history the first search covers. */

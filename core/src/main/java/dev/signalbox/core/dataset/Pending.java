@@ -33,7 +33,7 @@ public record Pending(
     return new Pending(
         dataset,
         window,
-        // The list must stay the latest updates, also if the later ones are only counted.
+        // The list holds the latest updates, so clear it if newer ones were counted but not stored.
         later.updates.isEmpty()
             ? List.of()
             : Stream.concat(updates.stream(), later.updates.stream()).toList(),

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * inboxes of a namespace share counts once.
  */
 final class PendingBudget {
-  /** An entry with its window and its places in the inbox's indexes. */
+  /** The estimated size of an inbox entry, including its window and index entries. */
   static final long ENTRY_BYTES = 250 + DatasetSizes.WINDOW_BYTES;
 
   private static final long REFERENCE_BYTES = 8;

@@ -15,9 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tasks have found out about a dataset.
- *
- * @param schema has the latest known description, columns, inputs and load time
+ * The metadata and measurements that tasks have reported for a dataset.
+ * @param schema the latest known description, columns, inputs and load time
  * @param history the latest row counts and check results, oldest first
  */
 public record Profile(String name, Observation schema, List<Entry> history)
@@ -26,7 +25,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
 
   private static final int HISTORY_MAX = 50;
 
-  /** Of one namespace. Beyond it histories shrink, and beyond twice as much no profile is added. */
+  /** The limit per namespace. Above it histories shrink; above twice it no profile is added. */
   private static final long BYTES_MAX = 16L * 1024 * 1024;
 
   /** The observation of one attempt. */
@@ -53,7 +52,10 @@ public record Profile(String name, Observation schema, List<Entry> history)
         .findFirst();
   }
 
-  /** A later update by the same job means that the check was removed, or the data accepted. */
+  /**
+   * Whether the latest checks failed. A later update by the same job clears the failure, because
+   * the check was removed or the data accepted.
+   */
   public boolean isFailing(Datasets datasets) {
     Entry last = lastChecked().orElse(null);
     return last != null
@@ -137,7 +139,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
           new Entry(
               entry.timeMs(), entry.run(), entry.job(), entry.window(), observed.measurements()));
     }
-    // Row counts must not push out the last results, which decide the dataset's state.
+    // Row counts must not evict the latest check results, which decide the dataset's state.
     int limit = shrinks ? Math.max(2, history.size() - 1) : HISTORY_MAX;
     while (entries.size() > limit) {
       boolean onlyChecks =

@@ -44,10 +44,12 @@ public final class Readiness {
   private final String consumer;
   private final long ownRun;
 
-  /** The inputs that must agree with each other where there is no window. */
+  /** The input datasets that must be mutually consistent when the run has no window. */
   private final List<String> joined;
 
-  /** By the rules of 0.4, data that is present is ready, whatever its producers are doing. */
+  /**
+   * False under the rules of release 0.4, where existing data is ready even while producers run.
+   */
   private final boolean waitsForWork;
 
   private Readiness(
@@ -60,7 +62,7 @@ public final class Readiness {
     this.joined = joined;
   }
 
-  /** What keeps pending updates from starting their run. */
+  /** The blockers that keep pending updates from starting their run. */
   static List<Blocker> ofMatch(DatasetView state, RegisteredJob job, Match match) {
     JobDatasets keys = job.schedule().datasets();
     var rule =
@@ -71,7 +73,7 @@ public final class Readiness {
     return blockers.isEmpty() ? rule.ofAlternatives(keys.trigger(), match) : blockers;
   }
 
-  /** What a scheduled time waits for. A job without a schedule is backfilled by its trigger. */
+  /** The blockers of a scheduled time. Backfills of unscheduled jobs use the trigger's datasets. */
   static List<Blocker> ofTick(DatasetView state, RegisteredJob job, Tick tick, boolean backfill) {
     JobDatasets keys = job.schedule().datasets();
     DatasetCondition need =
@@ -94,7 +96,7 @@ public final class Readiness {
     return blockers;
   }
 
-  /** What a {@code wait-for} task waits for. */
+  /** The blocker of a {@code wait-for} task, if any. */
   static Optional<Blocker> ofTask(DatasetView state, Run run, int task, String dataset) {
     DataWindow window = DatasetWaits.window(state, run, task).orElse(null);
     String job = run.submission().origin().version() > 0 ? run.spec().name() : "";
@@ -206,7 +208,10 @@ public final class Readiness {
     return pending;
   }
 
-  /** A longer window, or a day in another zone, derives from more than the consumer's own times. */
+  /**
+   * Widens the source's window: a longer upstream window, or a day in another time zone, depends on
+   * data outside the consumer's window.
+   */
   private Stream<Source> matchedWindows(Source source) {
     DataWindow window = source.window();
     if (window == null
@@ -296,7 +301,7 @@ public final class Readiness {
         && !Collections.disjoint(lineage.originsOf(own, job), lineage.originsOf(others, job));
   }
 
-  /** Waiting for work that waits for the consumer would never end. */
+  /** Whether the producer depends on the consumer, so that waiting for it would deadlock. */
   private boolean waitsForConsumer(RegisteredJob producer) {
     JobDatasets keys = producer.schedule().datasets();
     return producer.name().equals(consumer)
@@ -349,7 +354,7 @@ public final class Readiness {
         .toList();
   }
 
-  /** A job covers a scheduled time once its schedule has no unsuccessful run left for it. */
+  /** The blocker from an upstream job, until all its runs for the needed times have succeeded. */
   private Optional<Blocker> ofJob(String job, Dependency needed, boolean backfill) {
     if (job.equals(consumer)) {
       return backfill ? Optional.empty() : ofPreviousRun();

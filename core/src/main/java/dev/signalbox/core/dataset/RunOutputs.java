@@ -34,18 +34,15 @@ final class RunOutputs {
     return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
   }
 
-  /** Those that the task is known to write, and those that it may announce. */
+  /** The datasets that the task is known to write or may announce. */
   Stream<String> possible(int task) {
     TaskSpec spec = run.taskSpec(task);
-    // A task that repeats is a stream of announcements, and its consumers must not wait for its
-    // end.
+    // A repeating task announces updates continuously, so consumers must not wait for its end.
     boolean announces = spec.action() instanceof Action.Program && !repeats(spec);
     return announces ? Stream.concat(known(task), reported(task).stream()) : known(task);
   }
 
-  /**
-   * Those that the task declares, its tables, and the outputs of a job that it has yet to start.
-   */
+  /** The task's declared datasets and tables, and the outputs of a job that it has yet to start. */
   Stream<String> known(int task) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> own = TaskDatasets.produces(run, task);
@@ -58,7 +55,9 @@ final class RunOutputs {
     return spec.action() instanceof Action.Dbt ? Stream.concat(own, reported(task).stream()) : own;
   }
 
-  /** What other tasks of the run write is incomplete until it has passed these checks. */
+  /**
+   * The datasets that other tasks of the run write, which are incomplete until these checks pass.
+   */
   private Stream<String> checkedOutputs(int task, Action.Checks checks) {
     return checks.checks().stream()
         .filter(check -> !check.warning())
@@ -74,7 +73,7 @@ final class RunOutputs {
     return !task.get(TaskOption.REPEAT).equals(Repeat.NONE) || task.isRound();
   }
 
-  /** What earlier runs of the task's job have reported, if a job waits for it. */
+  /** The datasets that earlier runs of the task's job have reported and that some job waits for. */
   Set<String> reported(int task) {
     Lineage lineage = state.lineage();
     return TaskDatasets.version(run, task) == 0
@@ -96,13 +95,16 @@ final class RunOutputs {
         || (now == TaskState.SKIPPED && !Upstream.isBlocked(run, task));
   }
 
-  /** Whether the task writes what the hold is about. */
+  /** Whether the task writes the hold's dataset and window. */
   boolean writes(int task, Hold hold, boolean surely) {
     return (surely ? known(task) : possible(task)).anyMatch(hold.dataset()::equals)
         && Objects.equals(window(task).orElse(null), hold.window());
   }
 
-  /** Whether a task has yet to write it. Starts after a task, where the next one usually is. */
+  /**
+   * Whether a task has yet to write the held dataset. The search starts after task {@code after},
+   * where the next writer usually is.
+   */
   boolean remains(Hold hold, int after, boolean surely) {
     int count = run.tasks().size();
     return IntStream.rangeClosed(1, count)

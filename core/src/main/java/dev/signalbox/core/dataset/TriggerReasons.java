@@ -19,7 +19,7 @@ public final class TriggerReasons {
   private final Inbox inbox;
   private final Predicate<String> visible;
 
-  /** The texts name only the jobs that are visible. */
+  /** The explanations name only the jobs that {@code visible} accepts. */
   public TriggerReasons(DatasetView state, RegisteredJob job, Predicate<String> visible) {
     this.state = state;
     this.job = job;
@@ -27,7 +27,7 @@ public final class TriggerReasons {
     this.visible = visible;
   }
 
-  /** Phrases that follow the job's name. Empty if the job has no trigger. */
+  /** All reasons, as phrases to append to the job's name. Empty if the job has no trigger. */
   public List<String> all() {
     DatasetCondition trigger = job.schedule().datasets().trigger();
     Set<Match> shown = new LinkedHashSet<>();

@@ -9,11 +9,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a job remembers of the runs that its trigger has started.
- *
+ * The runs that a job's dataset trigger has started.
  * @param started the live runs, and the latest unsuccessful ones whose windows have not succeeded
- *     since
- * @param windows of all those runs, since feature level 5
+ * since
+ * @param windows the windows of all triggered runs, since feature level 5
  */
 public record TriggeredRuns(List<Started> started, Coverage windows) {
   static final TriggeredRuns NONE = new TriggeredRuns(List.of(), Coverage.NONE);
@@ -36,7 +35,7 @@ public record TriggeredRuns(List<Started> started, Coverage windows) {
         window != null && level.has(Feature.READINESS) ? windows.with(window, 0) : windows);
   }
 
-  /** Any run of the job has ended, with this window. */
+  /** Returns the state after a run of the job has ended, whether or not the trigger started it. */
   TriggeredRuns afterEnd(long run, @Nullable DataWindow window, boolean succeeded) {
     List<Started> rest = new ArrayList<>(started);
     boolean own = rest.removeIf(each -> each.run() == run);

@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
  * so that a run's rules are not re-entered, and one task's updates start one run.
  */
 public final class Wakeups {
-  /** The most dataset-triggered runs that one command starts. The rest start when time passes. */
+  /** The most dataset-triggered runs that one command starts. The timer starts the rest later. */
   private static final int TRIGGERED_RUNS_MAX = 1_000;
 
   /**
-   * @param incomplete whether it also concerns the entries that wait for data
+   * A changed time range.
+   * @param incomplete whether to also recheck the inbox entries that wait for data
    */
   private record Change(DataWindow.Range times, boolean incomplete) {
     static final Change ANYTHING = new Change(DataWindow.Range.ALL, true);
@@ -61,7 +62,9 @@ public final class Wakeups {
     triggersDue = true;
   }
 
-  /** A task has started to wait. Consumers of its run's outputs may now be needed to end that. */
+  /**
+   * Rechecks a task that began to wait, and the consumers of its run, which may have to unblock it.
+   */
   public void checkTask(TaskRef task) {
     tasks.add(task);
     state.datasets().holds().ofRun(task.run()).forEach(hold -> changed(hold, false));
@@ -131,7 +134,9 @@ public final class Wakeups {
     }
   }
 
-  /** The jobs after this one may have waited for the run, and so may its own backfills. */
+  /**
+   * Rechecks the downstream jobs and the job's own backfills, which may have waited for the run.
+   */
   public void runEnded(Run run) {
     if (run.submission().origin().version() > 0 && state.level().has(Feature.READINESS)) {
       scheduledJobs.addAll(state.plans().followersOf(run.spec().name()));
@@ -215,7 +220,7 @@ public final class Wakeups {
         }
       }
     }
-    // The rule widens a window on its way upstream, so a change can concern its neighbors here.
+    // Readiness widens windows as it walks upstream, so a change can affect neighboring windows.
     long marginMs = triggered.isEmpty() ? 0 : 2 * longestWindowMs(state.datasets(), datasets);
     var times =
         new DataWindow.Range(change.times().from() - marginMs, change.times().to() + marginMs);
@@ -232,7 +237,9 @@ public final class Wakeups {
     }
   }
 
-  /** How far apart two times can be that one window of these datasets, or its date, includes. */
+  /**
+   * An upper bound on the time span of one window of these datasets, including matching by date.
+   */
   static long longestWindowMs(Datasets datasets, Collection<String> names) {
     long longestMs =
         names.stream()
@@ -243,7 +250,7 @@ public final class Wakeups {
     return longestMs + Math.min(WindowIndex.DATE_SLACK_MS, 3 * longestMs);
   }
 
-  /** Lets the job's scheduled time go on if it is ready. Backfills go on when time passes. */
+  /** Releases the job's waiting scheduled time if it is ready. The timer advances backfills. */
   private void checkTimes(RegisteredJob job) {
     BlockedWaits.waitingTick(state, job.name())
         .ifPresent(

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The announcements of a task with checks. They wait in one of its outputs until the checks have
- * passed, so a retry that reuses the task has them too.
+ * Withholds a task's dataset updates until its data checks have passed. They are stored in a task
+ * output, so a retry that reuses the task has them too.
  */
 public final class WithheldUpdates {
   /** A JSON array. Each item has a dataset, the bounds of a window, and then names and values. */
@@ -29,7 +29,9 @@ public final class WithheldUpdates {
 
   private WithheldUpdates() {}
 
-  /** Whether the task's announcements wait. Those of a nested job's tasks are that job's own. */
+  /**
+   * Whether the task's updates are withheld. A caller's checks do not apply inside a nested job.
+   */
   static boolean applyTo(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     return CheckedTasks.checkerOf(run.spec(), spec)
@@ -37,7 +39,7 @@ public final class WithheldUpdates {
         .isPresent();
   }
 
-  /** The outcome with the announcements that have to wait, or a failure if they cannot. */
+  /** Adds the withheld updates to the outcome, or returns a failure if they cannot be stored. */
   public static Outcome addTo(Outcome outcome, Run run, int task, List<Announcement> updates) {
     if (updates.isEmpty() || outcome.state() != AttemptState.SUCCEEDED || !applyTo(run, task)) {
       return outcome;
@@ -52,7 +54,7 @@ public final class WithheldUpdates {
     return outcome.with(outcome.values().with(Values.of(Map.of(OUTPUT, json))));
   }
 
-  /** The announcements that the success of this task of checks releases. */
+  /** The withheld updates that are released when this check task succeeds. */
   static List<Announcement> releasedBy(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     if (!CheckedTasks.isChecker(spec) || !TaskDatasets.hasWorked(run, task)) {
@@ -76,7 +78,7 @@ public final class WithheldUpdates {
     return JsonArray.of(items);
   }
 
-  /** Empty for other text, which a task can write to the same output. */
+  /** Returns nothing for malformed items, because a task can write anything to the same output. */
   private static Stream<Announcement> parse(List<String> items) {
     if (items.size() < FIRST_FIELD || !Bounds.isName(items.getFirst())) {
       return Stream.empty();

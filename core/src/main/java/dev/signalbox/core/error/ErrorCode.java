@@ -365,7 +365,7 @@ public enum ErrorCode {
   public enum Retry {
     NO,
     YES,
-    /** It may have taken effect already. */
+    /** The request may have taken effect already, so check before retrying. */
     CHECK_FIRST
   }
 
@@ -417,12 +417,12 @@ public enum ErrorCode {
     return message.startsWith(id + ": ") ? message.substring(id.length() + 2) : message;
   }
 
-  /** Such as {@code SB-RUN-404}. */
+  /** The public code, such as {@code SB-RUN-404}. */
   public String id() {
     return id;
   }
 
-  /** Such as {@code RUN}. */
+  /** The middle part of the code, such as {@code RUN}. */
   public String area() {
     return id.substring(PREFIX.length(), id.lastIndexOf('-'));
   }

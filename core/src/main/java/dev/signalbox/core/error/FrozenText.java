@@ -5,7 +5,7 @@ package dev.signalbox.core.error;
  * Other releases look for these exact words, so they belong to the data format and the protocol.
  */
 public final class FrozenText {
-  /** Begins the error of a server without a leader. Its code has other causes too. */
+  /** The prefix of the error of a server without a leader. The error code alone is ambiguous. */
   public static final String NO_LEADER = "this server cannot reach a leader";
 
   /** Begins the error with which a new server answers a join. */
@@ -20,7 +20,7 @@ public final class FrozenText {
   /** Begins the message of a late run. */
   public static final String LATE = "late: ";
 
-  /** Begins the error of an alert that its sender has given up. */
+  /** The prefix of the error for an alert whose delivery was abandoned. */
   public static final String DROPPED_ALERT = "dropped the last message: ";
 
   private FrozenText() {}

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Compares the two operands of a {@link Condition}. docs/reference/values.md states the rules. */
 record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
-  /** A number, but more likely a short commit hash. */
+  /** Matches text such as 12e345, which parses as a number but is more likely a commit hash. */
   private static final Pattern HEXADECIMAL = Pattern.compile("[0-9]+[eE][0-9]+");
 
   private static final Pattern TIME =
@@ -42,11 +42,11 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
           "P(?=.)(?:#Y)?(?:#M)?(?:#D)?(?:T(?=.)(?:#H)?(?:#M)?(?:#S)?)?"
               .replace("#", "(-?[0-9]{1,19}(?:\\.[0-9]{1,9})?)"));
 
-  /** Of the groups above. As in SQL, a month has 30 days. */
+  /** The seconds per unit for each group of {@code INTERVAL}. As in SQL, a month has 30 days. */
   private static final List<Long> SECONDS =
       List.of(360 * 86_400L, 30 * 86_400L, 86_400L, 3_600L, 60L, 1L);
 
-  /** The spellings of Python, PostgreSQL, SQLite, MySQL and shell scripts. */
+  /** Parses a boolean as Python, PostgreSQL, SQLite, MySQL or shell scripts spell it. */
   static Optional<Boolean> truth(String text) {
     return switch (text.strip().toLowerCase(Locale.ROOT)) {
       case "true", "t", "yes", "1" -> Optional.of(true);
@@ -146,7 +146,7 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
         : OptionalInt.empty();
   }
 
-  /** In seconds, from {@code 90m} or {@code PT90M}. */
+  /** Parses a duration such as {@code 90m} or {@code PT90M} into seconds. */
   private static Optional<BigDecimal> duration(String text) {
     OptionalLong ms = Spans.parse(text, Long.MAX_VALUE);
     return ms.isPresent()
@@ -173,7 +173,7 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
     return compareTimes(a, b).orElseGet(() -> a.compareTo(b));
   }
 
-  /** The last group counts seconds. */
+  /** Sums the matched groups in seconds. The last group must be the seconds field. */
   private static BigDecimal seconds(Matcher span) {
     BigDecimal sum = BigDecimal.ZERO;
     for (int group = 1; group <= span.groupCount(); group++) {
@@ -211,7 +211,7 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
     }
   }
 
-  /** A date is the start of its day at the other side's offset. */
+  /** Parses a time. A plain date means midnight at the other operand's UTC offset. */
   private static Instant instant(Matcher time, Matcher other) {
     boolean isDate = time.group(2) == null;
     String offset = (isDate ? other : time).group(3);

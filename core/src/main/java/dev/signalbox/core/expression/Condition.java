@@ -29,7 +29,7 @@ public sealed interface Condition {
   /** A comparison, {@code &&} or {@code ||}. */
   record Binary(Operator operator, Condition left, Condition right) implements Condition {}
 
-  /** Longer signs come before the shorter ones that they start with. */
+  /** An operator must be declared before any operator whose symbol is a prefix of its own. */
   enum Operator {
     AND("&&"),
     OR("||"),
@@ -72,7 +72,7 @@ public sealed interface Condition {
     }
   }
 
-  /** All parts of a condition from left to right, with itself. Empty if the text is not valid. */
+  /** The condition and all its subexpressions, from left to right. Empty if the text is invalid. */
   static List<Condition> parts(String text, boolean expressions) {
     List<Condition> parts = new ArrayList<>();
     try {
@@ -131,7 +131,10 @@ public sealed interface Condition {
     };
   }
 
-  /** A missing variable is an error instead, because it does not depend on the event. */
+  /**
+   * Whether a reference has no value. Variables are excluded: they do not depend on the event, so a
+   * missing one is an error.
+   */
   private boolean lacksValue(Values values) {
     List<Condition> parts = new ArrayList<>();
     collect(this, parts);
@@ -174,7 +177,7 @@ public sealed interface Condition {
     if (names.scope().isTyped()) {
       return value;
     }
-    // Below level 5, only conditions knew declared types, and null had two spellings.
+    // Below feature level 5, only conditions used declared types, and null had two spellings.
     return new TypedValue(
         value.isNull() && names.hasExpressions() ? "" : value.text(),
         names

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Reads the text of a {@link Condition}: comparisons, joined by {@code && || !} and brackets. */
 final class ConditionParser {
-  /** Brackets and {@code !} within each other. */
+  /** The maximum nesting depth of parentheses and {@code !}. */
   private static final int DEPTH_MAX = 50;
 
   private static final Pattern SPACE = Pattern.compile("\\s*");

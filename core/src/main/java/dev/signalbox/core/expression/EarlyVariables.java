@@ -37,7 +37,7 @@ public final class EarlyVariables {
         .map(found -> ValueNames.nameOfVariable(found.group(1)));
   }
 
-  /** The names of those that a run with these effective parameters needs. */
+  /** The names of the variables that a run with these effective parameters needs. */
   public static Set<String> names(JobSpec job, Map<String, String> params) {
     Set<String> names = new TreeSet<>();
     defaults(job, params).values().forEach(text -> names(text).forEach(names::add));
@@ -57,7 +57,8 @@ public final class EarlyVariables {
   }
 
   /**
-   * The defaults that have variables and are in effect. Forms send an unchanged default as a value.
+   * The parameter defaults that contain variables and are in effect. A value equal to the default
+   * counts too, because web forms send unchanged defaults.
    */
   public static Map<String, String> defaults(JobSpec job, Map<String, String> params) {
     Map<String, String> found = new TreeMap<>();
@@ -82,8 +83,8 @@ public final class EarlyVariables {
   }
 
   /**
-   * The text with a run's variables. It stays as it is if one is missing, or if they are far too
-   * long.
+   * Substitutes a run's variables. Returns the text unchanged if one is missing or the result is
+   * too long.
    */
   public static String replace(String text, Map<String, String> params) {
     try {
@@ -93,7 +94,7 @@ public final class EarlyVariables {
     }
   }
 
-  /** The same with the current variables of a namespace, which are looked up by full name. */
+  /** Substitutes the current variables of a namespace, which are looked up by full name. */
   public static String replace(
       String text, String namespace, Function<String, Optional<String>> variables) {
     Map<String, String> found = new TreeMap<>();

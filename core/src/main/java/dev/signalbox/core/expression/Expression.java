@@ -11,15 +11,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands between the braces of a reference, such as {@code params.day:-2026-01-01 | add 1d}.
- *
+ * The content of a reference's braces, such as {@code params.day:-2026-01-01 | add 1d}.
  * @param path a value's name, followed by any fields
  * @param fallback replaces a missing, null or empty value; null if the value is required
  */
 public record Expression(String path, @Nullable String fallback, List<Filter> filters) {
   private static final int CHARS_MAX = 1_000;
 
-  /** Group 1 may be an expression. */
+  /** Matches a candidate reference. Group 1 is the text between the braces. */
   public static final Pattern BRACES = Pattern.compile("\\$\\{([^{}]{1," + CHARS_MAX + "}+)}");
 
   /** The names that describe the run. */
@@ -32,7 +31,7 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
               + OF_RUN
               + ")(?::-(.*?))? *");
 
-  /** What tasks without {@link TaskOption#EXPRESSIONS} can refer to. */
+  /** The pattern of names that tasks without {@link TaskOption#EXPRESSIONS} can refer to. */
   static final String PLAIN =
       "(?:(?:params|vars)|tasks\\.[A-Za-z0-9_][A-Za-z0-9_.-]*)\\." + ValueNames.WORD;
 
@@ -55,7 +54,7 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
         : Optional.empty();
   }
 
-  /** The expression, unless it means nothing in this task and so is literal text. */
+  /** Parses an expression. Empty if it is not applicable in this task, and so is literal text. */
   public static Optional<Expression> parse(String text, TaskSpec task) {
     return parse(text)
         .filter(
@@ -82,14 +81,14 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
     return upToDot(0);
   }
 
-  /** Whether it means the same in a task without {@link TaskOption#EXPRESSIONS}. */
+  /** Whether the expression means the same in a task without {@link TaskOption#EXPRESSIONS}. */
   public boolean isPlain() {
     return fallback == null
         && filters.isEmpty()
         && (path.equals("each") || plain(path).isPresent());
   }
 
-  /** The task whose output it reads: the one with the longest name that fits. */
+  /** The task whose output this expression reads. The longest matching task name wins. */
   public Optional<String> source(Predicate<String> isTask) {
     int start = "tasks.".length();
     for (int end = path.lastIndexOf('.');

@@ -22,7 +22,7 @@ public final class ExpressionException extends Exception {
     return String.valueOf(super.getMessage());
   }
 
-  /** May say more than the message, which runs store and which therefore cannot change. */
+  /** A possibly more detailed text than the message, which cannot change because runs store it. */
   public String explanation() {
     return explanation;
   }
@@ -36,7 +36,7 @@ public final class ExpressionException extends Exception {
                 "^(task \\S+) has no output (\\S+) set it", "$1 has handed on no $2 it does"));
   }
 
-  /** Carries it out of a function that cannot throw it. */
+  /** Wraps an {@link ExpressionException} in code that cannot throw checked exceptions. */
   static final class Unchecked extends RuntimeException {
     private static final long serialVersionUID = 1;
 

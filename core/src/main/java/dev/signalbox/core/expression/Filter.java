@@ -101,7 +101,7 @@ public record Filter(String name, String argument) {
     return new TypedValue(Spans.text(sum), ValueType.DURATION);
   }
 
-  /** A sum wraps around at midnight. */
+  /** Applies the filter to a time of day. Addition wraps around at midnight. */
   private TypedValue applyToTimeOfDay(TypedValue value) throws ExpressionException {
     boolean adds = name.equals("add");
     if (value.text().isEmpty()

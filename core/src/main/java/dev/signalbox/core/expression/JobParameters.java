@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 public final class JobParameters {
   private JobParameters() {}
 
-  /** The parameters that must be given because the job has no default for them, in its order. */
+  /** The parameters that have no default and so must be given, in the job's order. */
   public static Set<String> required(JobSpec spec) {
     Set<String> names = new LinkedHashSet<>();
     for (TaskSpec task : spec.tasks()) {
@@ -65,8 +65,8 @@ public final class JobParameters {
   }
 
   /**
-   * The same for a task's call of the job. Values with references are not checked.
-   *
+   * Describes the first bad parameter in a task's call of the job. Values with references are not
+   * checked.
    * @param inheritsWindow whether the job gets the caller's scheduled time and window
    */
   public static Optional<String> problem(
@@ -129,7 +129,7 @@ public final class JobParameters {
     return Optional.empty();
   }
 
-  /** The values with the types of the selected declarations. */
+  /** Applies the declared parameter types that {@code selected} accepts to the values. */
   public static Values typed(
       Values values, List<Parameter> declared, Predicate<Parameter.Type> selected) {
     Values all = values;

@@ -23,7 +23,7 @@ public final class References {
     return names(task, true);
   }
 
-  /** The same without the references that have a default. */
+  /** Like {@link #of}, without the references that have a default. */
   public static Set<String> required(TaskSpec task) {
     return names(task, false);
   }
@@ -57,14 +57,17 @@ public final class References {
         .toList();
   }
 
-  /** What stands between the braces of everything in a text that has the form of a reference. */
+  /** The text between the braces of each candidate reference. */
   public static Stream<String> braces(String text) {
     return text.contains("${")
         ? Expression.BRACES.matcher(text).results().map(found -> found.group(1))
         : Stream.empty();
   }
 
-  /** All in the task's texts, loop and conditions, as if it had {@link TaskOption#EXPRESSIONS}. */
+  /**
+   * All expressions in the task's texts, loop and conditions, as if it had {@link
+   * TaskOption#EXPRESSIONS}.
+   */
   public static List<Expression> expressions(TaskSpec task) {
     List<Expression> all = new ArrayList<>(in(task.texts(), task));
     if (!task.fanOut().over().isEmpty()) {
@@ -75,7 +78,7 @@ public final class References {
     return all;
   }
 
-  /** Those in the written items of a loop that the run expands. */
+  /** The expressions in the literal items of a loop that is expanded at run time. */
   public static List<Expression> inItems(TaskSpec task) {
     return in(task.fanOut().items(), task);
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates references, wherever they stand: in the texts of a task, in a condition, or in a loop.
+ * Evaluates references, wherever they occur: in the texts of a task, in a condition, or in a loop.
  * With {@code day} declared as a date and set to 2026-01-31:
  *
  * <pre>{@code
@@ -49,7 +49,7 @@ public final class Resolver {
     this.sources = sources;
   }
 
-  /** For the texts and conditions of a task. */
+  /** Creates a resolver for the texts and conditions of a task. */
   public static Resolver of(TaskSpec task, Scope scope) {
     return task.get(TaskOption.EXPRESSIONS)
         ? new Resolver(
@@ -60,12 +60,12 @@ public final class Resolver {
         : plain(scope);
   }
 
-  /** For references without fields, defaults or filters. Any others are literal text. */
+  /** Creates a resolver that treats references with fields, defaults or filters as literal text. */
   public static Resolver plain(Scope scope) {
     return new Resolver(scope, Expression::plain, false, List.of());
   }
 
-  /** For references to variables. Any others are literal text. */
+  /** Creates a resolver that replaces only references to variables. */
   static Resolver ofVariables(Values values) {
     return new Resolver(
         Scope.of(values),
@@ -86,7 +86,7 @@ public final class Resolver {
     return expressions;
   }
 
-  /** The value of what stands between the braces of a reference; empty if it is not one. */
+  /** Evaluates the text between a reference's braces. Empty if it is not a valid reference. */
   public Optional<TypedValue> value(String reference) throws ExpressionException {
     Optional<Expression> expression = grammar.apply(reference);
     return expression.isEmpty() ? Optional.empty() : Optional.of(evaluate(expression.get()));
@@ -192,9 +192,9 @@ public final class Resolver {
         .formatted(ValueNames.taskOf(name), name.substring(name.lastIndexOf('.') + 1));
   }
 
-  /** Replaces references in several texts. A short text can insert a long value many times. */
+  /** Replaces references in several texts, and limits the total size of the inserted values. */
   private final class Pass {
-    /** Null if references to secrets stay. */
+    /** Null to leave references to secrets unresolved. */
     private final @Nullable Map<String, String> secrets;
 
     private long inserted;

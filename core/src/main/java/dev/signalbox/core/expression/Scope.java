@@ -13,11 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values that the references of one task or event can read.
- *
- * @param values by their {@link ValueNames}
+ * @param values keyed by their {@link ValueNames}
  * @param declared the parameters that have a type
- * @param zone of the run's schedule; null if it has none, or its offset never changes
- * @param level whose rules apply
+ * @param zone the time zone of the run's schedule; null without one, or if its offset is fixed
+ * @param level the feature level whose rules apply
  */
 public record Scope(
     Values values, List<Parameter> declared, @Nullable TimeZoneRules zone, FeatureLevel level) {
@@ -39,7 +38,7 @@ public record Scope(
 
   private ValueType typeOf(String name, ValueType stored) {
     if (!isTyped()) {
-      // Approvals have always stored this type, but nothing read it.
+      // Approvals stored the type BOOLEAN at earlier feature levels too, but it was ignored there.
       return stored == ValueType.BOOLEAN ? ValueType.UNKNOWN : stored;
     }
     if (zone != null && RUN_TIMES.contains(name)) {

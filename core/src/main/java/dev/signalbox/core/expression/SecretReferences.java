@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** References to secrets, which may stand only in a task's environment. */
+/** References to secrets, which are allowed only in a task's environment. */
 public final class SecretReferences {
   private static final String NAME = "([A-Za-z0-9_][A-Za-z0-9_.-]*)";
   private static final Pattern SECRET = Pattern.compile("\\$\\{secrets\\." + NAME + "}");
 
-  /** The whole value of a variable that holds the path of a file with a secret. */
+  /** Matches a reference to a secret file. It must be an environment variable's entire value. */
   private static final Pattern FILE = Pattern.compile("\\$\\{secret-files\\." + NAME + "}");
 
   private SecretReferences() {}

@@ -38,7 +38,7 @@ public final class ValueNames {
     return name.substring(VARS.length());
   }
 
-  /** What a run was given, without the variables that it has read. */
+  /** The run's parameters, without the variables that are stored among them. */
   public static Values withoutVariables(Values params) {
     return params.filter(name -> !isVariable(name));
   }
@@ -47,12 +47,12 @@ public final class ValueNames {
     return name.startsWith(TASKS);
   }
 
-  /** What the names of a task's outputs start with. */
+  /** The name prefix of a task's outputs. */
   public static String outputsOf(String task) {
     return TASKS + task + ".";
   }
 
-  /** The task of an output. Its name may have dots. */
+  /** Extracts the task name, which may contain dots, from an output's name. */
   public static String taskOf(String output) {
     return output.substring(TASKS.length(), output.lastIndexOf('.'));
   }

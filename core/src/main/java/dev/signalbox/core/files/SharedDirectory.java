@@ -64,7 +64,7 @@ public record SharedDirectory(
     return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, files);
   }
 
-  /** The inputs are empty unless the task uses them in place. */
+  /** Describes the task's directory. {@code inputs} is empty unless the task uses them in place. */
   static SharedDirectory of(
       Run run,
       int task,
@@ -138,7 +138,7 @@ public record SharedDirectory(
         && !Engines.isInContainer(spec);
   }
 
-  /** An ad hoc run has no version, so it uses the files as they are. */
+  /** The job version whose assets have originals in the task's directory. Ad hoc runs have none. */
   private static Optional<JobVersion> versionWithOriginals(Run run, int task, JobRegistry jobs) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.workdir().isEmpty() || run.assets(task).isNone() || Engines.isInContainer(spec)) {

@@ -11,17 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What an identity token says about an attempt. Anyone who may run tasks in a namespace can give an
- * ad hoc run any name, so only a run that began as a registered job gets a job's identity.
- *
+ * The claims of an attempt's identity token. Anyone who may run tasks in a namespace can give an ad
+ * hoc run any name, so only a run that began as a registered job gets a job's identity.
  * @param subject the claim {@code sub}, which is the only one that AWS and Azure can match
- * @param claims the others that are not standard. All are text, which every verifier can match.
+ * @param claims the non-standard claims. All are strings, which every verifier can match.
  */
 public record TaskClaims(String subject, Map<String, String> claims) {
   public static TaskClaims of(Run run, int task, JobRegistry jobs) {
     String job = TaskDatasets.job(run, task);
     String namespace = FullName.namespace(job);
-    // An ad hoc parent could pass any files to a nested job.
+    // A job nested in an ad hoc run gets no job identity, because the run could pass it any files.
     boolean registered = run.submission().origin().version() > 0;
     Map<String, String> claims = new TreeMap<>();
     claims.put("namespace", namespace);

@@ -15,10 +15,10 @@ import java.util.function.UnaryOperator;
  * that treats several kinds alike asks for their family, such as {@link Wait}.
  */
 public sealed interface Action {
-  /** The word for it in lists, messages and the API. Several kinds can share one. */
+  /** The kind's name in lists, messages and the API. Several kinds can share a name. */
   String kind();
 
-  /** The same action with each text changed in which references are replaced. */
+  /** Returns a copy with {@code change} applied to each text that may contain references. */
   Action map(UnaryOperator<String> change);
 
   /** The texts in which references are replaced. */
@@ -33,7 +33,7 @@ public sealed interface Action {
     return texts;
   }
 
-  /** The code that it runs. References are never replaced there, so a value cannot become code. */
+  /** The action's source code. References in it are never replaced, to prevent code injection. */
   default List<String> code() {
     return List.of();
   }
@@ -55,10 +55,10 @@ public sealed interface Action {
   sealed interface Database extends Program {
     Sql sql();
 
-    /** Where it writes a result or models; {@link CopySpec#NONE} if only its statements write. */
+    /** The destination for the result or models, or {@link CopySpec#NONE} if there is none. */
     CopySpec target();
 
-    /** Whether it runs no statements of the user, and takes its rows from a file. */
+    /** Whether the action loads rows from a file instead of running the user's statements. */
     default boolean loadsFile() {
       return target().loads();
     }
@@ -106,11 +106,11 @@ public sealed interface Action {
     }
   }
 
-  /** Does no work. If its worker is lost, it continues on another one. */
+  /** An action that only waits. If its worker is lost, it continues on another one. */
   sealed interface Wait extends Action {
     String KIND = "wait-for";
 
-    /** What it waits for, without the part of a URL that may be secret. */
+    /** Describes what the action waits for, without the part of a URL that may be secret. */
     String subject();
 
     @Override
@@ -185,7 +185,7 @@ public sealed interface Action {
       this(text, datasource, "");
     }
 
-    /** These statements with the {@code into} of a job file. */
+    /** Combines these statements with the target from a job file's {@code into} key. */
     public Database into(CopySpec target) {
       boolean copies = !target.isNone() && !target.storesModels();
       Sql own =
@@ -298,7 +298,7 @@ public sealed interface Action {
     }
   }
 
-  /** Packs the jobs of a git commit, for its server to apply. It is written as a command. */
+  /** Packs the jobs of a git commit for the server to apply. It is stored as a command. */
   record Sync(List<String> arguments) implements Program {
     public static final String PROGRAM = "signalbox-sync";
 
@@ -363,7 +363,7 @@ public sealed interface Action {
     }
   }
 
-  /** Starts a job as a separate run, and ends as that run does. */
+  /** Starts a job as a separate run, waits for it, and takes on its outcome. */
   record AwaitedJob(String name, Map<String, String> params) implements JobCall {
     public AwaitedJob {
       params = Bounds.copy(params);
@@ -431,7 +431,7 @@ public sealed interface Action {
 
     @Override
     public Action map(UnaryOperator<String> change) {
-      // Runs store the first missing reference, so this order cannot change.
+      // Keep this order: runs store an error that names the first unresolved reference.
       String text = change.apply(contains);
       return new Probe(change.apply(file), change.apply(url), text, everyMs);
     }

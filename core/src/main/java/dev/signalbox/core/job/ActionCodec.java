@@ -40,7 +40,7 @@ public final class ActionCodec {
   private static final List<TaskOption<?>> KIND_OPTIONS =
       List.of(TaskOption.DETACHED, TaskOption.APPROVAL, TaskOption.PYTHON, TaskOption.COPY);
 
-  /** A worker of an earlier release would ignore these. */
+  /** Matches the dbt options that a worker of an earlier release would ignore. */
   private static final Pattern NEWER_DBT_OPTION =
       Pattern.compile("--(args\\.\\d+|macro|state|defer|event-time)=|--command=source ");
 
@@ -210,7 +210,7 @@ public final class ActionCodec {
         });
   }
 
-  /** {@code KIND --OPTION=TEXT NAME=TEXT NAME:=JSON}. */
+  /** Encodes the program as {@code KIND --OPTION=TEXT NAME=TEXT NAME:=JSON}. */
   private static List<String> arguments(Action.PythonProgram python) {
     List<String> argv = new ArrayList<>(List.of(python.kind()));
     python.options().forEach((name, text) -> argv.add("--" + name + "=" + text));

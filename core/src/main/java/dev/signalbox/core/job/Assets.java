@@ -20,20 +20,20 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that travel with a job, as one immutable piece that all versions and runs share which
- * have the same. Where it is enough to know which they are, their id stands for them.
+ * The immutable bundle of files submitted with a job. Versions and runs with identical files share
+ * one bundle. An instance may hold only the id, as a reference to the contents.
  */
 public final class Assets {
-  /** Of one job, without those in its archive. */
+  /** The maximum number of files per job, excluding those in its archive. */
   public static final int COUNT_MAX = 256;
 
   /**
-   * Of one job, without those in its archive. They go through the log with the rest of the job, and
-   * are in memory on every server.
+   * The maximum total file size per job, excluding its archive. These files are replicated in the
+   * log and held in memory on every server.
    */
   public static final int BYTES_MAX = 1024 * 1024;
 
-  /** What the name of a template ends with; the file that is made of it has the rest. */
+  /** The file name suffix of a template. The rendered file's name omits it. */
   public static final String TEMPLATE = ".j2";
 
   public static final Assets NONE = new Assets("", new byte[0], null);
@@ -41,7 +41,7 @@ public final class Assets {
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field ARCHIVE = FIELDS.field(1, Feature.FILES);
 
-  /** For their names, and what stands between them. */
+  /** The size limit plus room for file names and length prefixes. */
   private static final int UNPACKED_BYTES_MAX =
       BYTES_MAX + COUNT_MAX * (Bounds.PATH_BYTES_MAX + 16);
 
@@ -50,7 +50,7 @@ public final class Assets {
   /** Empty if only the id is known. */
   private final byte[] packed;
 
-  /** Found when it is asked for the first time, since each run asks. */
+  /** Computed lazily and cached, because every run needs it. */
   private volatile @Nullable Set<String> variables;
 
   /** The files that are too large or too many for the log. */
@@ -71,7 +71,7 @@ public final class Assets {
     return of(files, null);
   }
 
-  /** The same with more files in an archive. */
+  /** Packs files, together with an optional archive of further files. */
   public static Assets of(Map<String, byte[]> files, @Nullable Blob archive) {
     if (files.isEmpty() && archive == null) {
       return NONE;
@@ -93,7 +93,7 @@ public final class Assets {
     return Optional.ofNullable(archive);
   }
 
-  /** The files that are in the log, by their paths; they must be known. */
+  /** The files stored in the log, by path. Fails if this instance holds only the id. */
   public SortedMap<String, byte[]> files() {
     SortedMap<String, byte[]> files = new TreeMap<>();
     if (id.isEmpty()) {
@@ -109,7 +109,7 @@ public final class Assets {
     return Collections.unmodifiableSortedMap(files);
   }
 
-  /** The variables that its files refer to. */
+  /** The variables that the files refer to. */
   public Set<String> variables() {
     Set<String> known = variables;
     if (known == null) {
@@ -126,7 +126,7 @@ public final class Assets {
     return known;
   }
 
-  /** The same for all that have the same files, and for no others. */
+  /** An id derived from the contents: two bundles share it exactly if they have the same files. */
   public String id() {
     return id;
   }
@@ -135,22 +135,22 @@ public final class Assets {
     return id.isEmpty();
   }
 
-  /** Whether the files themselves are here. */
+  /** Whether this instance holds the file contents, and not only the id. */
   public boolean isWhole() {
     return id.isEmpty() || packed.length > 0;
   }
 
-  /** What they take, in memory and in the log. */
+  /** The packed size, in memory and in the log. */
   public int bytes() {
     return packed.length;
   }
 
-  /** Their id alone. */
+  /** Returns an instance that holds only the id. */
   public Assets reference() {
     return packed.length == 0 ? this : new Assets(id, new byte[0], null);
   }
 
-  /** Whether the files of a job can be called so: a path below the job's own place. */
+  /** Whether the name is a valid asset path: relative, and inside the job's directory. */
   public static boolean isPath(String name) {
     if (name.isEmpty() || Bounds.bytes(name) > Bounds.PATH_BYTES_MAX) {
       return false;
@@ -163,7 +163,7 @@ public final class Assets {
     return name.chars().noneMatch(c -> c < ' ' || c == 0x7f);
   }
 
-  /** Whether a job has any, or a job within it. */
+  /** Whether the job or any of its nested jobs has assets. */
   public static boolean areIn(JobSpec job) {
     return !job.assets().isNone() || areWithin(job);
   }
@@ -173,7 +173,7 @@ public final class Assets {
         .anyMatch(task -> task.action() instanceof Action.NestedJob sub && !sub.assets().isNone());
   }
 
-  /** Whether all that a job has, and jobs within it, are here. */
+  /** Whether the assets of the job and its nested jobs all hold their contents, not only ids. */
   public static boolean areWhole(JobSpec job) {
     return job.assets().isWhole()
         && job.tasks().stream()
@@ -181,7 +181,7 @@ public final class Assets {
                 task -> !(task.action() instanceof Action.NestedJob s) || s.assets().isWhole());
   }
 
-  /** Visits those of the job, and of the jobs within it. */
+  /** Visits the assets of the job and of its nested jobs. */
   public static void forEach(JobSpec job, Consumer<Assets> action) {
     action.accept(job.assets());
     for (TaskSpec task : job.tasks()) {
@@ -191,7 +191,7 @@ public final class Assets {
     }
   }
 
-  /** The job with other files instead of those that it, and jobs within it, have. */
+  /** Returns the job with {@code change} applied to its assets and those of its nested jobs. */
   public static JobSpec map(JobSpec job, UnaryOperator<Assets> change) {
     JobSpec own = job.assets().isNone() ? job : job.withAssets(change.apply(job.assets()));
     return areWithin(job)

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** The bounds of what may be asked for. Every one of them is checked where bytes come in. */
+/** Limits on user input. Each one is checked where the input enters the system. */
 public final class Bounds {
   public static final int NAME_CHARS_MAX = 128;
   public static final int TASKS_MAX = 10_000;
@@ -14,7 +14,7 @@ public final class Bounds {
   public static final int ENV_MAX = 500;
   public static final int PATH_BYTES_MAX = 4_096;
 
-  /** Of an argument, a variable or a parameter. Linux takes 128 KiB for one. */
+  /** The maximum size of an argument, variable or parameter. Linux allows 128 KiB for each. */
   public static final int VALUE_BYTES_MAX = 64 * 1024;
 
   /** A shorter secret is not masked, because it would also match ordinary text. */
@@ -22,22 +22,22 @@ public final class Bounds {
 
   public static final int ARGV_MAX = 1_000;
 
-  /** Of a worker, or asked for by a task. */
+  /** The maximum number of labels that a worker has or a task requires. */
   public static final int LABELS_MAX = 32;
 
   public static final int PROGRAM_BYTES_MAX = 2 * 1024 * 1024;
 
   /**
-   * All texts of a submission together, each with {@link #TEXT_BYTES} more, and {@link #TASK_BYTES}
-   * for each task. What else numbers can take, 65 bytes for a task that has them all, still fits
-   * into an entry of the log.
+   * The maximum size of a submission: all its texts, plus {@link #TEXT_BYTES} per text and {@link
+   * #TASK_BYTES} per task. A log entry has room for the rest of the numeric fields, 65 bytes for a
+   * task that sets them all.
    */
   public static final int SPEC_BYTES_MAX = 2 * 1024 * 1024 + 256 * 1024;
 
-  /** What tells a text's length. */
+  /** The bytes counted for a text's length prefix. */
   public static final int TEXT_BYTES = 4;
 
-  /** For a task's numbers. */
+  /** The bytes counted for a task's numeric fields. */
   public static final int TASK_BYTES = 40;
 
   public static final int REQUEST_ID_BYTES_MAX = 128;
@@ -46,22 +46,22 @@ public final class Bounds {
   public static final int MESSAGE_CHARS_MAX = 1_024;
 
   /**
-   * A run may have 100,000 attempts. So many of them keep whole messages, later ones {@link
-   * #BRIEF_CHARS_MAX} characters: a run takes some dozens of megabytes at most. A task's own
-   * message is always whole.
+   * The number of attempts per run that keep their full message. Later ones keep {@link
+   * #BRIEF_CHARS_MAX} characters, so a run with 100,000 attempts stays within tens of megabytes. A
+   * task's own message is always kept in full.
    */
   public static final int WHOLE_MESSAGES_MAX = 500;
 
   public static final int BRIEF_CHARS_MAX = 100;
   public static final int PRIORITY_MAX = 100;
 
-  /** Of the runs of a queue or a job that go on at a time. */
+  /** The highest limit on concurrent runs that a queue or job may set. */
   public static final int CONCURRENCY_MAX = 1_000_000;
 
   /** 365 days: the longest timeout, delay or grace period. */
   public static final long DURATION_MS_MAX = Spans.MS_MAX;
 
-  /** What {@link #isName} takes, as a regular expression of JSON Schema. */
+  /** The JSON Schema pattern for the names that {@link #isName} accepts. */
   public static final String NAME_PATTERN =
       "^[A-Za-z0-9_][A-Za-z0-9_.-]{0," + (NAME_CHARS_MAX - 1) + "}$";
 
@@ -69,11 +69,11 @@ public final class Bounds {
   public static final String FULL_NAME_PATTERN =
       "^(" + NAME_PATTERN.substring(1).replace("$", "/)?") + NAME_PATTERN.substring(1);
 
-  /** What {@link #isVariable} takes. */
+  /** The pattern for the names that {@link #isVariable} accepts. */
   public static final String VARIABLE_PATTERN =
       "^[A-Za-z_][A-Za-z0-9_]{0," + (NAME_CHARS_MAX - 1) + "}$";
 
-  /** What {@link #isLabel} takes. */
+  /** The pattern for the labels that {@link #isLabel} accepts. */
   public static final String LABEL_PATTERN =
       NAME_PATTERN.replace("$", "")
           + "(=[A-Za-z0-9_][A-Za-z0-9_.-]{0,"
@@ -117,12 +117,12 @@ public final class Bounds {
     return text.chars().allMatch(c -> isWord((char) c));
   }
 
-  /** What a text takes in UTF-8, which is how all of them are kept and sent. */
+  /** The text's length in UTF-8, the encoding used for storage and transfer. */
   public static int bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /** A message cut to what a state keeps. */
+  /** Truncates a message to the length that the replicated state stores. */
   public static String message(String text) {
     return cut(text, MESSAGE_CHARS_MAX);
   }
@@ -131,7 +131,7 @@ public final class Bounds {
     if (text.length() <= charsMax) {
       return text;
     }
-    // Never between the two halves of one character.
+    // Do not split a surrogate pair.
     int end = charsMax - 1;
     return text.substring(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end) + "…";
   }
@@ -150,7 +150,7 @@ public final class Bounds {
     return value;
   }
 
-  /** An unmodifiable copy; the shared empty map for nothing. */
+  /** Returns an unmodifiable sorted copy, or the shared empty map. */
   public static Map<String, String> copy(Map<String, String> map) {
     return map.isEmpty()
         ? Map.of()

@@ -18,16 +18,19 @@ import java.util.regex.Pattern;
  */
 public record Check(
     String name, String table, String dataset, Rule rule, String where, boolean warning) {
-  /** Of one task. */
+  /** The maximum number of checks per task. */
   public static final int COUNT_MAX = 50;
 
-  /** With an index, the task outputs in which the SQL process returns the counts. */
+  /** Followed by a check's index, names the task output that holds its row count. */
   public static final String COUNT_OUTPUT = "signalbox_check_";
 
-  /** With an index, the output that has the names and types of the check's table's columns. */
+  /** Followed by a check's index, names the output with its table's column names and types. */
   public static final String COLUMNS_OUTPUT = "signalbox_columns_";
 
-  /** With the comments after it. A quote on its line may end a string that contains it. */
+  /**
+   * Matches a trailing semicolon and the comments after it. A quote later on its line prevents the
+   * match, because the semicolon may be inside a string.
+   */
   private static final Pattern LAST_SEMICOLON =
       Pattern.compile(";\\h*+(?:--[^\\n']*+)?+(?:\\s++(?:--.*+)?+)*+\\z");
 
@@ -43,7 +46,7 @@ public record Check(
   /** A query that must return no rows. */
   public record Query(String sql) implements Rule {}
 
-  /** What is wrong if its statement returns this count. */
+  /** The failure message for this row count, or empty if the check passes. */
   public Optional<String> problem(long count) {
     String rows = count + (count == 1 ? " row" : " rows");
     return switch (rule) {
@@ -94,7 +97,9 @@ public record Check(
     };
   }
 
-  /** Without its table, a missing column such as {@code user} would be read as a function. */
+  /**
+   * Qualifies the columns. Otherwise a missing column such as {@code user} is read as a function.
+   */
   private static String qualified(List<String> columns, String separator) {
     return "checked." + String.join(separator + "checked.", columns);
   }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Relates a task that has {@code checks} to the task that runs them. */
 public final class CheckedTasks {
-  /** What the name of the task of checks adds to that of the checked task. */
+  /** Appended to the checked task's name to name the task that runs its checks. */
   public static final String SUFFIX = "-checks";
 
   private CheckedTasks() {}

@@ -24,7 +24,7 @@ public record Constraints(
     return pattern.isEmpty() || BoundedRegex.matches(pattern, value);
   }
 
-  /** What a value of the right type should be instead; empty if it is within the range. */
+  /** Describes the allowed range if the value, already of the right type, is outside it. */
   Optional<String> rangeProblem(Parameter.Type type, String value) {
     String form =
         switch (type) {

@@ -6,15 +6,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The container that a task runs in. What is 0 or empty is as the image or the worker has it.
- *
- * @param image its name, with tag or digest; empty for no container at all
+ * The container that a task runs in. A 0 or empty field uses the image's or worker's default.
+ * @param image the name, with tag or digest; empty for no container
  * @param pull when the image is fetched from its registry
- * @param entrypoint a program and arguments that go before a command's
- * @param user a name or a number, and maybe a group: {@code 1000:1000}
+ * @param entrypoint a program and arguments that precede the task's command
+ * @param user a name or id with an optional group, such as {@code 1000:1000}
  * @param network {@code none}, {@code host}, or a network's name
- * @param mounts directories of the worker's machine, or volumes, in {@link #MOUNT_FORM}
- * @param memoryBytes what all its processes may take together
+ * @param mounts host directories or volumes, in {@link #MOUNT_FORM}
+ * @param memoryBytes the memory limit for all its processes together
  * @param cpuMillis thousandths of a processor
  */
 public record Container(
@@ -30,10 +29,10 @@ public record Container(
 
   public static final int MOUNTS_MAX = 100;
 
-  /** Of a task's variables the one that is for its registry, and that its program does not get. */
+  /** The task's environment variable with the registry login. The program does not receive it. */
   public static final String LOGIN_VARIABLE = "SIGNALBOX_REGISTRY_LOGIN";
 
-  /** What {@link #isMount} takes, in a sentence. */
+  /** Describes the syntax that {@link #isMount} accepts, for messages. */
   public static final String MOUNT_FORM =
       "SOURCE:TARGET or SOURCE:TARGET:ro, with a directory or a volume's name, and an absolute path"
           + " in the container";
@@ -50,7 +49,7 @@ public record Container(
     ALWAYS,
     NEVER;
 
-    /** The word for it in job files. */
+    /** The spelling in job files. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -61,7 +60,7 @@ public record Container(
     mounts = Bounds.copy(mounts);
   }
 
-  /** One with nothing but an image. */
+  /** A container with the given image and default settings. */
   public static Container of(String image) {
     return new Container(image, Pull.MISSING, List.of(), "", "", List.of(), 0, 0);
   }
@@ -83,12 +82,11 @@ public record Container(
     return IMAGE.matcher(text).matches();
   }
 
-  /** Whether the text is a mount. */
   public static boolean isMount(String text) {
     return MOUNT.matcher(text).matches();
   }
 
-  /** All that it holds in memory. */
+  /** All string fields, for size accounting. */
   public List<String> texts() {
     List<String> texts = new ArrayList<>(entrypoint);
     texts.addAll(mounts);

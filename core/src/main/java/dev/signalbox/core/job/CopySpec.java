@@ -72,7 +72,7 @@ public record CopySpec(
     return isNone() ? List.of() : List.of(load, table, artifact);
   }
 
-  /** With its {@link #texts} changed. */
+  /** Returns a copy with {@code change} applied to the {@link #texts}. */
   CopySpec map(UnaryOperator<String> change) {
     return new CopySpec(
         change.apply(load),

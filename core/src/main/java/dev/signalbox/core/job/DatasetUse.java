@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record DatasetUse(List<String> reads, List<String> produces) {
   public static final DatasetUse NONE = new DatasetUse(List.of(), List.of());
 
-  /** Of each list. */
+  /** The maximum length of each list. */
   public static final int NAMES_MAX = 5_000;
 
   public DatasetUse {
@@ -22,7 +22,7 @@ public record DatasetUse(List<String> reads, List<String> produces) {
     produces = List.copyOf(new TreeSet<>(produces));
   }
 
-  /** What the task declares, and the tables of its SQL. */
+  /** The datasets that the task declares, plus the tables in its SQL. */
   public static DatasetUse of(TaskSpec task) {
     return task.get(TaskOption.DATASETS).and(task.get(TaskOption.TABLES));
   }

@@ -6,17 +6,14 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * What the text that names a data source is: a name or a URL. How a URL is opened is for the
- * program that opens it.
- */
+/** Inspects data source strings, which are names or URLs. This class does not open connections. */
 public final class Datasource {
-  /** The node's own DuckDB file. */
+  /** The data source for the local DuckDB file of the server or worker. */
   public static final String DEFAULT = "default";
 
   public static final int BYTES_MAX = 1_024;
 
-  /** Those whose URLs are known well enough to say that one holds no password. */
+  /** The URL schemes whose syntax is known well enough to rule out an embedded password. */
   private static final List<String> KNOWN =
       List.of("duckdb", "sqlite", "postgresql", "postgres", "mysql", "mariadb", "hive");
 
@@ -57,7 +54,7 @@ public final class Datasource {
         && !rest.contains("mode=memory");
   }
 
-  /** Whether a URL has a password in a place that is known for it. */
+  /** Whether the URL has a password in its user info or in a known setting. */
   public static boolean holdsPassword(String url) {
     String text = withoutJdbc(url);
     String rest = text.substring(text.indexOf(':') + 1);
@@ -65,7 +62,9 @@ public final class Datasource {
         || (!FILES.contains(kind(url)) && USER_AND_PASSWORD.matcher(rest).find());
   }
 
-  /** Whether a URL may have one: if its kind is not known, anything but a bare place may. */
+  /**
+   * Whether the URL may contain a password. For unknown schemes, any user info or setting counts.
+   */
   public static boolean mayHoldPassword(String url) {
     return holdsPassword(url)
         || (!KNOWN.contains(kind(url)) && (url.indexOf('@') >= 0 || url.indexOf('=') >= 0));

@@ -13,7 +13,7 @@ public final class DbtState {
 
   private DbtState() {}
 
-  /** The full name of that job, for a task of {@code job}. */
+  /** The full name of the job whose manifest the task compares with, if any. */
   public static Optional<String> jobOf(JobSpec job, TaskSpec task) {
     return Optional.ofNullable(
             task.action() instanceof Action.Dbt dbt ? dbt.options().get(OPTION) : null)

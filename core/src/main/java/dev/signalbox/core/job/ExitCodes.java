@@ -9,10 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Exit codes with a meaning of their own.
- *
- * @param skip the task is skipped
- * @param noRetry the task fails without further attempts
+ * Exit codes that get special handling.
+ * @param skip codes that mark the task as skipped
+ * @param noRetry codes that fail the task without further attempts
  * @param retryAfterMs by code, a delay that replaces that of the retry policy
  */
 public record ExitCodes(

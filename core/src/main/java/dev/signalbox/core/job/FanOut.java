@@ -7,24 +7,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Says that a task is to run for each of several items: many tasks are made of it, and it stands
- * for them all.
- *
- * @param over whose items they are: {@code params.NAME}, or {@code tasks.TASK.NAME} for what an
- *     earlier task has handed on; empty if they are {@code items}
- * @param items as they were written
- * @param atMost so many of its tasks are under way at a time; 0 is any number
- * @param of once it is carried out, the name of the task that all of them were made of: that one
- *     has it, too
+ * A for-each loop. The task is expanded into one task per item, and then represents them all.
+ * @param over the source of the items: {@code params.NAME}, or {@code tasks.TASK.NAME} for a task
+ * output; empty if {@code items} lists them
+ * @param items the literal items
+ * @param atMost the maximum number of concurrent item tasks; 0 is unlimited
+ * @param of after expansion, the loop task's name; set on the item tasks and on the loop task
  */
 public record FanOut(String over, List<String> items, int atMost, String of) {
-  /** Of a task that runs once. */
+  /** No loop: the task runs once. */
   public static final FanOut NONE = new FanOut("", List.of(), 0, "");
 
   /** The environment variable with a task's item. */
   public static final String VARIABLE = "SIGNALBOX_EACH";
 
-  /** In the place of this a task finds its item. */
+  /** The placeholder that is replaced with the task's item. */
   public static final String ITEM = "${each}";
 
   public FanOut {
@@ -43,25 +40,24 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return equals(NONE);
   }
 
-  /** Whether the task's tasks are still to be made. */
+  /** Whether this is a loop that has not been expanded yet. */
   public boolean isDue() {
     return of.isEmpty() && !isNone();
   }
 
-  /** Whether the task is one of those that were made, or stands for them. */
+  /** Whether the task is an item of an expanded loop, or that loop's own task. */
   public boolean isOfItem() {
     return !of.isEmpty();
   }
 
-  /** Whether a task of this name stands for those that were made of it. */
+  /** Whether the named task is the expanded loop's own task, and not one of its items. */
   public boolean standsForOthers(String task) {
     return of.equals(task);
   }
 
   /**
-   * The tasks for the items.
-   *
-   * @param taken the names that there are; those that are made are added
+   * Creates one task per item.
+   * @param taken the task names in use; the new names are added
    */
   public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Set<String> taken) {
     List<TaskSpec> made = new ArrayList<>(items.size());

@@ -11,7 +11,7 @@ public enum FileKind {
   XLSX("xlsx"),
   PARQUET("parquet");
 
-  /** For messages. */
+  /** The supported extensions, as a phrase for error messages. */
   public static final String EXTENSIONS =
       ".csv, .tsv or .jsonl file, with or without .gz, or of one .xlsx or .parquet file";
 

@@ -57,7 +57,7 @@ public record FileSpec(
     return new FileSpec(workspace, artifacts, sources, sqlFile, others);
   }
 
-  /** With references replaced in the texts that may have them. */
+  /** Returns a copy with {@code change} applied to each text that may contain references. */
   FileSpec replaced(UnaryOperator<String> change) {
     return isNone()
         ? this
@@ -65,7 +65,7 @@ public record FileSpec(
             .withArtifacts(artifacts.stream().map(change).toList());
   }
 
-  /** Roughly its size in the log. */
+  /** The approximate size in the log. */
   public long bytes() {
     long bytes = (long) Bounds.bytes(workspace) + Bounds.bytes(sqlFile);
     bytes += artifacts.stream().mapToLong(Bounds::bytes).sum();

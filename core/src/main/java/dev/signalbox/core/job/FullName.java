@@ -3,15 +3,14 @@ package dev.signalbox.core.job;
 import java.util.function.Predicate;
 
 /**
- * The name by which all of the cluster knows a job or a queue: {@code team-a/nightly}, and {@code
- * nightly} alone if it belongs to the namespace {@code default}. So each has one name only, and
- * what has no namespace is in that one.
+ * The cluster-wide name of a job or queue, such as {@code team-a/nightly}. The namespace {@code
+ * default} is always omitted, so each job or queue has exactly one full name.
  */
 public final class FullName {
-  /** The namespace of what names no other. */
+  /** The namespace of unqualified names. */
   public static final String DEFAULT = "default";
 
-  /** What {@link #is} takes, as a regular expression of JSON Schema, which lets some more pass. */
+  /** A JSON Schema pattern for full names. It is slightly more lenient than {@link #is}. */
   public static final String PATTERN =
       Bounds.NAME_PATTERN.replace("^", "^(").replace("$", "/)?")
           + Bounds.NAME_PATTERN.replace("^", "");
@@ -20,7 +19,7 @@ public final class FullName {
 
   private FullName() {}
 
-  /** Whether the text is such a name. */
+  /** Whether the text is a valid full name. */
   public static boolean is(String text) {
     int slash = text.indexOf('/');
     return Bounds.isName(text.substring(slash + 1))
@@ -28,7 +27,7 @@ public final class FullName {
             || (Bounds.isName(text.substring(0, slash)) && !text.startsWith(DEFAULT_PREFIX)));
   }
 
-  /** The value, which must be such a name. */
+  /** Returns the value, or throws if it is not a valid full name. */
   public static String require(String what, String value) {
     if (!is(value)) {
       throw new IllegalArgumentException(what + " is not a full name");
@@ -37,9 +36,8 @@ public final class FullName {
   }
 
   /**
-   * The full name of what is called so in a namespace: with a slash, it names its own.
-   *
-   * @param written what somebody wrote; what is no name does not become one
+   * Resolves a name against a namespace. A name with a slash already has its own namespace.
+   * @param written the user's input; an invalid name stays invalid
    */
   public static String in(String namespace, String written) {
     if (written.startsWith(DEFAULT_PREFIX)) {
@@ -50,12 +48,12 @@ public final class FullName {
     return whole ? written : namespace + "/" + written;
   }
 
-  /** The same for a queue: the one called {@code default} is everybody's. */
+  /** Like {@link #in}, except that all namespaces share the queue {@code default}. */
   public static String ofQueue(String namespace, String written) {
     return written.equals(JobSpec.QUEUE_DEFAULT) ? written : in(namespace, written);
   }
 
-  /** How a full name is written where names belong to a namespace; {@link #in} reads it. */
+  /** Formats a full name so that {@link #in} resolves it correctly from the given namespace. */
   public static String within(String namespace, String fullName) {
     boolean plain = fullName.indexOf('/') < 0 && !namespace.equals(DEFAULT);
     return plain ? DEFAULT_PREFIX + fullName : fullName;
@@ -73,10 +71,8 @@ public final class FullName {
   }
 
   /**
-   * Whether a filter lets a full name through.
-   *
-   * @param filter a full name; or a namespace and a slash, for all that belongs to it; or nothing,
-   *     for all
+   * Whether a full name matches a filter.
+   * @param filter a full name; a namespace and a slash, to match all its names; or empty for all
    */
   public static boolean matches(String filter, String fullName) {
     return filter.isEmpty()

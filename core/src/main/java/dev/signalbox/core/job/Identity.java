@@ -24,7 +24,7 @@ public record Identity(
   public static final String HEADER_START =
       "{\"typ\":\"JWT\",\"alg\":\"RS256\",\"kid\":\"signalbox-k";
 
-  /** So every token begins with this text, by which logs mask tokens that do not exist yet. */
+  /** The prefix of every encoded token. Logs use it to mask tokens that are issued later. */
   public static final String TOKEN_START =
       Base64.getUrlEncoder().encodeToString(HEADER_START.getBytes(StandardCharsets.UTF_8));
 
@@ -67,7 +67,7 @@ public record Identity(
     return text.matches("[\\w.-]{1,100}@[\\w.-]{1,150}");
   }
 
-  /** Why a task cannot have it. */
+  /** Describes why these settings are invalid, or is empty if they are valid. */
   public Optional<String> problem() {
     if (files.size() > FILES_MAX) {
       return Optional.of("it has more than " + FILES_MAX + " token files");

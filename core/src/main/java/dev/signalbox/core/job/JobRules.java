@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * lists the differences. Ordinals are part of the disk format.
  */
 public enum JobRules {
-  /** Those of 0.5. */
+  /** The job declares no rules, and gets those of release 0.5. */
   UNSET(""),
   V0_4("0.4"),
   V0_5("0.5"),
@@ -40,7 +40,7 @@ public enum JobRules {
     return Stream.of(values()).filter(each -> each.text.equals(given)).findFirst().orElse(UNSET);
   }
 
-  /** The level that decides a difference between the two releases. */
+  /** The effective feature level for behavior that differs between releases 0.4 and 0.5. */
   public FeatureLevel limit(FeatureLevel cluster) {
     return this == V0_4 && FeatureLevel.L4.isBelow(cluster) ? FeatureLevel.L4 : cluster;
   }
@@ -70,7 +70,7 @@ public enum JobRules {
     return difference + ". Set \"rules: 0.4\" or \"rules: 0.5\" in the job file to choose";
   }
 
-  /** As a job file and {@link #VARIABLE} spell it. */
+  /** The spelling in job files and in {@link #VARIABLE}. */
   @Override
   public String toString() {
     return text;

@@ -5,16 +5,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * One immutable version of a job. Whether it makes sense as a whole is {@code SpecCheck}'s to say.
- *
- * @param name of the job, with its namespace: see {@link FullName}
- * @param params defaults of its parameters
- * @param queue the line it waits in, by its full name
- * @param timeoutMs of the whole run, from its first attempt's assignment; 0 is none
+ * One immutable version of a job. {@code SpecCheck} validates it as a whole.
+ * @param name the job's {@link FullName}
+ * @param params the parameter defaults
+ * @param queue the full name of the job's queue
+ * @param timeoutMs for the whole run, from its first attempt's assignment; 0 is none
  * @param tasks in the order they were written; at least one
- * @param parameters those of which more is said than a default
- * @param assets files that its tasks find
- * @param limits how many of its runs go on at a time
+ * @param parameters the parameters that declare more than a default
+ * @param assets the files available to the tasks
+ * @param limits the limits on concurrent runs
  */
 public record JobSpec(
     String name,
@@ -55,18 +54,18 @@ public record JobSpec(
         RunLimits.NONE);
   }
 
-  /** A job that says no more of its parameters than their defaults. */
+  /** Creates a job whose parameters have only defaults, and no declarations. */
   public JobSpec(
       String name, Map<String, String> params, String queue, long timeoutMs, List<TaskSpec> tasks) {
     this(name, params, queue, timeoutMs, tasks, List.of());
   }
 
-  /** A job with nothing but tasks. */
+  /** A job with these tasks and default settings. */
   public static JobSpec of(String name, TaskSpec... tasks) {
     return new JobSpec(name, Map.of(), QUEUE_DEFAULT, 0, List.of(tasks));
   }
 
-  /** The same work under another name, in another queue, or with another timeout. */
+  /** Returns a copy with another name, queue and timeout. */
   public JobSpec as(String otherName, String otherQueue, long otherTimeoutMs) {
     return new JobSpec(
         otherName, params, otherQueue, otherTimeoutMs, tasks, parameters, assets, limits);
@@ -77,7 +76,7 @@ public record JobSpec(
     return new JobSpec(name, params, queue, timeoutMs, graph, parameters, assets, limits);
   }
 
-  /** With this option in every task. */
+  /** Returns a copy with the option set on every task. */
   public <T> JobSpec with(TaskOption<T> option, T value) {
     return withTasks(tasks.stream().map(task -> task.with(option, value)).toList());
   }

@@ -3,10 +3,10 @@ package dev.signalbox.core.job;
 import java.util.List;
 
 /**
- * Stores which loop over a plain list a task is an item of. The parser expands such a loop, and
- * releases up to 0.4.0 stored only the item's name and its environment variable. Those still imply
- * the loop, so that the bytes stay the same; {@link TaskOption#LIST_LOOP} is stored where they
- * would imply a wrong one.
+ * Stores which loop over a literal list a task belongs to. The parser expands such loops, and
+ * releases up to 0.4.0 stored only the item task's name and environment variable. To keep the
+ * encoding unchanged, the loop is still inferred from those. {@link TaskOption#LIST_LOOP} is stored
+ * only where the inference would be wrong.
  */
 final class ListLoopCodec {
   private ListLoopCodec() {}

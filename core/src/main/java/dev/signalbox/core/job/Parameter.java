@@ -18,11 +18,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a job says of one of its parameters, beside its default: it must be given if it has none.
- *
- * @param type of its values
- * @param choices the only values; empty if others are right, too
- * @param help for people
+ * The declaration of a job parameter, apart from its default. Without a default, it is required.
+ * @param type the type of its values
+ * @param choices the allowed values; empty allows any
+ * @param help a description for users
  * @param constraints further limits on its values
  */
 public record Parameter(
@@ -32,7 +31,7 @@ public record Parameter(
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field CONSTRAINTS = FIELDS.field(1, Feature.EXPRESSIONS);
 
-  /** Values are texts all the same; their type says which texts are right. */
+  /** All values are strings. The type determines which strings are valid. */
   public enum Type {
     TEXT("a text"),
     INTEGER("a whole number"),
@@ -51,12 +50,12 @@ public record Parameter(
       this.form = form;
     }
 
-    /** Describes its values, with an example. */
+    /** Describes the valid values, with an example. */
     public String form() {
       return form;
     }
 
-    /** The word for it in job files. */
+    /** The spelling in job files. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -74,7 +73,9 @@ public record Parameter(
       };
     }
 
-    /** The same below {@link Feature#TYPED_VALUES}, which had one type for all texts. */
+    /**
+     * Like {@link #valueType}, for levels below {@link Feature#TYPED_VALUES}, with one text type.
+     */
     public ValueType basicValueType() {
       return valueType().isText() ? ValueType.TEXT : valueType();
     }
@@ -83,7 +84,7 @@ public record Parameter(
       return this == LIST || this == OBJECT;
     }
 
-    /** For the types of times and durations; empty if the value is not valid. */
+    /** Parses a time or duration into milliseconds. Empty if the value is invalid. */
     OptionalLong millis(String value) {
       if (this == DURATION) {
         return Spans.parse(value);
@@ -128,7 +129,7 @@ public record Parameter(
     this(name, type, choices, help, Constraints.NONE);
   }
 
-  /** What the value should be instead; empty if it is right. */
+  /** Describes the expected form if the value is invalid. Empty if it is valid. */
   public Optional<String> problem(String value) {
     if (constraints.nullable() && value.equals(type.isJson() ? "null" : "")) {
       return Optional.empty();

@@ -57,7 +57,9 @@ public record PathPattern(List<String> names) {
     return false;
   }
 
-  /** For each count of the pattern's names, whether that many can have matched the path. */
+  /**
+   * The matcher's state: element i is true if the pattern's first i segments can match the path.
+   */
   private boolean[] states(String path) {
     boolean[] reached = new boolean[names.size() + 1];
     reached[0] = true;

@@ -26,8 +26,8 @@ public record Repeat(String until, long everyMs, int atMost, long timeoutMs, boo
   }
 
   /**
-   * The delay, which is longer than {@code everyMs} if the attempts would not last until the
-   * timeout.
+   * The delay before the next repetition. It exceeds {@code everyMs} if the repetitions would
+   * otherwise run out before the timeout.
    */
   public long delayMs(long elapsedMs) {
     return timeoutMs == 0

@@ -1,9 +1,8 @@
 package dev.signalbox.core.job;
 
 /**
- * What the operating system is asked to enforce on an attempt; 0 or empty is the worker's own.
- *
- * @param memoryBytes address space of each process; of a SQL program, what its engine may take
+ * Operating system limits for an attempt. A 0 or empty field inherits the worker's setting.
+ * @param memoryBytes address space of each process; for SQL, the database engine's memory limit
  * @param cpuSeconds processor time of each process
  * @param openFiles descriptors of each process
  * @param fileBytes the largest file a process may write

@@ -32,7 +32,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
   public static final int NAMES_MAX = 16;
   public static final String NAME_PATTERN = "^[a-z][a-z0-9./_-]{0,127}$";
 
-  /** An attempt's GPUs are the bits of a long. */
+  /** An attempt's GPUs are stored as a bit mask in a long. */
   public static final int GPUS_MAX = Long.SIZE;
 
   /** Docker's minimum. A smaller number is most likely a size without its unit. */
@@ -87,7 +87,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     return amount;
   }
 
-  /** Why these are not valid amounts. */
+  /** Describes why the amounts are invalid, or is empty if they are valid. */
   public Optional<String> problem() {
     if (amounts.size() > NAMES_MAX) {
       return Optional.of("there are more than " + NAMES_MAX + " kinds of resources");
@@ -163,7 +163,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     return new Resources(sum);
   }
 
-  /** With the defaults for the names that it lacks. */
+  /** Returns a copy with missing resources taken from the defaults. */
   public Resources or(Resources defaults) {
     var all = new TreeMap<>(defaults.amounts);
     all.putAll(amounts);
@@ -179,7 +179,7 @@ public record Resources(SortedMap<String, Long> amounts) implements Comparable<R
     };
   }
 
-  /** One amount for people, without the resource's name. */
+  /** One amount in human-readable form, without the resource's name. */
   public String text(String name) {
     return name.equals(MEMORY) ? ByteSizes.text(get(name)) : exact(name);
   }

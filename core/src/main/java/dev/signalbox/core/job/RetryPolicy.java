@@ -28,9 +28,8 @@ public record RetryPolicy(
 
   /**
    * The delay before the next attempt.
-   *
    * @param failed attempts that have ended so far, 1 or more
-   * @param random from outside, 0 to 1
+   * @param random a value from 0 to 1 for the jitter
    */
   public long delayMs(int failed, double random) {
     double delay = delayMs * Math.pow(Math.max(1, multiplier), failed - 1.0);

@@ -1,14 +1,13 @@
 package dev.signalbox.core.job;
 
 /**
- * How many runs of a job go on at a time, and how long one takes before it is late.
- *
- * @param key a text that may name parameters, as {@code ${params.customer}}: only runs for which it
- *     becomes the same are counted together; empty for all of the job
- * @param atMost so many of them go on at a time; 0 is no limit
- * @param whenFull what becomes of one more
- * @param expectedMs a run usually takes no longer, from its start; 0 if nothing is said
- * @param deadlineMs it is to have ended so long after it was due, or submitted; 0 is no deadline
+ * A job's limit on concurrent runs, and the times after which a run is late.
+ * @param key the concurrency key, which may refer to parameters such as {@code ${params.customer}}.
+ * The limit applies per resolved key; if empty, to the whole job
+ * @param atMost the maximum number of concurrent runs; 0 is no limit
+ * @param whenFull what happens to a new run at the limit
+ * @param expectedMs the expected maximum duration from the run's start; 0 if unset
+ * @param deadlineMs the deadline, from when the run was due or submitted; 0 is none
  */
 public record RunLimits(
     String key, int atMost, WhenFull whenFull, long expectedMs, long deadlineMs) {
@@ -18,20 +17,20 @@ public record RunLimits(
 
   /** Ordinals are part of the disk format: add at the end only. */
   public enum WhenFull {
-    /** It begins when another one has ended. */
+    /** The new run waits until another one has ended. */
     WAIT,
-    /** The oldest of the others is cancelled. */
+    /** The oldest existing run is cancelled. */
     REPLACE,
-    /** There is no run. */
+    /** The new run is rejected. */
     REFUSE
   }
 
-  /** Whether it names nothing but parameters: the rest is known only when a run has begun. */
+  /** Whether the key refers only to parameters. Other values are unknown until the run starts. */
   public static boolean isKey(String key) {
     return !key.replace("${params.", "").contains("${");
   }
 
-  /** Of a job whose runs are never late. */
+  /** Creates limits without an expected duration or deadline. */
   public RunLimits(String key, int atMost, WhenFull whenFull) {
     this(key, atMost, whenFull, 0, 0);
   }
@@ -44,7 +43,7 @@ public record RunLimits(
     return equals(NONE);
   }
 
-  /** Whether there is a limit to how many runs go on at a time. */
+  /** Whether the number of concurrent runs is limited. */
   public boolean ofRuns() {
     return atMost > 0;
   }

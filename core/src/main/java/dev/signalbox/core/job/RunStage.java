@@ -40,7 +40,7 @@ public record RunStage(Kind kind, int runs) {
     SQL,
     /** Writes the rows of the next TO RUN to a file. */
     EXPORT,
-    /** Loads the INTO tables of that statement from files. */
+    /** Loads the INTO tables of the TO RUN statement from files. */
     IMPORT;
 
     public String word() {

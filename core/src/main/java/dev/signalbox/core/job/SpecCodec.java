@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a job's spec. What a task leaves at its default takes one bit. This layout is
- * frozen: new fields are {@link Extensions}, for a task through {@link TaskOption}.
+ * The binary encoding of a job spec. A task field with its default value takes one bit. This layout
+ * is frozen: new fields are {@link Extensions}, for a task through {@link TaskOption}.
  */
 public final class SpecCodec {
-  /** Where the job's name is to come: its assets come first. No name is like it. */
+  /**
+   * A marker in the position of the job name, meaning that assets follow. It is not a valid name.
+   */
   private static final String ASSETS = "/";
 
   private static final int HAS_RETRY = 1;
@@ -31,7 +33,7 @@ public final class SpecCodec {
       spec.assets().write(out.string(ASSETS));
     }
     if (!spec.limits().isNone()) {
-      // An empty name as before parameters, of which there are none.
+      // The limits are marked by an empty name followed by a parameter count of 0.
       RunLimits limits = spec.limits();
       out.string("").varint(0).string(limits.key());
       out.varint(limits.atMost()).u8(limits.whenFull().ordinal());
@@ -71,13 +73,13 @@ public final class SpecCodec {
     for (int i = 0; i < count; i++) {
       tasks.add(readTask(in));
     }
-    // One constant for the many runs that wait in the default queue.
+    // Share one string instance among the many runs in the default queue.
     String line = queue.equals(JobSpec.QUEUE_DEFAULT) ? JobSpec.QUEUE_DEFAULT : queue;
     TaskGraph graph = TaskGraph.of(tasks);
     return new JobSpec(name, params, line, timeoutMs, graph, parameters, assets, limits);
   }
 
-  /** Before the name, which is never empty: an empty one says that they are there. */
+  /** Writes the parameters before the job name. An empty string, never a valid name, marks them. */
   private static void writeParameters(List<Parameter> parameters, ByteWriter out) {
     out.string("").varint(parameters.size());
     parameters.forEach(parameter -> parameter.write(out));

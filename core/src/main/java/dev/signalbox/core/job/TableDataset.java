@@ -20,11 +20,10 @@ public final class TableDataset {
   private TableDataset() {}
 
   /**
-   * Empty for a database in memory, a URL that may hold a password, and a name that only a run
-   * knows.
-   *
-   * @param source as the job has it, before its variables are replaced
-   * @param table its parts without quotes, joined by dots
+   * The table's dataset name. Empty for an in-memory database, a URL that may hold a password, or a
+   * name that is only known at run time.
+   * @param source the data source as written in the job, before variables are replaced
+   * @param table the unquoted parts of the table name, joined by dots
    */
   public static Optional<String> name(String source, String table) {
     String own = withoutDefaultSchema(plain(table));
@@ -61,7 +60,7 @@ public final class TableDataset {
     return Optional.of((path.matches(".*[^/]/[^/@:]+") ? last : kind) + ".");
   }
 
-  /** The hash keeps apart the tables that differ only in what is replaced or cut. */
+  /** Sanitizes the name. A hash keeps names distinct when characters are replaced or truncated. */
   private static String valid(String name) {
     if (Bounds.isName(name)) {
       return name;

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a job as they were written, and what follows from their names and needs: found once,
- * since runs of ten thousand tasks ask for it at every step.
+ * A job's tasks in declaration order, with indexes of their names and dependencies. The indexes are
+ * cached, because runs with ten thousand tasks query them at every step.
  */
 public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAccess {
   private final List<TaskSpec> tasks;
 
-  /** Made when it is asked for: most jobs have one task. Whoever makes it makes the same. */
+  /** Built lazily, because most jobs have one task. Racing threads build equal values. */
   private volatile @Nullable Lookup lookup;
 
   private TaskGraph(List<TaskSpec> tasks) {
@@ -29,10 +29,9 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
   }
 
   /**
-   * What is looked up.
-   *
-   * @param places by name
-   * @param dependents the places of those that need a task, by its place
+   * The cached indexes.
+   * @param places task indexes by name
+   * @param dependents for each task index, the indexes of the tasks that depend on it
    */
   private record Lookup(
       Map<String, Integer> places,
@@ -55,7 +54,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return tasks.size();
   }
 
-  /** The place of the task of this name, or -1. */
+  /** The index of the named task, or -1. */
   public int place(String name) {
     if (tasks.size() == 1) {
       return tasks.getFirst().name().equals(name) ? 0 : -1;
@@ -63,12 +62,12 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return lookup().places().getOrDefault(name, -1);
   }
 
-  /** The places of the tasks that need this one, in their order. */
+  /** The indexes of the task's direct dependents, in order. */
   public List<Integer> dependents(int place) {
     return tasks.size() == 1 ? List.of() : lookup().dependents().get(place);
   }
 
-  /** The places of the tasks that may read this one's outputs. Some may come twice. */
+  /** The indexes of the tasks that may read this task's outputs, possibly with duplicates. */
   public List<Integer> readers(int place) {
     List<Integer> others = tasks.size() == 1 ? null : lookup().readers().get(get(place).name());
     return others == null
@@ -76,7 +75,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
         : Stream.concat(dependents(place).stream(), others.stream()).toList();
   }
 
-  /** The places of the tasks that this one needs. */
+  /** The indexes of the task's direct dependencies. */
   public List<Integer> needs(int place) {
     return get(place).needs().stream().map(this::place).filter(need -> need >= 0).toList();
   }

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds the loop, nested job or TO RUN program that a task came from. Marks depend on {@link
- * #members}, so a change to its result needs a feature level.
+ * Finds the loop, nested job or TO RUN program that a task came from. The command that marks tasks
+ * depends on {@link #members}, so a change to its result needs a feature level.
  */
 public final class TaskGroups {
   private final JobSpec job;
@@ -45,7 +45,7 @@ public final class TaskGroups {
       names.add(written.name());
     }
     String loop = loop(written);
-    // The parser removes a task whose list it expands, so a task with that name is another one.
+    // The parser removes a loop task when it expands the list, so a task of that name is unrelated.
     if (!loop.isEmpty() && (written.fanOut().isOfItem() || job.indexOf(loop) < 0)) {
       names.add(loop);
     }
@@ -79,7 +79,7 @@ public final class TaskGroups {
     return job.tasks().stream().filter(task -> isPartOf(task, wanted)).toList();
   }
 
-  /** What a task does. A for-each task that was expanded has the kind of its items. */
+  /** The task's kind. An expanded for-each task has the kind of its items. */
   public static String kind(JobSpec job, TaskSpec task) {
     boolean hasItems = task.fanOut().standsForOthers(task.name()) && !task.needs().isEmpty();
     int item = hasItems ? job.indexOf(task.needs().getFirst()) : -1;
@@ -116,7 +116,10 @@ public final class TaskGroups {
     return task.action() instanceof Action.Loop ? "" : task.fanOut().of();
   }
 
-  /** In jobs from before level 5, a lone call or wait with a dot in its name is rarely an item. */
+  /**
+   * The loop to display. Before feature level 5, loops are inferred from dotted names, so a single
+   * job call or wait with such a name is not shown as a loop item.
+   */
   private String shownLoop(TaskSpec task) {
     boolean lone =
         !task.fanOut().isOfItem()

@@ -30,18 +30,16 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           FileSpec::write,
           FileSpec::bytes);
 
-  /**
-   * Its references may have fields, defaults and filters. In other tasks those are literal text.
-   */
+  /** Whether the task's references may have fields, defaults and filters, or those are literal. */
   public static final TaskOption<Boolean> EXPRESSIONS = flag(2, Feature.EXPRESSIONS);
 
-  /** The upstream tasks whose outputs its expressions read, as its own job names them. */
+  /** The upstream tasks whose outputs this task reads, named relative to its own job. */
   public static final TaskOption<List<String>> READS = texts(3, Feature.EXPRESSIONS);
 
-  /** The item of a loop's task that has expressions, as a list of one. */
+  /** The loop item of a task that uses expressions, as a single-element list. */
   public static final TaskOption<List<String>> ITEM = texts(4, Feature.EXPRESSIONS);
 
-  /** Its failure does not fail the run. */
+  /** Whether the task may fail without failing the run. */
   public static final TaskOption<Boolean> OPTIONAL = flag(5, Feature.CONTROL_FLOW);
 
   public static final TaskOption<ExitCodes> EXIT_CODES =
@@ -56,22 +54,22 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Repeat> REPEAT =
       of(8, Feature.CONTROL_FLOW, Repeat.NONE, Repeat::read, Repeat::write);
 
-  /** The set-up tasks that it cleans up after, as its own job names them. */
+  /** The set-up tasks that this task tears down, named relative to its own job. */
   public static final TaskOption<List<String>> TEARS_DOWN = texts(9, Feature.CONTROL_FLOW);
 
-  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  /** Marks a job call as an {@link Action.DetachedJob}; see {@link ActionCodec}. */
   static final TaskOption<Boolean> DETACHED = flag(10, Feature.CONTROL_FLOW);
 
   public static final TaskOption<PoolUse> POOL =
       of(11, Feature.POOLS, PoolUse.NONE, PoolUse::read, PoolUse::write);
 
-  /** Added to the priority of its run. */
+  /** The task's priority, which is added to that of its run. */
   public static final TaskOption<Integer> PRIORITY = number(12, Feature.POOLS);
 
-  /** How many tasks of its job may run at a time in one run; 0 is any number. */
+  /** How many tasks of the job may run at a time in one run; 0 is unlimited. */
   public static final TaskOption<Integer> JOB_AT_MOST = number(13, Feature.POOLS);
 
-  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  /** The form of an {@link Action.Approval}; see {@link ActionCodec}. */
   static final TaskOption<ApprovalForm> APPROVAL =
       of(14, Feature.APPROVALS, ApprovalForm.NONE, ApprovalForm::read, ApprovalForm::write);
 
@@ -79,92 +77,95 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Map<String, String>> STATE =
       of(15, Feature.TASK_STATE, Map.of(), ByteReader::map, (state, out) -> out.map(state));
 
-  /** The items of its loop are typed, so one that is a list or an object is not text. */
+  /** Whether the loop's items are typed, so that lists and objects are not treated as text. */
   public static final TaskOption<Boolean> TYPED_ITEMS = flag(16, Feature.EXPRESSIONS);
 
-  /** The data source whose URL a task that is not SQL gets; empty for none. */
+  /** The data source whose URL is passed to a non-SQL task; empty for none. */
   public static final TaskOption<String> DATASOURCE =
       of(17, Feature.ENVIRONMENTS, "", ByteReader::string, (name, out) -> out.string(name));
 
-  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  /** Marks a stored command as an {@link Action.PythonProgram}; see {@link ActionCodec}. */
   static final TaskOption<Boolean> PYTHON = flag(18, Feature.PYTHON_TASKS);
 
-  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  /** The target of an {@link Action.Database}; see {@link ActionCodec}. */
   static final TaskOption<CopySpec> COPY =
       of(19, Feature.COPYING, CopySpec.NONE, CopySpec::read, CopySpec::write);
 
-  /** Its {@code reads} and {@code produces}. */
+  /** The task's {@code reads} and {@code produces} keys. */
   public static final TaskOption<DatasetUse> DATASETS =
       of(20, Feature.DATASETS, DatasetUse.NONE, DatasetUse::read, DatasetUse::write);
 
-  /** The tables that were found in its SQL when its job was registered. */
+  /** The tables found in the task's SQL when its job was registered. */
   public static final TaskOption<DatasetUse> TABLES =
       of(21, Feature.DATASETS, DatasetUse.NONE, DatasetUse::read, DatasetUse::write);
 
   /**
-   * Of a registered dbt task: its data source before variables are replaced, which names its
-   * tables.
+   * A registered dbt task's data source before variable substitution, used to name its datasets.
    */
   public static final TaskOption<String> TABLE_SOURCE =
       of(22, Feature.DATASETS, "", ByteReader::string, (source, out) -> out.string(source));
 
-  /** It does not get its job's assets, so its image needs no tools to unpack them. */
+  /** Whether the task skips its job's assets, so that its image needs no tools to unpack them. */
   public static final TaskOption<Boolean> NO_ASSETS = flag(23, Feature.CONTROL_FLOW);
 
   /** See {@link ListLoopCodec}. */
   static final TaskOption<List<String>> LIST_LOOP = texts(24, Feature.TYPED_VALUES);
 
-  /** Its item is a JSON string, although it looks like another JSON value. */
+  /** Whether the task's loop item is a JSON string, although it looks like another JSON value. */
   public static final TaskOption<Boolean> TEXT_ITEM = flag(25, Feature.TYPED_VALUES);
 
-  /** A text with parameters. Runs for which it differs have separate state. */
+  /** A template with parameters. Runs in which it resolves differently have separate task state. */
   public static final TaskOption<String> STATE_KEY =
       of(26, Feature.STATE_KEYS, "", ByteReader::string, (key, out) -> out.string(key));
 
-  /** Its name in an earlier version of its job; empty for none. */
+  /** The task's name in an earlier version of its job; empty for none. */
   public static final TaskOption<String> RENAMED_FROM =
       of(27, Feature.RENAMES, "", ByteReader::string, (name, out) -> out.string(name));
 
-  /** The descriptions of datasets that it produces. */
+  /** The descriptions of the datasets that the task produces. */
   public static final TaskOption<Map<String, String>> DESCRIPTIONS =
       of(28, Feature.CHECKS, Map.of(), ByteReader::map, (texts, out) -> out.map(texts));
 
-  /** The events that it may send. */
+  /** The events that the task may send. */
   public static final TaskOption<List<String>> SENDS = texts(29, Feature.TASK_EVENTS);
 
-  /** How to read the file that it loads. */
+  /** How to read the file that the task loads. */
   public static final TaskOption<FileFormat> FILE_FORMAT =
       of(30, Feature.FILE_FORMATS, FileFormat.NONE, FileFormat::read, FileFormat::write);
 
-  /** Of a command or a script: the file with its Python dependencies; empty for none. */
+  /** The file with the Python dependencies of a command or script; empty for none. */
   public static final TaskOption<String> REQUIREMENTS =
       of(31, Feature.REQUIREMENTS, "", ByteReader::string, (file, out) -> out.string(file));
 
   /** The variables that each attempt gets with their current values. */
   public static final TaskOption<List<String>> READS_VARS = texts(32, Feature.TASK_VARIABLES);
 
-  /** The variables that it may set. */
+  /** The variables that the task may set. */
   public static final TaskOption<List<String>> SETS_VARS = texts(33, Feature.TASK_VARIABLES);
 
-  /** Later tasks also get the artifacts of its last attempt if that has exited with an error. */
+  /**
+   * Whether later tasks get this task's artifacts even if its last attempt exited with an error.
+   */
   public static final TaskOption<Boolean> ARTIFACTS_ALWAYS = flag(34, Feature.FAILURE_ARTIFACTS);
 
-  /** What each attempt requests, and is limited to. A run's tasks include the policy's defaults. */
+  /** Each attempt's resource request and limit. In a run, it includes the policy's defaults. */
   public static final TaskOption<Resources> RESOURCES =
       of(35, Feature.RESOURCES, Resources.NONE, Resources::read, Resources::write);
 
-  /** The bytes up to which its memory doubles after each attempt that ran out of it; 0 for none. */
+  /**
+   * The task's memory doubles after each out-of-memory attempt, up to these bytes; 0 disables it.
+   */
   public static final TaskOption<Long> MEMORY_MAX =
       of(36, Feature.RESOURCES, 0L, ByteReader::varint, (bytes, out) -> out.varint(bytes));
 
-  /** The name of its pod's template; empty for the worker's default. */
+  /** The name of the task's pod template; empty for the worker's default. */
   public static final TaskOption<String> POD_TEMPLATE =
       of(37, Feature.POD_TEMPLATES, "", ByteReader::string, (name, out) -> out.string(name));
 
   public static final TaskOption<Identity> IDENTITY =
       of(38, Feature.IDENTITY, Identity.NONE, Identity::read, Identity::write);
 
-  /** Its job's {@code rules} key. Read it with {@link JobRules#of}. */
+  /** The job's {@code rules} key. Read it with {@link JobRules#of}. */
   public static final TaskOption<JobRules> RULES =
       of(
           39,
@@ -173,7 +174,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           in -> in.oneOf(JobRules.values()),
           (rules, out) -> out.u8(rules.ordinal()));
 
-  /** Its job or run was created below level 5, so it has the rules of 0.4 by default. */
+  /**
+   * Whether the job or run predates feature level 5, and so defaults to the rules of release 0.4.
+   */
   public static final TaskOption<Boolean> PREDATES_LEVEL_5 = flag(40, Feature.JOB_RULES);
 
   private final Extensions.Field field;
@@ -235,7 +238,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
         (texts, out) -> out.strings(texts, texts.size()));
   }
 
-  /** What a task's options count toward the size of its job. */
+  /** The bytes that a task's options count toward the size of its job. */
   public static long bytes(TaskSpec task) {
     Map<TaskOption<?>, Object> all = stored(task);
     // An upgrade must not push a job over the limit.

@@ -13,22 +13,21 @@ import java.util.function.UnaryOperator;
 /**
  * A task of a job: its action, dependencies and settings. The components are frozen, because their
  * stored layout is. A new field is a {@link TaskOption}.
- *
  * @param name unique in its job
  * @param needs names of the tasks that must end first
- * @param when it starts
+ * @param when the rules and condition for starting
  * @param action what to do
- * @param env environment variables for it
- * @param workdir an absolute path, or empty for a directory of the attempt's own
+ * @param env the environment variables
+ * @param workdir an absolute path, or empty for a private directory per attempt
  * @param retry when to try again
- * @param timeoutMs of each attempt; 0 is none
- * @param graceMs between TERM and KILL
- * @param limits for the operating system
- * @param input it reads what clients send while it runs
+ * @param timeoutMs per attempt; 0 is none
+ * @param graceMs the time between SIGTERM and SIGKILL
+ * @param limits the operating system limits
+ * @param input whether the task reads input that clients send while it runs
  * @param runsOn labels that its worker must have
- * @param container what it runs in
- * @param fanOut whether it runs for each of several items
- * @param parent the task that runs another job, if this one belongs to that; else empty
+ * @param container the container to run in
+ * @param fanOut the for-each loop, if any
+ * @param parent the calling task, if this task belongs to a nested job; else empty
  * @param options the options that differ from their defaults; see {@link #get}
  */
 public record TaskSpec(
@@ -58,7 +57,7 @@ public record TaskSpec(
     options = options.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(options));
   }
 
-  /** A task for any worker, which starts after the success of all that it needs. */
+  /** Creates a task that runs on any worker, once all its dependencies have succeeded. */
   public TaskSpec(
       String name,
       List<String> needs,
@@ -89,7 +88,7 @@ public record TaskSpec(
         Map.of());
   }
 
-  /** A task with nothing but a name and an action. */
+  /** A task with default settings. */
   public static TaskSpec of(String name, Action action) {
     return new TaskSpec(
         name,
@@ -104,7 +103,7 @@ public record TaskSpec(
         false);
   }
 
-  /** How often it is started at most. */
+  /** The maximum number of attempts. */
   public int attemptsMax() {
     // A second attempt would repeat the statements that the first one committed.
     return action instanceof Action.Database database && database.sql().retryStatement()
@@ -171,7 +170,7 @@ public record TaskSpec(
         container, fanOut, parent, options);
   }
 
-  /** The same task with an input. */
+  /** Returns a copy that accepts input from clients while it runs. */
   public TaskSpec withInput() {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, true, runsOn,
@@ -199,7 +198,7 @@ public record TaskSpec(
         container, other, parent, options);
   }
 
-  /** The same task as a part of the job that another one runs. */
+  /** Returns a copy that belongs to the nested job called by {@code task}. */
   public TaskSpec withParent(String task) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
@@ -239,7 +238,7 @@ public record TaskSpec(
         option.setIn(options, value));
   }
 
-  /** Which files it receives and passes on. */
+  /** The task's input and output files. */
   public FileSpec files() {
     return get(TaskOption.FILES);
   }
@@ -248,17 +247,19 @@ public record TaskSpec(
     return with(TaskOption.FILES, other);
   }
 
-  /** Whether others were made of it, with which it ends: it has no attempt of its own. */
+  /**
+   * Whether this is an expanded loop or nested job. It has no attempts, and ends with its tasks.
+   */
   public boolean standsForOthers() {
     return fanOut.standsForOthers(name) || (action instanceof Action.NestedJob job && job.begun());
   }
 
-  /** Whether it is a loop that is not expanded yet, or a nested job. */
+  /** Whether this task is an unexpanded loop or a nested job. */
   public boolean expands() {
     return fanOut.isDue() || action instanceof Action.NestedJob;
   }
 
-  /** Whether it starts another job as a separate run. */
+  /** Whether this task starts another job as a detached run. */
   public boolean startsRun() {
     return action instanceof Action.DetachedJob;
   }
@@ -267,24 +268,24 @@ public record TaskSpec(
     return action instanceof Action.Approval;
   }
 
-  /** Whether an attempt can end it as skipped. */
+  /** Whether an attempt can end this task as skipped. */
   public boolean maySkipItself() {
     return !get(TaskOption.EXIT_CODES).skip().isEmpty()
         || get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP
         || (isApproval() && get(TaskOption.OPTIONAL));
   }
 
-  /** Whether another attempt fits into its run's record, after so many. */
+  /** Whether the run can record another attempt after this number of attempts. */
   public boolean hasRoomAfter(int attempts) {
     return attempts <= Bounds.RETRIES_MAX + get(TaskOption.REPEAT).atMost();
   }
 
-  /** The name in the run of a task of the same job, which may be nested. */
+  /** Qualifies the name of another task of the same job with the nested job's prefix, if any. */
   public String sibling(String task) {
     return parent.isEmpty() ? task : parent + "." + task;
   }
 
-  /** Without the settings that only a program has. */
+  /** Returns a copy without the settings that apply only to programs. */
   public TaskSpec withoutSettings() {
     return new TaskSpec(
             name,
@@ -311,25 +312,24 @@ public record TaskSpec(
     return action instanceof Action.Delay(long ms) ? ms : timeoutMs;
   }
 
-  /**
-   * Whether it is a nested job that repeats, or one round of it. The rounds are the items of a
-   * loop.
-   */
+  /** Whether this task is a repeating nested job, or one round of it. Rounds are loop items. */
   public boolean isRound() {
     return get(TaskOption.REPEAT).inRounds();
   }
 
-  /** The loop over a plain list that it is an item of, or empty. Such a loop has no task. */
+  /**
+   * The loop over a literal list that this task is an item of, or empty. Such a loop has no task.
+   */
   public String listLoop() {
     return ListLoopCodec.read(this);
   }
 
-  /** Call this after any change of its name, action or parent. */
+  /** Sets the {@link #listLoop}. Call this after any change of name, action or parent. */
   public TaskSpec withListLoop(String loop) {
     return ListLoopCodec.write(this, loop);
   }
 
-  /** As a cluster of this level stores it: below level 5, its name alone implies its loop. */
+  /** The task as this feature level stores it. Below level 5, its name alone implies its loop. */
   public TaskSpec storableAt(FeatureLevel level) {
     return level.has(Feature.TYPED_VALUES) ? this : with(TaskOption.LIST_LOOP, List.of());
   }
@@ -340,7 +340,7 @@ public record TaskSpec(
     texts.add(workdir);
     texts.add(files().workspace());
     texts.addAll(files().artifacts());
-    // Runs store the first missing reference, so this order cannot change.
+    // Keep this order: runs store an error that names the first unresolved reference.
     texts.addAll(action instanceof Action.Copy ? texts.size() : 0, action.texts());
     return texts;
   }

@@ -11,12 +11,11 @@ import java.util.stream.Collectors;
 
 /**
  * When a task starts.
- *
  * @param rules how its dependencies must end; all of these must hold
- * @param condition what must hold besides, as {@code Condition.parse} reads it; empty for nothing
+ * @param condition an additional condition in the syntax of {@code Condition.parse}, or empty
  */
 public record Trigger(List<TriggerRule> rules, String condition) {
-  /** After the success of all that it needs. */
+  /** Starts the task once all its dependencies have succeeded. */
   public static final Trigger SUCCESS = new Trigger(TriggerRule.ALL_SUCCEEDED, "");
 
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
@@ -35,7 +34,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
     return rules.getFirst();
   }
 
-  /** Whether it has a single rule, and that exists below {@link Feature#CONTROL_FLOW}. */
+  /** Whether the trigger has a single rule, which predates {@link Feature#CONTROL_FLOW}. */
   public boolean isBasic() {
     return rules.size() == 1 && rule().compareTo(TriggerRule.ALWAYS) <= 0;
   }
@@ -70,7 +69,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
     return new Trigger(rules, other);
   }
 
-  /** The rules as a job file has them, with commas. */
+  /** The rules in job file spelling, separated by commas. */
   public String words() {
     return rules.stream().map(TriggerRule::word).collect(Collectors.joining(", "));
   }

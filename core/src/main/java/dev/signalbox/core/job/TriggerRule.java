@@ -3,40 +3,40 @@ package dev.signalbox.core.job;
 import java.util.Locale;
 
 /**
- * When a task starts, by what has become of the tasks that it needs. Ordinals are part of the disk
+ * When a task starts, based on the outcomes of its dependencies. Ordinals are part of the disk
  * format: add at the end only.
  */
 public enum TriggerRule {
-  /** All have succeeded. Is skipped as soon as one has not. */
+  /** All dependencies succeeded. The task is skipped as soon as one ends otherwise. */
   ALL_SUCCEEDED,
-  /** All have ended, in whatever way. */
+  /** All dependencies ended, with any outcome. */
   ALL_DONE,
-  /** All have ended, and one has failed, or was skipped for a failure before it. */
+  /** All dependencies ended, and at least one failed or was skipped because of a failure. */
   ANY_FAILED,
-  /** All have ended, and none has failed; some may have been skipped for other reasons. */
+  /** All dependencies ended, and none failed. Some may have been skipped for other reasons. */
   NONE_FAILED,
   /** As {@link #ALL_DONE}, also when the run is cancelled or has timed out. */
   ALWAYS,
-  /** All have failed, or were skipped because of a failure. */
+  /** All dependencies failed, or were skipped because of a failure. */
   ALL_FAILED,
-  /** All were skipped, and none because of a failure. */
+  /** All dependencies were skipped, and none because of a failure. */
   ALL_SKIPPED,
-  /** All have ended, and one has succeeded. */
+  /** All dependencies ended, and at least one succeeded. */
   ANY_SUCCEEDED,
-  /** All have ended, and none was skipped, except because of a failure. */
+  /** All dependencies ended, and none was skipped, except because of a failure. */
   NONE_SKIPPED,
-  /** One has succeeded. The others may still run. */
+  /** One dependency succeeded. The others may still run. */
   FIRST_SUCCEEDED,
-  /** One has failed, or was skipped because of a failure. The others may still run. */
+  /** One dependency failed, or was skipped because of a failure. The others may still run. */
   FIRST_FAILED,
-  /** One has run to its end. The others may still run. */
+  /** One dependency ran to its end. The others may still run. */
   FIRST_DONE;
 
   public boolean startsEarly() {
     return compareTo(FIRST_SUCCEEDED) >= 0;
   }
 
-  /** Whether it can be one of several rules of a task. */
+  /** Whether this rule can be combined with other rules. */
   public boolean combines() {
     return this == ANY_FAILED
         || this == NONE_FAILED
@@ -44,7 +44,7 @@ public enum TriggerRule {
         || this == NONE_SKIPPED;
   }
 
-  /** The word for it in job files. */
+  /** The spelling in job files. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -13,7 +13,7 @@ public final class VariableReferences {
 
   private static final Pattern IN_SCRIPT = Pattern.compile(ENVIRONMENT + NAME);
 
-  /** Databases have their names in quotes, some after a word of ours. */
+  /** Matches a quoted {@code vars.NAME} in SQL, also after a prefix such as {@code signalbox.}. */
   private static final Pattern IN_SQL = Pattern.compile("['\"`.]vars\\." + NAME + "['\"`]");
 
   /** How DuckDB, PostgreSQL and MySQL read a variable. */
@@ -36,7 +36,7 @@ public final class VariableReferences {
     return names.contains("*") || names.contains(name);
   }
 
-  /** Adds those that a file reads, as a script or as a template. */
+  /** Adds the variables that a script or template file reads. */
   static void inFile(String text, Set<String> names) {
     find(ENVIRONMENT, IN_SCRIPT, text, names);
     if (text.contains("vars")) {
@@ -48,8 +48,7 @@ public final class VariableReferences {
   }
 
   /**
-   * Adds those that a script or a SQL program reads.
-   *
+   * Adds the variables that a script or SQL program reads.
    * @param exact skips SQL strings such as 'vars.csv' that may be something else
    */
   public static void inAction(Action action, boolean exact, Set<String> names) {
@@ -63,7 +62,7 @@ public final class VariableReferences {
   }
 
   private static void find(String sign, Pattern pattern, String text, Set<String> names) {
-    // Texts may be long, and few of them name any.
+    // A cheap check before the regex: texts may be long, and few refer to variables.
     if (text.contains(sign)) {
       pattern.matcher(text).results().forEach(found -> names.add(found.group(1)));
     }

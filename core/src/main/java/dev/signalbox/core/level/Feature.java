@@ -10,7 +10,7 @@ public enum Feature {
   SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
   SHORT_REQUEST_IDS(FeatureLevel.L2, "request ids that expire after ten minutes"),
 
-  /** Level 1 has them too. Level 2 ignores them. */
+  /** Level 1 supports these options too, but level 2 ignores them. */
   SQL_OPTIONS(FeatureLevel.L3, "the SQL options \"parallel\" and \"retry: statement\""),
   /** Before, every quoted {@code vars.NAME} in SQL required the variable, even a file name. */
   EXACT_SQL_VARIABLES(FeatureLevel.L3, "SQL strings that look like variables"),
@@ -27,7 +27,7 @@ public enum Feature {
   /** Shared by the {@code TaskOption}s of this level that have no feature of their own. */
   TASK_OPTIONS(FeatureLevel.L3, "task keys that are new in this release"),
   MANUAL_RUN_WINDOWS(FeatureLevel.L3, "windows for manual runs of scheduled jobs"),
-  /** Before, times of the last minute of a pause ran whatever {@code catchup} said. */
+  /** Before, times scheduled in the last minute of a pause ran regardless of {@code catchup}. */
   RESUME_TIMES(FeatureLevel.L3, "the time at which a job was resumed"),
   BOUNDED_EXPANSION(FeatureLevel.L3, "the size limit for expanded tasks"),
   RETIRED_SECRETS(FeatureLevel.L3, "former secret values that running tasks still have"),
@@ -82,8 +82,8 @@ public enum Feature {
   CA_ROTATION(FeatureLevel.L4, "renewing or replacing the CA"),
   NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics"),
   /**
-   * Before, a full quota kept a run from replacing the run that filled it, and a webhook's body
-   * identified a repeat for a day.
+   * Before, a run could not replace another one when the quota was full, and a webhook with an
+   * identical body counted as a duplicate for a day.
    */
   RUN_ADMISSION(FeatureLevel.L5, "replacing runs at a quota, and webhooks with equal bodies"),
   /**

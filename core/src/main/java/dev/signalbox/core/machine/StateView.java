@@ -12,7 +12,7 @@ import java.util.Optional;
  * What every feature can read. A feature extends this with the parts of the state that it needs.
  */
 public interface StateView {
-  /** More live runs are rejected. */
+  /** Submissions are rejected once this many runs are live. */
   int LIVE_RUNS_MAX = 1_000_000;
 
   /** The active feature level. Any thread may read it. */
@@ -42,7 +42,7 @@ public interface StateView {
     return Optional.ofNullable(runs().get(id.value()));
   }
 
-  /** The task's run must be live. */
+  /** Returns the task's run, which must be live. */
   default Run run(TaskRef task) {
     return run(new RunId(task.run())).orElseThrow();
   }

@@ -33,12 +33,12 @@ public record RunNote(
     return new RunNote(run, job, runCreatedMs, id, author, timeMs, "");
   }
 
-  /** What it takes in the state budget. */
+  /** The size charged to the state budget. */
   public long heapBytes() {
     return OVERHEAD_BYTES + HeapSize.of(List.of(job, id, author, text));
   }
 
-  /** The measure of the limits below feature level 5. */
+  /** The size that counts against the note limits below feature level 5. */
   long bytes() {
     return (long) OVERHEAD_BYTES + job.length() + Bounds.bytes(author) + Bounds.bytes(text);
   }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class RunNotes {
   private static final int PER_RUN_MAX = 50;
 
-  // These two apply below feature level 5.
+  // This limit and the next apply only below feature level 5.
   private static final long NAMESPACE_BYTES_MAX = 4 << 20;
   private static final long BYTES_MAX = 16 << 20;
 

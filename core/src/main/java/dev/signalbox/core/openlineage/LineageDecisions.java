@@ -99,7 +99,7 @@ public final class LineageDecisions {
             new DatasetUse(DatasetUse.awaitedBy(spec).stream().toList(), List.of());
         DatasetUse use = withFullNames(run, task, DatasetUse.of(spec).and(awaited));
         reads.addAll(use.reads());
-        // Consumers add up a run's events, so none may name an output that is not written.
+        // OpenLineage consumers merge a run's events, so no event may list an unwritten output.
         if (!step.state().level().has(Feature.READINESS)) {
           produces.addAll(use.produces());
         }

@@ -24,7 +24,7 @@ public record LineageEvent(
     String job,
     @Nullable DataWindow window,
     DatasetUse datasets) {
-  /** Roughly, in memory. */
+  /** The approximate size in memory. */
   long bytes() {
     return 200
         + job.length()

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  */
 public final class LineageOutbox {
   /**
-   * Beyond this, no further run is taken. The ends of those already taken may fill as much again.
+   * Above this size, new runs are not tracked. End events of tracked runs may use twice as much.
    */
   public static final long BYTES_MAX = 16L * 1024 * 1024;
 
@@ -55,7 +55,7 @@ public final class LineageOutbox {
     return bytes;
   }
 
-  /** Whether a snapshot needs it. */
+  /** Whether the outbox was ever used, and so must be included in snapshots. */
   public boolean wasUsed() {
     return enabled || first > 0;
   }
@@ -71,7 +71,7 @@ public final class LineageOutbox {
         droppedMs);
   }
 
-  /** Empty unless the run's start was added. */
+  /** The datasets that the run has reported. Empty unless its START event was added. */
   public Optional<DatasetUse> reportedBy(RunId run) {
     return Optional.ofNullable(open.get(run.value()));
   }

@@ -5,7 +5,7 @@ import dev.signalbox.core.run.RunId;
 
 /** A change of the {@link LineageOutbox}. */
 public sealed interface OutboxChange {
-  /** Turning it off discards the pending events. */
+  /** Event collection was enabled or disabled. Disabling discards the pending events. */
   record Enabled(boolean enabled) implements OutboxChange {}
 
   record Added(LineageEvent event) implements OutboxChange {}
@@ -13,9 +13,11 @@ public sealed interface OutboxChange {
   /** A task of a live run has reported these datasets. */
   record Reported(RunId run, DatasetUse datasets) implements OutboxChange {}
 
-  /** These events of a run that has ended did not fit. */
+  /** This many events of a finished run were dropped because the outbox was full. */
   record Overflowed(RunId run, int events, long timeMs) implements OutboxChange {}
 
-  /** The events before this number are done. If {@code dropped}, the last of them was given up. */
+  /**
+   * The events before {@code next} are done. If {@code dropped}, the last one was not delivered.
+   */
   record Sent(long next, boolean dropped, long timeMs) implements OutboxChange {}
 }

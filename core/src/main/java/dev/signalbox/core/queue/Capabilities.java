@@ -12,9 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a worker has found out about its machine.
- *
- * @param results why the worker lacks each capability; empty for those that it has
+ * The results of a worker's capability checks.
+ * @param results why the worker lacks each capability; an empty string for those that it has
  */
 public record Capabilities(SortedMap<Capability, String> results) {
   public static final Capabilities NONE = new Capabilities(new TreeMap<>());
@@ -42,7 +41,7 @@ public record Capabilities(SortedMap<Capability, String> results) {
     return results.values().stream().filter(problem -> !problem.isEmpty()).distinct().toList();
   }
 
-  /** The same in every process, unlike the hash code of an enum. */
+  /** A hash that is stable across processes, unlike the hash code of an enum. */
   public int hash() {
     ByteWriter out = new ByteWriter(64);
     write(out);

@@ -6,7 +6,7 @@ import dev.signalbox.core.validation.Engines;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something that a policy's tasks need of a machine. Workers check it, and report the result. */
+/** A machine feature that a namespace policy requires. Workers check it and report the result. */
 public record Capability(Kind kind, String name) implements Comparable<Capability> {
   /** Ordinals are stored, and names are sent to workers. */
   public enum Kind {
@@ -20,7 +20,7 @@ public record Capability(Kind kind, String name) implements Comparable<Capabilit
     ENGINE
   }
 
-  /** None for an engine that the policy forbids: any worker can fail such a task. */
+  /** The required capabilities. None for a forbidden engine: any worker can fail such a task. */
   public static List<Capability> needed(NamespacePolicy policy, String engine) {
     if (engine.isEmpty() || !PolicyCheck.allows(policy.engines(), engine)) {
       return List.of();

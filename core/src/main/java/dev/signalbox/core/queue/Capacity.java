@@ -6,14 +6,13 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Resources;
 
 /**
- * What a worker's machine offers.
- *
- * @param resources for all of its attempts together
+ * The capacity of a worker's machine.
+ * @param resources the total for all attempts
  * @param stateBytes how much replicated state its server's heap can hold; 0 for a separate worker
- * @param enforcement how it limits processes, for people: {@code cgroup v2}, for example
+ * @param enforcement describes how limits are enforced, such as {@code cgroup v2}
  */
 public record Capacity(Resources resources, long stateBytes, String enforcement) {
-  /** Of workers below feature level 5. */
+  /** The capacity of workers below feature level 5, which report none. */
   public static final Capacity NONE = new Capacity(Resources.NONE, 0, "");
 
   private static final int ENFORCEMENT_CHARS_MAX = 300;
@@ -36,7 +35,7 @@ public record Capacity(Resources resources, long stateBytes, String enforcement)
     return out.toByteArray();
   }
 
-  /** Earlier releases send no bytes. */
+  /** Decodes a capacity. Earlier releases send an empty array. */
   public static Capacity fromBytes(byte[] bytes) {
     return bytes.length == 0 ? NONE : read(new ByteReader(bytes));
   }

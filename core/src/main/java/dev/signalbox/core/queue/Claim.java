@@ -39,7 +39,7 @@ public record Claim(Kind kind, String name, int weight, int slots) implements Co
     return new Claim(Kind.STATE, key.job() + " " + key.task(), 1, 1);
   }
 
-  /** Those of a task that takes a worker slot. */
+  /** The claims of a task that takes a worker slot. */
   static List<Claim> of(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.options().isEmpty() && spec.parent().isEmpty()) {
@@ -53,7 +53,8 @@ public record Claim(Kind kind, String name, int weight, int slots) implements Co
     if (!spec.get(TaskOption.STATE).isEmpty()) {
       claims.add(onState(StateKey.of(run, task)));
     }
-    // A queued run has room for its first task. Leaving this out lets all such runs share a line.
+    // A queued run is always below its parallelism limit. Omitting that claim lets all queued runs
+    // share a ready queue.
     for (int at = task;
         at >= 0 && run.state() != RunState.QUEUED;
         at = run.spec().indexOf(run.taskSpec(at).parent())) {

@@ -9,12 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All that asks the same of workers. */
+/** The ready tasks and queued runs that have the same {@link Requirements}. */
 final class Demand {
   /**
-   * Where something waits.
-   *
-   * @param queue of runs that have not begun; empty for tasks of those that have
+   * The key of a ready queue.
+   * @param queue the queue name for queued runs; empty for tasks of started runs
    */
   record Line(String queue, String namespace) implements Comparable<Line> {
     @Override
@@ -23,7 +22,7 @@ final class Demand {
       return byQueue != 0 ? byQueue : namespace.compareTo(other.namespace);
     }
 
-    /** Of a run that has begun. */
+    /** The key for the tasks of a started run. */
     static Line begun(Run run) {
       return new Line("", FullName.namespace(run.spec().name()));
     }
@@ -81,7 +80,7 @@ final class Demand {
     return lines.isEmpty();
   }
 
-  /** What waits where, next one first; no line is empty. */
+  /** The non-empty ready queues, each in scheduling order. */
   SortedMap<Line, ? extends NavigableSet<QueuePosition>> lines() {
     return Collections.unmodifiableSortedMap(lines);
   }

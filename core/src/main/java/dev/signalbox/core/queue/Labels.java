@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Words by which tasks find workers, such as {@code gpu} or {@code disk=ssd}. Some go without
- * saying: each worker has one with its name, what only servers can run asks for a server, and a
- * container for Docker.
+ * Labels that match tasks to workers, such as {@code gpu} or {@code disk=ssd}. Some are implicit:
+ * each worker has one with its name, server-only tasks require a server, and containers require
+ * Docker.
  */
 public final class Labels {
-  /** Of workers that are part of a server. */
+  /** The label of workers that are part of a server. */
   public static final String SERVER = "server";
 
   /** The name of the label that each worker has with its id. */
   public static final String WORKER = "worker";
 
   /**
-   * Of the worker that has the default database, which exists once: of the server that founded the
-   * cluster, unless another one is given the label.
+   * The label of the one worker that hosts the default database. That is the cluster's founding
+   * server, unless another one is given the label.
    */
   public static final String DEFAULT_DATABASE = "default-database";
 
@@ -34,13 +34,13 @@ public final class Labels {
 
   private Labels() {}
 
-  /** Those that a worker has without being given any. */
+  /** The worker's implicit labels. */
   static List<String> of(WorkerId worker) {
     String name = WORKER + "=" + worker.value();
     return worker.equals(FOUNDER) ? List.of(name, DEFAULT_DATABASE) : List.of(name);
   }
 
-  /** All that a worker must have to take the task, in order, with commas; empty for any worker. */
+  /** The labels that the task requires, sorted and comma-separated; empty for any worker. */
   public static String asked(TaskSpec task) {
     String implied = implied(task);
     if (task.runsOn().isEmpty()) {
@@ -54,7 +54,7 @@ public final class Labels {
   }
 
   private static String implied(TaskSpec task) {
-    // Only servers know data sources.
+    // SQL tasks need a server, because only servers can resolve data sources.
     boolean isSql = task.action() instanceof Action.Database;
     if (Engines.isInPod(task)) {
       String template = task.get(TaskOption.POD_TEMPLATE);

@@ -1,8 +1,7 @@
 package dev.signalbox.core.queue;
 
-/** A namespace whose runs are live, or which has a weight of its own. */
+/** The run counts and fair-share weight of a namespace with live runs or a custom weight. */
 public final class NamespaceLine {
-  /** Of a namespace of which nothing else was said. */
   public static final int WEIGHT_DEFAULT = 1;
 
   public static final int WEIGHT_MAX = 1_000;
@@ -20,7 +19,7 @@ public final class NamespaceLine {
     return name;
   }
 
-  /** How many turns it has for each one of a namespace that weighs 1. */
+  /** The namespace's relative weight in the fair share. */
   public int weight() {
     return weight;
   }

@@ -13,17 +13,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Namespaces that want something, and whose turn it is. */
+/** Tracks the active namespaces and their fair shares of queues and workers. */
 public final class Namespaces {
-  /** In place of a queue's name: the slots of all workers. */
+  /** A pseudo queue name for the fair share of all worker slots. */
   private static final String SLOTS = "";
 
   private final TreeMap<String, NamespaceLine> lines = new TreeMap<>();
 
-  /** By queue, who has had how much of it. */
+  /** The fair-share usage of each queue. */
   private final TreeMap<String, Shares> shares = new TreeMap<>();
 
-  /** Those whose runs are live, or which have a weight of their own, by name. */
+  /** The namespaces with live runs or a custom weight, sorted by name. */
   public Collection<NamespaceLine> all() {
     return Collections.unmodifiableCollection(lines.values());
   }
@@ -39,7 +39,7 @@ public final class Namespaces {
     dropIfUsual(line);
   }
 
-  /** One more live run in its state, or one less. */
+  /** Adds {@code change} to the namespace's count of queued or running runs. */
   void count(Run run, int change) {
     String name = FullName.namespace(run.spec().name());
     NamespaceLine line = lines.computeIfAbsent(name, NamespaceLine::new);
@@ -53,7 +53,7 @@ public final class Namespaces {
     }
   }
 
-  // ---- turns ---------------------------------------------------------------------------------
+  // ---- fair share ----------------------------------------------------------------------------
 
   long aheadAtSlots(String namespace) {
     return ahead(SLOTS, namespace);
@@ -64,7 +64,7 @@ public final class Namespaces {
     return ahead(keyOf(worker), namespace);
   }
 
-  /** No queue has a space in its name. */
+  /** A key that cannot collide with a queue name, because those contain no spaces. */
   private static String keyOf(WorkerId worker) {
     return "worker " + worker.value();
   }
@@ -78,7 +78,7 @@ public final class Namespaces {
     return of == null ? 0 : of.ahead(namespace);
   }
 
-  /** Something is about to happen to a run: whoever begins one, or takes a slot, has a turn. */
+  /** Charges the namespace's fair share if the pending event starts a run or takes a slot. */
   public void happens(RunEvent event, Run run) {
     if (event instanceof RunEvent.RunStarted) {
       taken(run.spec().queue(), run);
@@ -94,7 +94,7 @@ public final class Namespaces {
 
   private void taken(String queue, Run run) {
     if (lines.size() < 2) {
-      // Nobody else is there who could be before it.
+      // No other namespace competes, so there is nothing to track.
       shares.clear();
       return;
     }
@@ -102,14 +102,14 @@ public final class Namespaces {
     shares.computeIfAbsent(queue, any -> new Shares()).taken(name, weight(name));
   }
 
-  /** The queue is gone. */
+  /** Drops the fair-share usage of a deleted queue. */
   void forget(String queue) {
     shares.remove(queue);
   }
 
   // ---- snapshots -----------------------------------------------------------------------------
 
-  /** Whether there is nothing that does not follow from the runs. */
+  /** Whether all of this state can be derived from the live runs. */
   public boolean isPlain() {
     return shares.isEmpty() && weighted().isEmpty();
   }

@@ -13,25 +13,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What starts where. Namespaces take turns by their weights: at each queue that has room for one
- * more run, and at the slots of workers. Within a namespace tasks of RUNNING runs come first, then
- * higher priority; the worker is the one with the most free slots of those that have the labels and
- * the resources, and that the namespace can use. {@link Reservations} keep room for large tasks. A
- * namespace at its quota is skipped. Tasks that take no slot come last, for they can neither be
- * held up by others nor may hold them up. A choice costs by the number of queues, namespaces,
- * workers and kinds of demands, not of live runs.
+ * Chooses the next task to start, and its worker.
+ * <p>Namespaces get a weighted fair share of each queue and of the worker slots, and are skipped at
+ * their quota. Within a namespace, tasks of RUNNING runs come first, then higher priority. Of the
+ * permitted workers with the labels and resources, the one with the most free slots wins. {@link
+ * Reservations} keep room for large tasks. Tasks without a slot come last, because they do not
+ * compete with others. The cost depends on the number of queues, namespaces, workers and demands,
+ * not of live runs.
  */
 public final class Placement {
-  /** A task and where it goes. */
+  /** A task and the worker chosen for it. */
   public record Choice(QueuePosition position, WorkerSlots worker) {
     public TaskRef task() {
       return new TaskRef(position.run(), position.task());
     }
   }
 
-  /** One of those that may be next. */
+  /** A task that could start next. */
   private record Candidate(Demand.Line line, long ahead, Choice choice, List<Claim> claims) {
-    /** Whether it goes before another one that wants the same. */
+    /** Whether this candidate takes precedence over a competing one. */
     boolean before(@Nullable Candidate other) {
       if (other == null || ahead != other.ahead) {
         return other == null || ahead < other.ahead;
@@ -49,7 +49,7 @@ public final class Placement {
 
   private Placement() {}
 
-  /** What one of these workers takes next, if anything. */
+  /** Chooses the next assignment among these workers, if any. */
   public static Optional<Choice> next(ReadyQueues lines, List<WorkerId> workers) {
     List<WorkerSlots> able = new ArrayList<>(workers.size());
     for (WorkerId id : workers) {
@@ -63,8 +63,8 @@ public final class Placement {
   }
 
   /**
-   * The same as {@link #next} with all other workers, sorted by id. For a task that takes a slot it
-   * reads only the workers that rank above the chosen one.
+   * Like {@link #next}, for all workers except the excluded ones, in id order. For a task that
+   * takes a slot, it reads only the workers that rank above the chosen one.
    */
   public static Optional<Choice> nextExcept(ReadyQueues lines, Set<WorkerId> excluded) {
     Predicate<WorkerSlots> able =
@@ -92,7 +92,7 @@ public final class Placement {
     return first == null ? waits(lines, able) : Optional.of(first.choice());
   }
 
-  /** Of each queue that has room the next run, and the next task of each namespace. */
+  /** The next run of each queue that has room, and the next task of each namespace. */
   private static Collection<Candidate> candidates(ReadyQueues lines, Workers able) {
     TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
     for (Candidate one : withinPools(lines, heads(lines, able))) {
@@ -102,7 +102,7 @@ public final class Placement {
     return next.values();
   }
 
-  /** The first task of each line that nothing but the other tasks in its pool can delay. */
+  /** The head of each ready queue that could start now, ignoring competition for pools. */
   private static List<Candidate> heads(ReadyQueues lines, Workers able) {
     List<Candidate> heads = new ArrayList<>(2);
     Reservations reservations = null;
@@ -138,7 +138,7 @@ public final class Placement {
     return heads;
   }
 
-  /** The worker for one line of a demand. Usually that is the best one for the whole demand. */
+  /** The worker for one ready queue of a demand, usually the best one for the whole demand. */
   private static @Nullable WorkerSlots forNamespace(
       ReadyQueues lines,
       Workers able,
@@ -220,7 +220,7 @@ public final class Placement {
     return best;
   }
 
-  /** What takes no slot goes to whoever has the fewest attempts. */
+  /** Scores a worker by its free slots or, for tasks without a slot, by the fewest attempts. */
   private static int room(WorkerSlots worker, Demand demand) {
     return demand.takesSlots() ? worker.free() : -worker.held().size();
   }

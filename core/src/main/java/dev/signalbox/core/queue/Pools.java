@@ -42,7 +42,7 @@ public final class Pools {
     return used.getOrDefault(claim, 0);
   }
 
-  /** A pool that does not exist has none. */
+  /** The size of the claimed limit; 0 for a pool that does not exist. */
   public int slots(Claim claim) {
     return claim.kind() == Claim.Kind.POOL ? sizes.getOrDefault(claim.name(), 0) : claim.slots();
   }

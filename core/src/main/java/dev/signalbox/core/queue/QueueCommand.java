@@ -37,7 +37,7 @@ public sealed interface QueueCommand extends Command {
       this(worker, slots, labels, Capacity.NONE);
     }
 
-    /** As a cluster of this level stores it. */
+    /** This command without the fields that the feature level cannot store. */
     public RegisterWorker storableAt(FeatureLevel level) {
       return level.has(Feature.RESOURCES) ? this : new RegisterWorker(worker, slots, labels);
     }
@@ -57,7 +57,7 @@ public sealed interface QueueCommand extends Command {
     }
   }
 
-  /** Reports which capabilities that policies require the worker's machine has. */
+  /** Reports which of the capabilities required by policies the worker has. */
   record ReportCapabilities(WorkerId worker, Capabilities capabilities) implements QueueCommand {
     private static final int TAG = 50;
 

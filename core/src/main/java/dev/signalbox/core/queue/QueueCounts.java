@@ -1,10 +1,9 @@
 package dev.signalbox.core.queue;
 
 /**
- * How a queue stands at a moment.
- *
- * @param concurrency how many of its runs may be RUNNING
- * @param running how many are
- * @param waiting how many are QUEUED
+ * A snapshot of a queue's run counts.
+ * @param concurrency the maximum number of RUNNING runs
+ * @param running the number of RUNNING runs
+ * @param waiting the number of QUEUED runs
  */
 public record QueueCounts(String name, int concurrency, int running, int waiting) {}

@@ -24,7 +24,7 @@ public final class QueueDecisions {
   /** No custom weight can be set once this many namespaces have live runs or a custom weight. */
   static final int WEIGHTS_MAX = 10_000;
 
-  /** What a queue or a pool takes in the state budget. */
+  /** The size charged to the state budget for a queue or pool. */
   static final long ENTRY_BYTES = 500;
 
   private QueueDecisions() {}
@@ -166,7 +166,7 @@ public final class QueueDecisions {
   }
 
   static Decision forget(Step<? extends QueueView> step, WorkerId server) {
-    // A server registers its heap again only after its worker was lost.
+    // Keep the heap size of a registered worker: it is sent again only after the worker is lost.
     if (step.state().worker(server).isEmpty()) {
       step.emit(new QueueEvent.ServerForgotten(server.value()));
     }

@@ -3,7 +3,7 @@ package dev.signalbox.core.queue;
 /** A queue: at most {@code concurrency} of its runs are RUNNING, the others wait in order. */
 public final class QueueLine {
   private final String name;
-  // Readers on other threads look at it.
+  // Volatile because other threads read it.
   private volatile int concurrency;
   private boolean own;
   private int running;
@@ -22,7 +22,7 @@ public final class QueueLine {
     return concurrency;
   }
 
-  /** Whether somebody has set it by a command: servers' configurations count no more for it. */
+  /** Whether a user has set this queue, which overrides the servers' configuration files. */
   public boolean own() {
     return own;
   }

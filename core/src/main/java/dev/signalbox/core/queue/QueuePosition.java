@@ -1,11 +1,10 @@
 package dev.signalbox.core.queue;
 
 /**
- * A place in a line: higher priority first, then whoever came first.
- *
- * @param priority of the run
- * @param run its number
- * @param task its index, 0 where a whole run waits
+ * A position in a ready queue: higher priority first, then submission order.
+ * @param priority the run's priority
+ * @param run the run's number
+ * @param task the task's index, or 0 if the whole run is queued
  */
 public record QueuePosition(int priority, long run, int task) implements Comparable<QueuePosition> {
   @Override

@@ -37,7 +37,7 @@ public final class Quotas {
     return budget;
   }
 
-  /** Called when either has changed. */
+  /** Called when the security settings or the feature level change. */
   public void configure(AuthState auth, FeatureLevel level) {
     access = level.has(Feature.QUOTAS) ? new WorkerAccess(auth) : WorkerAccess.OPEN;
   }
@@ -61,7 +61,7 @@ public final class Quotas {
         access.quota(namespace));
   }
 
-  /** Of the namespaces that use something or have their own quota, by name. */
+  /** The usage of each namespace that uses anything or has its own quota, sorted by name. */
   public List<Usage> all() {
     return Stream.of(
             tasks.keySet(), runs.keySet(), stored.namespaces(), access.namespacesWithQuota())
@@ -76,14 +76,14 @@ public final class Quotas {
     return access.quota(namespaceOf(run)).runsMax() > 0;
   }
 
-  /** What a new run of the job would have to wait for. */
+  /** Describes the exhausted quota that blocks a new run of the job, if any. */
   public Optional<String> lacksForRun(String job) {
     Usage now = usage(FullName.namespace(job));
     return reached(now, now.runs(), now.quota().runsMax(), "live runs")
         .or(() -> lacksForReplacement(job));
   }
 
-  /** The same for a run that takes the place of a live run. */
+  /** Like {@link #lacksForRun}, for a run that replaces a live run. */
   public Optional<String> lacksForReplacement(String job) {
     String namespace = FullName.namespace(job);
     return storage(usage(namespace))
@@ -94,7 +94,7 @@ public final class Quotas {
                     : Optional.of(budget.room(namespace)));
   }
 
-  /** What a task waits for. One that takes no slot never does. */
+  /** Describes the exhausted quota that blocks the task. Tasks without a slot are never blocked. */
   public Optional<String> lacksForTask(Run run, int task) {
     return lacksForTask(namespaceOf(run), Requirements.of(run, task));
   }
@@ -103,7 +103,7 @@ public final class Quotas {
     return lacksSlot(namespace, asked).or(() -> lacksResources(namespace, asked));
   }
 
-  /** The namespaces that a task of this one counts for. */
+  /** The namespaces whose quotas the task counts against. */
   static List<String> payers(String namespace, Requirements asked) {
     return asked.nestedNamespace().isEmpty()
         ? List.of(namespace)
@@ -201,7 +201,7 @@ public final class Quotas {
     }
   }
 
-  /** The run was submitted or restored. */
+  /** Counts a run that was submitted or restored. */
   public void runAdded(Run run) {
     count(runs, namespaceOf(run), 1);
     count(liveBytes, namespaceOf(run), StoredOutput.bytesOf(run));

@@ -12,14 +12,13 @@ import dev.signalbox.core.validation.Engines;
 import java.util.List;
 
 /**
- * What a task asks of a worker.
- *
- * @param labels as {@link Labels#asked} gives them
- * @param slot whether it takes one: what only waits does no work, and there may be thousands of it
- * @param claims on pools and other limits
- * @param engine as a policy names it; empty if the task needs nothing of the machine
+ * What a task requires of a worker.
+ * @param labels the result of {@link Labels#asked}
+ * @param slot whether the task takes a slot; wait tasks do not, since there may be thousands
+ * @param claims the claims on pools and other limits
+ * @param engine the engine's name in policies; empty if the task needs nothing of the machine
  * @param nestedNamespace the namespace of the task's nested job, if it is not the run's
- * @param resources what it counts for in quotas
+ * @param resources the resources that count against quotas
  */
 public record Requirements(
     String labels,
@@ -42,7 +41,7 @@ public record Requirements(
         : new Requirements(labels, slot, List.of(), engine, "", Resources.NONE);
   }
 
-  /** The same with the task's claims, namespace and resources. */
+  /** The requirements of a task in a run, including its claims, namespace and resources. */
   public static Requirements of(Run run, int task) {
     Requirements plain = of(run.taskSpec(task));
     List<Claim> claims = plain.slot ? Claim.of(run, task) : List.of();
@@ -55,7 +54,7 @@ public record Requirements(
         : new Requirements(plain.labels, plain.slot, claims, plain.engine, nested, resources);
   }
 
-  /** What it takes of its worker's machine. Kubernetes finds the machine for a pod. */
+  /** The resources used on the worker's machine. None for pods, which Kubernetes schedules. */
   public Resources onWorker() {
     return engine.equals(Engines.KUBERNETES) || engine.equals(Engines.ARGO)
         ? Resources.NONE

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * task quota, without which its reservation would lapse.
  */
 final class Reservations {
-  /** Of one namespace. The others get their reservation when these have started. */
+  /** The maximum number of reservations per namespace. Later tasks reserve once these start. */
   private static final int WAITERS_MAX = 16;
 
-  /** The first task of a line. */
+  /** The first task of a ready queue. */
   record Head(Demand demand, Demand.Line line, QueuePosition position) {
     Requirements asked() {
       return demand.asked();
@@ -38,11 +38,12 @@ final class Reservations {
   }
 
   /**
+   * A task with a reservation.
    * @param fitting the workers that have its resources free
    * @param target the worker that it reserves; null while its quota or pool has no room
    */
   private record Waiter(Head head, List<WorkerSlots> fitting, @Nullable WorkerSlots target) {
-    /** Only running attempts delay it then, so waiting for it cannot deadlock. */
+    /** Whether only running attempts delay this task, so that waiting for it cannot deadlock. */
     boolean waitsForAttempts() {
       return fitting.isEmpty() || target == null;
     }
@@ -92,7 +93,7 @@ final class Reservations {
             hasRoom ? capable.get(spread) : null));
   }
 
-  /** The task for which this one must leave the worker's resources. */
+  /** The earlier task whose reservation on the worker blocks {@code next}, if any. */
   Optional<Head> holderOf(WorkerSlots worker, Head next) {
     for (Waiter waiter : waiters) {
       Head first = waiter.head();
@@ -111,7 +112,7 @@ final class Reservations {
     return own != other ? own < other : first.isBefore(next);
   }
 
-  /** The task for which this one must leave room in a quota, queue or pool. */
+  /** The earlier task whose reservation in a quota, queue or pool blocks {@code next}, if any. */
   Optional<Head> holderOfLimit(Head next) {
     for (Waiter waiter : waiters) {
       Head first = waiter.head();
@@ -175,7 +176,7 @@ final class Reservations {
     return false;
   }
 
-  /** Of the resources that both need. */
+  /** Whether both requests fit together, considering only the resources that both need. */
   private static boolean bothFit(Resources first, Resources next, ToLongFunction<String> free) {
     return next.amounts().keySet().stream()
         .allMatch(

@@ -13,32 +13,31 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Runs of a job that are counted together, of which only so many go on at a time. Of those that
- * wait only the first can be chosen, if there is room: so the others cost nothing, and are in
- * nobody's way.
+ * The runs of a job that share a concurrency limit. Placement sees only the first waiting runs, and
+ * only if there is room, so the rest cost nothing and block no other runs.
  */
 public final class RunGroup {
-  /** So many go on at a time, as each live run has it: the newest says what counts. */
+  /** The concurrency limit of each live run, by run number. The newest run's limit applies. */
   private final TreeMap<Long, Integer> limits = new TreeMap<>();
 
   private final TreeSet<Long> running = new TreeSet<>();
 
-  /** By what they wait for: one that waits for a full queue must not hold up the others. */
+  /** Queued runs by queue and requirements, so that a full queue does not block the other runs. */
   private final TreeMap<String, TreeSet<Waiting>> waiting = new TreeMap<>();
 
-  /** What all runs of a group have in common; empty if the run may go on beside any other. */
+  /** The key of the run's group; empty if the run has no concurrency limit. */
   static String of(Submission run, RunLimits limits) {
     return limits.ofRuns()
         ? run.spec().name() + "\n" + JobParameters.concurrencyKey(limits, run.effectiveParams())
         : "";
   }
 
-  /** The numbers of those that run. */
+  /** The ids of the running runs. */
   public NavigableSet<Long> running() {
     return Collections.unmodifiableNavigableSet(running);
   }
 
-  /** The numbers of all of them that are live, the oldest first. */
+  /** The ids of all live runs, oldest first. */
   public NavigableSet<Long> all() {
     return Collections.unmodifiableNavigableSet(limits.navigableKeySet());
   }
@@ -47,7 +46,7 @@ public final class RunGroup {
     return limits.isEmpty() ? 0 : limits.lastEntry().getValue();
   }
 
-  /** Whether no other may begin now. */
+  /** Whether the group is at its concurrency limit. */
   public boolean full() {
     return running.size() >= atMost();
   }
@@ -56,7 +55,7 @@ public final class RunGroup {
     return limits.isEmpty();
   }
 
-  /** Those of which one may be the next to begin. */
+  /** The queued runs that are candidates to start next. */
   List<Waiting> next() {
     if (full()) {
       return List.of();

@@ -5,18 +5,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Turns of namespaces at something that several want. After a turn a namespace is ahead of the
- * others, the less the more it weighs, and whoever is ahead least is next. Who wants nothing for a
- * while saves up no turns.
+ * Weighted fair sharing of one resource between namespaces, by stride scheduling. Each grant adds
+ * to a namespace's lead in inverse proportion to its weight, and the smallest lead goes next. Idle
+ * namespaces accumulate no credit.
  */
 final class Shares {
-  /** What a turn puts a namespace ahead that has no weight of its own. */
+  /** The lead that one grant adds for a namespace of weight 1. */
   private static final long TURN = 1_000_000;
 
-  /** With more than so many all begin anew: each turn looks at all of them. */
+  /** At this many namespaces all leads are reset, because each grant scans them all. */
   private static final int NAMESPACES_MAX = 10_000;
 
-  /** Those that are not there are not ahead. */
+  /** Each namespace's lead. A missing entry means 0. */
   private final TreeMap<String, Long> ahead = new TreeMap<>();
 
   long ahead(String namespace) {
@@ -30,7 +30,7 @@ final class Shares {
   void taken(String namespace, int weight) {
     long by = ahead(namespace);
     if (by > 0) {
-      // The others that want something are as far: who was behind has wanted nothing.
+      // Rebase on the winner's lead. Namespaces with a smaller lead were idle, and get no credit.
       ahead.replaceAll((name, far) -> far - by);
       ahead.values().removeIf(far -> far <= 0);
     }

@@ -35,7 +35,7 @@ public record Shortages(ReadyQueues lines) {
     return first(run, task -> noWorker(run, task).map("waits for "::concat));
   }
 
-  /** The same for a task that exceeds a quota all by itself. */
+  /** Describes the first ready task whose request alone exceeds a quota. */
   public Optional<String> overQuota(Run run) {
     return first(run, task -> overQuota(run, task));
   }

@@ -33,8 +33,7 @@ public final class StoredOutput {
   private long expiredUntilMs;
 
   /**
-   * What the leader has found that retention has left.
-   *
+   * The leader's report of which stored output remains after retention.
    * @param untilMs the periods that have ended by then no longer count
    * @param retained by namespace, the bytes of the runs that outlive their periods
    */

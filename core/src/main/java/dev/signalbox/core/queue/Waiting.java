@@ -8,10 +8,9 @@ import java.util.TreeMap;
 
 /**
  * A QUEUED run.
- *
- * @param place its own, that of its first task
- * @param line in which it waits
- * @param beginnings by what it asks for, the first task that it can begin with
+ * @param place the run's position, which is that of its first task
+ * @param line the ready queue that it waits in
+ * @param beginnings for each set of requirements, the first task that can start the run
  */
 record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePosition> beginnings)
     implements Comparable<Waiting> {
@@ -38,14 +37,16 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePos
     return beginnings;
   }
 
-  /** Must not depend on the states of tasks, which change while the run stays in its line. */
+  /**
+   * Whether the task can start the run. Must ignore task states, which change while it is queued.
+   */
   private static boolean mayComeFirst(Run run, int task) {
     return run.submission().origin().reuse() == null
         ? run.taskSpec(task).needs().isEmpty()
         : Reuse.resultOf(run, task).isEmpty() && !run.taskSpec(task).standsForOthers();
   }
 
-  /** The same for all that can begin when this one can. */
+  /** A key shared by runs with the same queue and requirements. */
   String kind() {
     return line.queue() + " " + beginnings.keySet();
   }

@@ -16,7 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which workers the policies and the workers' capabilities leave to each namespace. Immutable. */
+/** Decides which workers a namespace may use, from policies and worker capabilities. Immutable. */
 public final class WorkerAccess {
   static final WorkerAccess OPEN = new WorkerAccess(AuthState.NONE);
 
@@ -37,7 +37,7 @@ public final class WorkerAccess {
     }
   }
 
-  /** What the worker must check: all that a policy needs, for the engines that it has. */
+  /** The capabilities that the worker must check: those that any policy needs for its engines. */
   public SortedSet<Capability> wanted(WorkerSlots worker) {
     Set<String> labels = worker.labels();
     SortedSet<Capability> own = new TreeSet<>(wanted);
@@ -72,7 +72,7 @@ public final class WorkerAccess {
         .toList();
   }
 
-  /** Empty if the worker is not reserved. */
+  /** The namespaces that have reserved the worker; empty if none. */
   public List<String> reservedFor(WorkerSlots worker) {
     return worker.labels().stream()
         .flatMap(label -> reservations.getOrDefault(label, List.of()).stream())
@@ -81,7 +81,7 @@ public final class WorkerAccess {
         .toList();
   }
 
-  /** Why the policies keep the namespace from the worker. */
+  /** Why the policies forbid the namespace to use the worker, if they do. */
   public Optional<String> excluded(String namespace, WorkerSlots worker) {
     Quota quota = quota(namespace);
     if (!Collections.disjoint(worker.labels(), quota.reservedWorkers())) {
@@ -111,7 +111,7 @@ public final class WorkerAccess {
 
   private static Optional<String> unable(
       NamespacePolicy policy, String engine, WorkerSlots worker) {
-    // Nobody checks anything for a namespace without a policy.
+    // Workers check no capabilities for a namespace without a policy.
     if (policy.equals(NamespacePolicy.OPEN)) {
       return Optional.empty();
     }

@@ -9,14 +9,14 @@ import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A worker, its labels, as many attempts as it takes, and those that it holds. */
+/** A registered worker with its labels, slots and live attempts. */
 public final class WorkerSlots {
   private final WorkerId id;
   private final TreeSet<TaskRef> held = new TreeSet<>();
   private int taken;
   private volatile Resources used = Resources.NONE;
   private long gpusHeld;
-  // Readers on other threads look at these.
+  // These fields are volatile because other threads read them.
   private volatile int slots;
   private volatile SortedSet<String> labels = Collections.emptySortedSet();
   private volatile Capabilities capabilities = Capabilities.NONE;
@@ -34,12 +34,12 @@ public final class WorkerSlots {
     return slots;
   }
 
-  /** Those that it was given, and its own name's. */
+  /** The worker's configured and implicit labels. */
   public SortedSet<String> labels() {
     return labels;
   }
 
-  /** What it has last reported. */
+  /** The capabilities that the worker last reported. */
   public Capabilities capabilities() {
     return capabilities;
   }
@@ -56,7 +56,7 @@ public final class WorkerSlots {
     capacity = offered;
   }
 
-  /** The sum of what its live attempts request. */
+  /** The total resources that the worker's live attempts request. */
   public Resources used() {
     return used;
   }
@@ -65,19 +65,19 @@ public final class WorkerSlots {
     return capacity.resources().get(resource) - used.get(resource);
   }
 
-  /** Whether these are free now. */
+  /** Whether the requested resources are free now. */
   public boolean fits(Resources asked) {
     return asked.isEmpty()
         || asked.amounts().keySet().stream().allMatch(name -> asked.get(name) <= free(name));
   }
 
-  /** Whether these would be free if it ran nothing. Any thread may ask. */
+  /** Whether the request would fit if the worker were idle. Thread-safe. */
   boolean isLargeEnough(Resources asked) {
     Resources all = capacity.resources();
     return asked.amounts().keySet().stream().allMatch(name -> asked.get(name) <= all.get(name));
   }
 
-  /** A bit for each of the first GPUs that no attempt holds. */
+  /** A bit mask of the first {@code count} free GPUs. */
   public long freeGpus(long count) {
     long chosen = 0;
     for (int i = 0; i < Math.min(count, Resources.GPUS_MAX); i++) {
@@ -86,7 +86,7 @@ public final class WorkerSlots {
     return chosen;
   }
 
-  /** Whether it was registered just so. */
+  /** Whether the worker is registered with exactly these slots and labels. */
   public boolean offers(int count, List<String> given) {
     return slots == count && labels.equals(all(given));
   }
@@ -95,12 +95,12 @@ public final class WorkerSlots {
     return Math.max(0, slots - taken);
   }
 
-  /** How many of the attempts that it holds take a slot. */
+  /** The number of slots in use. */
   public int taken() {
     return taken;
   }
 
-  /** The tasks whose live attempts it holds. */
+  /** The tasks with a live attempt on this worker. */
   public NavigableSet<TaskRef> held() {
     return Collections.unmodifiableNavigableSet(held);
   }

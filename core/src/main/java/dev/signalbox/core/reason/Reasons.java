@@ -234,7 +234,10 @@ public final class Reasons {
         + ", for which resources are reserved as they become free";
   }
 
-  /** The claim that has no room, or else, if that is asked for, the pool whose turn it awaits. */
+  /**
+   * Describes the full limit that blocks the task. With {@code orTurn}, falls back to the pool in
+   * which other tasks are ahead of it.
+   */
   private Optional<String> claim(int task, boolean orTurn) {
     List<Claim> claims = Requirements.of(run, task).claims();
     boolean hasWorker =

@@ -3,11 +3,10 @@ package dev.signalbox.core.registry;
 import java.util.List;
 
 /**
- * Whose data a run needs: it waits until all runs of these jobs have succeeded that are due within
- * its window.
- *
- * @param jobs their names
- * @param timeoutMs after which it fails instead, counted from when it is due; 0 is never
+ * A job's upstream jobs. A run waits until all their runs that are due within its window have
+ * succeeded.
+ * @param jobs the names of the upstream jobs
+ * @param timeoutMs how long after its due time the waiting run fails; 0 is never
  */
 public record After(List<String> jobs, long timeoutMs) {
   public static final After NOTHING = new After(List.of(), 0);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What people can be told of a job. Ordinals are part of the disk format: add at the end only. */
+/** The job events that can cause alerts. Ordinals are part of the disk format: only append. */
 public enum AlertEvent {
   /** A run has failed, and the one before had not. */
   FAILURE,
@@ -24,10 +24,12 @@ public enum AlertEvent {
   /** A check of a dataset has failed. */
   CHECK;
 
-  /** What is told unless something else is said. */
+  /** The default events to alert on. */
   public static final List<AlertEvent> USUAL = List.of(FAILURE, RECOVERY);
 
-  /** Whether a subscription includes this event. Failures imply the others that need a person. */
+  /**
+   * Whether a subscription includes this event. FAILURE implies the events that need user action.
+   */
   public boolean isIn(List<AlertEvent> subscribed) {
     return subscribed.contains(this)
         || (List.of(APPROVAL, STALE, BLOCKED, CHECK).contains(this)
@@ -45,7 +47,7 @@ public enum AlertEvent {
     };
   }
 
-  /** How people write it. */
+  /** The spelling in job files and configuration. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -54,7 +56,7 @@ public enum AlertEvent {
     return Arrays.stream(values()).filter(event -> event.word().equals(word)).findFirst();
   }
 
-  /** All words, for messages. */
+  /** The spellings of all events, for messages. */
   public static List<String> words() {
     return Arrays.stream(values()).map(AlertEvent::word).toList();
   }

@@ -55,7 +55,7 @@ public record BusinessCalendar(
     return count;
   }
 
-  /** For people: {@code on business day 3, last}. */
+  /** A readable form, such as {@code on business day 3, last}. */
   @Override
   public String toString() {
     List<String> selected = positions.stream().map(n -> n == -1 ? "last" : n.toString()).toList();

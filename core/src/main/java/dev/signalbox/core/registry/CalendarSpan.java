@@ -13,7 +13,7 @@ public record CalendarSpan(int months, int days, long ms) {
   private static final Pattern PART = Pattern.compile("([0-9]+)([yMwdhms])");
   private static final long HOUR_MS = 3_600_000;
 
-  /** Reads one; a sign is for all of it. Empty if it is none. */
+  /** Parses a span, or returns empty if it is invalid. A minus sign applies to all its parts. */
   public static Optional<CalendarSpan> parse(String text) {
     if (text.equals("0")) {
       return Optional.of(NONE);
@@ -42,7 +42,7 @@ public record CalendarSpan(int months, int days, long ms) {
     return Optional.of(new CalendarSpan(months, days, ms));
   }
 
-  /** For people, as it can be read again. */
+  /** Formats the span in a form that {@link #parse} accepts. */
   @Override
   public String toString() {
     boolean back = months < 0 || days < 0 || ms < 0;

@@ -50,7 +50,7 @@ public record DatasetCondition(String dataset, boolean all, List<DatasetConditio
         : parts.stream().anyMatch(part -> part.holds(ready));
   }
 
-  /** The datasets that keep it from holding. */
+  /** The datasets that are not ready and so keep the condition from being met. */
   public List<String> missing(Predicate<String> ready) {
     if (holds(ready)) {
       return List.of();
@@ -60,7 +60,7 @@ public record DatasetCondition(String dataset, boolean all, List<DatasetConditio
         : List.of(dataset);
   }
 
-  /** Without the alternatives to this dataset: what an update of it needs to start a run. */
+  /** The condition that an update of this dataset must meet, without the alternatives to it. */
   public DatasetCondition through(String updated) {
     return datasets().contains(updated)
         ? new DatasetCondition(
@@ -84,7 +84,7 @@ public record DatasetCondition(String dataset, boolean all, List<DatasetConditio
     return new DatasetCondition(in.string(), in.bool(), in.list(part -> read(part, depth + 1)));
   }
 
-  /** Such as {@code orders and (eu or us)}. */
+  /** A readable form, such as {@code orders and (eu or us)}. */
   @Override
   public String toString() {
     return dataset

@@ -32,7 +32,7 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
     }
   }
 
-  /** Those of a job's tasks. */
+  /** The edges of a job's tasks. */
   public static List<DatasetEdge> of(JobSpec job) {
     List<DatasetEdge> edges = new ArrayList<>();
     for (TaskSpec task : job.tasks()) {
@@ -71,7 +71,7 @@ public record DatasetEdge(String job, String task, String dataset, Kind kind, bo
         .toList();
   }
 
-  /** Those of a job's top-level keys. */
+  /** The edges of a job's top-level keys. */
   public static List<DatasetEdge> of(String job, JobDatasets keys) {
     if (keys.equals(JobDatasets.NONE)) {
       return List.of();

@@ -38,7 +38,7 @@ public final class DatasetGraph {
     return Objects.requireNonNullElse(byDataset.get(dataset), List.of());
   }
 
-  /** The names that follow this one, in order. */
+  /** The dataset names that sort after {@code name}, in order. */
   public Stream<String> datasetsAfter(String name) {
     return byDataset.after(name).stream().map(edges -> edges.getFirst().dataset());
   }

@@ -9,11 +9,10 @@ import java.util.Optional;
 
 /**
  * Where a version of a job was deployed from.
- *
  * @param sync the full name of the {@link GitSync}'s job
  * @param run the number of the sync's run
- * @param fence of that run's attempt, which must be live when the change is applied
- * @param repository with the ref, what the sync followed then; empty before feature level 5
+ * @param fence the fence of that run's attempt, which must be live when the change is applied
+ * @param repository the sync's repository at that time; empty before feature level 5, like the ref
  */
 public record GitSource(
     String sync,
@@ -28,10 +27,10 @@ public record GitSource(
   private static final Extensions.Field DETAILS = FIELDS.field(1, Feature.COMMIT_DETAILS);
   private static final Extensions.Field REMOTE = FIELDS.field(2, Feature.IDENTITY);
 
-  /** Of the author and of the subject. */
+  /** The maximum length of the commit's author and subject. */
   public static final int TEXT_CHARS_MAX = 200;
 
-  /** Of a version that was applied directly. */
+  /** The source of a version that was applied directly, without a git sync. */
   public static final GitSource NONE = new GitSource("", "", 0, 0);
 
   public GitSource(String sync, String commit, long run, long fence) {
@@ -54,7 +53,7 @@ public record GitSource(
     return new GitSource(sync, commit, run, fence, author, subject, from.url(), from.ref());
   }
 
-  /** Whether a version with that source counts as deployed by this one's sync, as it is set now. */
+  /** Whether the version came from the same sync, repository and ref as this source. */
   public boolean hasDeployed(GitSource version) {
     return sync.equals(version.sync)
         && repository.equals(version.repository)
@@ -62,8 +61,8 @@ public record GitSource(
   }
 
   /**
-   * The source of a definition that is applied directly. A return to an earlier version has that
-   * version's commit, and leaves the job with its sync.
+   * The source of a directly applied definition. A rollback to an earlier version gets that
+   * version's commit, and the job stays managed by its sync.
    */
   static GitSource ofRollback(JobRegistry jobs, RegisteredJob job, JobDefinition definition) {
     for (JobVersion version : job.versions().reversed()) {

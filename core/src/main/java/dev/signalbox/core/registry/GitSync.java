@@ -23,7 +23,7 @@ public record GitSync(String url, String ref, String path) {
   /** The task's output with the commit's hash. */
   public static final String COMMIT = "commit";
 
-  /** Its outputs that describe a commit that it has fetched. */
+  /** The task outputs with the fetched commit's author and subject. */
   public static final String AUTHOR = "author";
 
   public static final String SUBJECT = "subject";
@@ -81,7 +81,10 @@ public record GitSync(String url, String ref, String path) {
     return text.matches("[0-9a-f]{40}");
   }
 
-  /** Excludes options of git, and expressions, with which a runner could choose the repository. */
+  /**
+   * Validates the arguments. Git options and expressions are rejected, because they would let a
+   * user who starts a run choose the repository.
+   */
   public Optional<String> problem() {
     if (!isLocal() && !URL.matcher(url).matches() && !SCP.matcher(url).matches()) {
       // The URL is not repeated, because it may contain a password.

@@ -4,11 +4,9 @@ import dev.signalbox.core.job.Bounds;
 import java.util.List;
 
 /**
- * Who is told what of a job, as the job itself says. For the channels that it names this counts
- * instead of what they say.
- *
- * @param on nothing, if the channels are to be silent about it
- * @param to names of channels
+ * A job's alert settings. They override the settings of the channels that they name.
+ * @param on the events to alert on; empty mutes the job on these channels
+ * @param to the channel names
  */
 public record JobAlerts(List<AlertEvent> on, List<String> to) {
   public static final JobAlerts NONE = new JobAlerts(List.of(), List.of());

@@ -4,11 +4,10 @@ import dev.signalbox.core.job.FullName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one kept job.
- *
- * @param job its name
- * @param version the one that is expected to be there; 0 if none is
- * @param definition what it is to be; null if it is to go
+ * A change of one registered job.
+ * @param job the job's name
+ * @param version the expected current version; 0 if the job must not exist yet
+ * @param definition the new definition; null deletes the job
  */
 public record JobChange(
     String job, int version, @Nullable JobDefinition definition, GitSource source) {

@@ -12,35 +12,35 @@ import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The bytes of kept jobs, and of their changes. */
+/** The binary encoding of registered jobs and their changes. */
 public final class JobCodec {
-  /** Of all changes that are made at once, before they are compressed. */
+  /** The maximum uncompressed size of one batch of changes. */
   public static final int CHANGES_BYTES_MAX = 64 * 1024 * 1024;
 
   private static final int NO_SCHEDULE = 0;
   private static final int SCHEDULE = 1;
 
-  /** It says something of its window, or of other jobs. */
+  /** Tags a schedule with a window or upstream jobs. */
   private static final int SCHEDULE_WITH_DATA = 2;
 
-  /** And of days without a run, or of a jitter. */
+  /** Tags a schedule that also has excluded days or jitter. */
   private static final int SCHEDULE_WITH_ALL = 3;
 
-  /** An event starts the job; what else it has follows as one of the others. */
+  /** Tags an event trigger. The rest of the schedule follows under one of the other tags. */
   private static final int ON_EVENT = 4;
 
-  /** Before a schedule: who is told what of the job. */
+  /** Tags alert settings, which precede the schedule. */
   private static final int ALERTS = 5;
 
-  /** Before a schedule: another rule for daylight saving than the usual one. */
+  /** Tags a non-default daylight saving rule, which precedes the schedule. */
   private static final int DST = 6;
 
-  /** Where a version's number is to come: its assets come first. */
+  /** A marker in the position of the version number, meaning that assets follow. */
   private static final int ASSETS = 0;
 
   private static final Extensions.Schema WORKER_FIELDS = new Extensions.Schema();
 
-  /** Of a document, in a definition or a version. */
+  /** The worker that has the job file's directory, in a definition or a version. */
   private static final Extensions.Field WORKER = WORKER_FIELDS.field(1, Feature.FILES);
 
   private static final Extensions.Schema DEFINITION_FIELDS = new Extensions.Schema();
@@ -54,7 +54,7 @@ public final class JobCodec {
 
   private static final Extensions.Schema SOURCE_FIELDS = new Extensions.Schema();
 
-  /** Of a version or a change. */
+  /** The {@link GitSource} of a version or a change. */
   private static final Extensions.Field SOURCE = SOURCE_FIELDS.field(1, Feature.GIT_SYNC);
 
   private JobCodec() {}
@@ -181,7 +181,7 @@ public final class JobCodec {
     return Extensions.read(in, WORKER_FIELDS).get(WORKER).map(ByteReader::word).orElse("");
   }
 
-  /** Thousands of jobs are much alike, and go into the log as one. */
+  /** Compresses the changes as one block, because a batch can have thousands of similar jobs. */
   public static void writeChanges(List<JobChange> changes, ByteWriter out) {
     ByteWriter all = new ByteWriter(256 * changes.size() + 16);
     all.varint(changes.size());
@@ -189,7 +189,7 @@ public final class JobCodec {
     Deflated.write(all, out);
   }
 
-  /** What a change takes of {@link #CHANGES_BYTES_MAX}: a short document may say much. */
+  /** The encoded size, for {@link #CHANGES_BYTES_MAX}. It can far exceed the job file's size. */
   public static int bytes(JobChange change) {
     ByteWriter out = new ByteWriter(256);
     write(change, out);

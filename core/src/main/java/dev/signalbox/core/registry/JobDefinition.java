@@ -3,15 +3,14 @@ package dev.signalbox.core.registry;
 import dev.signalbox.core.job.JobSpec;
 
 /**
- * A job as somebody wants it to be kept: what was read, and what it was read from.
- *
+ * A job to register: its parsed settings and their source text.
  * @param spec what its runs do
- * @param priority of its runs, -100 to 100
- * @param schedule when it runs by itself
- * @param alerts who is told what of it
- * @param text the document, as it was written
- * @param directory what the document's relative paths were relative to; may be empty
- * @param worker whose machine has that directory; empty if the cluster has one machine
+ * @param priority the priority of its runs, -100 to 100
+ * @param schedule when it starts automatically
+ * @param alerts its alert settings
+ * @param text the job file, as it was written
+ * @param directory the base of the job file's relative paths; may be empty
+ * @param worker the worker whose machine has that directory; empty if the cluster has one machine
  */
 public record JobDefinition(
     JobSpec spec,
@@ -41,13 +40,13 @@ public record JobDefinition(
     return new JobDefinition(spec, priority, schedule, alerts, text, directory, id, metadata);
   }
 
-  /** Of a job that says nothing of alerts. */
+  /** Creates a definition without alert settings. */
   public JobDefinition(
       JobSpec spec, int priority, Schedule schedule, String text, String directory) {
     this(spec, priority, schedule, JobAlerts.NONE, text, directory);
   }
 
-  /** Of a job that runs only when it is told to. */
+  /** Creates a definition without a schedule. */
   public JobDefinition(JobSpec spec, int priority, String text, String directory) {
     this(spec, priority, Schedule.NONE, text, directory);
   }

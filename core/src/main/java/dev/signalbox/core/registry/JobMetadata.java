@@ -46,7 +46,7 @@ public record JobMetadata(
     return new JobMetadata(description, owner, tags, retention, startsPaused, renamedFrom, names);
   }
 
-  /** Whether it has the owner, unless that is empty, and all the tags. Case is ignored. */
+  /** Whether the job has the owner, if one is given, and all the tags. Case is ignored. */
   public boolean matches(String wantedOwner, List<String> wantedTags) {
     return (wantedOwner.isEmpty() || owner.equalsIgnoreCase(wantedOwner))
         && wantedTags.stream().allMatch(tag -> tags.stream().anyMatch(tag::equalsIgnoreCase));

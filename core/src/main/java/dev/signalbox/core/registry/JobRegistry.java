@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All jobs that the cluster keeps, by name. Immutable, so that readers see all of a change; a
- * change costs what is changed, however many there are.
+ * All registered jobs, by name. Immutable, so readers see each change atomically. The cost of a
+ * change depends on the changed jobs, not on the total.
  */
 public final class JobRegistry implements JobLookup {
   public static final JobRegistry NONE =
@@ -46,21 +46,20 @@ public final class JobRegistry implements JobLookup {
               DatasetGraph.NONE),
           0);
 
-  /** What a state can have; servers may be set to take fewer. */
+  /** The hard limit on registered jobs. Servers may be configured with a lower one. */
   public static final int COUNT_MAX = 2_000_000;
 
-  /** Of one job. */
+  /** The maximum number of versions retained per job. */
   public static final int VERSIONS_MAX = 20;
 
-  /** Once older versions take more than this together, changed jobs keep one of them. */
+  /** Once all older versions together exceed this size, a changed job keeps only one of its own. */
   private static final long OLDER_BYTES_MAX = 64 * 1024 * 1024;
 
   /**
-   * Those that are looked for, of which there are few, mostly.
-   *
-   * @param needs of those that come after others: after which
-   * @param runs of those with tasks that run others: which
-   * @param listening those that events start
+   * Secondary indexes, which are usually small.
+   * @param needs by job, the upstream jobs that it waits for
+   * @param runs by job, the jobs that its tasks call
+   * @param listening the jobs that events start
    * @param renamed the current names by the former ones
    */
   private record Marked(
@@ -120,7 +119,7 @@ public final class JobRegistry implements JobLookup {
     return byName.size();
   }
 
-  /** After which others a job comes; itself is none of them. */
+  /** The upstream jobs that the job waits for, excluding itself. */
   public List<String> needs(String job) {
     return marked.needs().getOrDefault(job, List.of());
   }
@@ -140,7 +139,7 @@ public final class JobRegistry implements JobLookup {
     return Collections.unmodifiableSet(marked.runs().keySet());
   }
 
-  /** Those that come after others. */
+  /** The jobs that wait for upstream jobs. */
   public Set<String> followers() {
     return Collections.unmodifiableSet(marked.needs().keySet());
   }
@@ -154,14 +153,14 @@ public final class JobRegistry implements JobLookup {
   }
 
   /**
-   * The job with the files that it only refers to, as far as a version has them that is kept: its
-   * own, or one of a job that it runs.
+   * Replaces the job's asset ids with the file contents, where a stored version of the job or of a
+   * nested job has them.
    */
   public JobSpec withAssets(JobSpec job) {
     return Assets.areWhole(job) ? job : Assets.map(job, knownAssets(job));
   }
 
-  /** Gives the files that a job, or one within it, refers to. */
+  /** Returns a function that resolves the asset ids of the job and its nested jobs to contents. */
   public UnaryOperator<Assets> knownAssets(JobSpec job) {
     Map<String, Assets> known = new TreeMap<>();
     Stream.concat(Stream.of(job.name()), job.subJobs().stream())
@@ -172,22 +171,22 @@ public final class JobRegistry implements JobLookup {
     return part -> part.isWhole() ? part : known.getOrDefault(part.id(), part);
   }
 
-  /** The archives of the large assets of all versions; some may come twice. */
+  /** Visits the asset archives of all versions, possibly with duplicates. */
   public void forEachBlob(Consumer<Blob> action) {
     all().forEach(job -> job.versions().forEach(each -> each.assets().archive().ifPresent(action)));
   }
 
-  /** In the order of their names. */
+  /** All jobs, sorted by name. */
   public Collection<RegisteredJob> all() {
     return byName.after("");
   }
 
-  /** Those whose names come after this one. */
+  /** The jobs whose names sort after {@code name}. */
   public Collection<RegisteredJob> after(String name) {
     return byName.after(name);
   }
 
-  /** Whether any of them will run by itself. */
+  /** Whether any unpaused job has a schedule or a freshness limit. */
   public boolean anyScheduled() {
     return all().stream()
         .anyMatch(
@@ -207,12 +206,14 @@ public final class JobRegistry implements JobLookup {
         .isPresent();
   }
 
-  /** The first conflict between jobs that wait for or run other jobs, in the level's wording. */
+  /**
+   * Describes the first invalid dependency or call between jobs, in the feature level's wording.
+   */
   public Optional<String> problem(FeatureLevel level) {
     return problem(level, name -> name);
   }
 
-  /** The same with each job's name replaced, for a reader who may not see all of them. */
+  /** Describes the first conflict, with job names passed through {@code shown} for redaction. */
   public Optional<String> problem(FeatureLevel level, UnaryOperator<String> shown) {
     String registered = level.wording("registered", "kept");
     return afterProblem(registered, shown)
@@ -277,7 +278,7 @@ public final class JobRegistry implements JobLookup {
     return String.join(" \u2192 ", jobs.stream().map(shown).toList());
   }
 
-  /** The job as it is after a change that was found right. */
+  /** The registered job that results from a validated definition. */
   public RegisteredJob changed(JobDefinition definition, String author, long nowMs) {
     return changed(definition, author, nowMs, GitSource.NONE);
   }
@@ -287,7 +288,10 @@ public final class JobRegistry implements JobLookup {
     return changed(definition, author, nowMs, source, Long.MAX_VALUE);
   }
 
-  /** A namespace with few bytes keeps its older versions, whatever the others hold. */
+  /**
+   * Applies a definition. A namespace that uses little memory keeps its older versions even if the
+   * shared limit is exceeded.
+   */
   RegisteredJob changed(
       JobDefinition definition, String author, long nowMs, GitSource source, long ownBytes) {
     boolean trims = StateBudget.exceedsShared(ownBytes, olderBytes, OLDER_BYTES_MAX);
@@ -296,7 +300,7 @@ public final class JobRegistry implements JobLookup {
     int number = before == null ? 1 : before.latest().number() + 1;
     Assets assets = definition.spec().assets();
     if (before != null && before.latest().assets().equals(assets)) {
-      // One piece of memory for both.
+      // Share the identical assets with the previous version, to save memory.
       assets = before.latest().assets();
     }
     JobVersion next =
@@ -316,7 +320,7 @@ public final class JobRegistry implements JobLookup {
     return former.map(job::formerly).orElse(job);
   }
 
-  /** With these instead of what was there, and without those that are gone. */
+  /** Returns a copy with the given jobs added or replaced, and the given names removed. */
   public JobRegistry with(Collection<RegisteredJob> jobs, Collection<String> gone) {
     TreeMap<String, RegisteredJob> changed = new TreeMap<>();
     TreeMaps.putAll(changed, jobs.stream().map(job -> Map.entry(job.name(), job)).toList());
@@ -361,7 +365,7 @@ public final class JobRegistry implements JobLookup {
     return new JobRegistry(byName.with(changed, gone), markedNow, older);
   }
 
-  /** A job that comes after itself waits for its previous run, which is no cycle. */
+  /** Excludes the job itself: waiting for its own previous run is not a cycle. */
   private static List<String> upstreamOf(RegisteredJob job) {
     List<String> others = new ArrayList<>(job.schedule().after().jobs());
     others.remove(job.name());
@@ -379,7 +383,7 @@ public final class JobRegistry implements JobLookup {
     return renamed;
   }
 
-  /** Two jobs can have had one name. The choice must not depend on the order of the changes. */
+  /** Chooses between two jobs with the same former name, regardless of the order of changes. */
   private static String first(String one, String other) {
     return one.compareTo(other) <= 0 ? one : other;
   }

@@ -16,7 +16,9 @@ import java.util.stream.Stream;
 public final class JobRenames {
   private JobRenames() {}
 
-  /** Why the change cannot be applied now. An active run would use the state's old name. */
+  /**
+   * Why a rename cannot be applied now, such as a live run that uses task state by the old name.
+   */
   public static Optional<String> problem(RegistryView state, List<JobChange> changes) {
     Set<String> gone = new TreeSet<>();
     changes.stream()

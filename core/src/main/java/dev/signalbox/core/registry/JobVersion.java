@@ -3,12 +3,11 @@ package dev.signalbox.core.registry;
 import dev.signalbox.core.job.Assets;
 
 /**
- * What a kept job was, or is.
- *
- * @param number from 1
- * @param author who wanted it so, as they say
- * @param timeMs when, wall time of the leader, milliseconds since 1970
- * @param text the document
+ * One version of a registered job.
+ * @param number starts at 1
+ * @param author the author's name, as given in the request
+ * @param timeMs the leader's wall time of the change, in milliseconds since 1970
+ * @param text the job file
  * @param directory see {@link JobDefinition}
  * @param worker see {@link JobDefinition}
  * @param assets the files of its runs
@@ -26,7 +25,7 @@ public record JobVersion(
     return new JobVersion(number, author, timeMs, text, directory, worker, others, source);
   }
 
-  /** What is kept of it that the version before it does not have, roughly. */
+  /** The approximate size of this version, excluding assets shared with the previous one. */
   long bytes(Assets before) {
     long own = text.length();
     return own + (assets.equals(before) ? 0 : assets.bytes());

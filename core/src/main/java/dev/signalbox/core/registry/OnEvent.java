@@ -22,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event and the webhook that start a job.
- *
  * @param event the event's name; empty if the job has none
- * @param condition what must hold of the fields of either, as {@link Condition} reads it; may be
- *     empty
+ * @param condition a {@link Condition} on the fields of the event or webhook; may be empty
  */
 public record OnEvent(String event, String condition, @Nullable Webhook webhook) {
   public static final OnEvent NONE = new OnEvent("", "", null);

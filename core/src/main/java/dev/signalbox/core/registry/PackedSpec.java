@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the runs of a kept job do, as bytes: there may be a million jobs, of which few run at a
- * time. Immutable. Without their assets, which each version has.
+ * A registered job's immutable spec, kept encoded to save memory: there may be a million jobs, of
+ * which few run at a time. Assets are stored in the job's versions instead.
  */
 final class PackedSpec {
   private final String name;

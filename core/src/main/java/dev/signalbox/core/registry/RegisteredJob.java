@@ -12,14 +12,13 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A job that the cluster keeps. Immutable: a change gives a new one.
- *
- * @param packed what its runs do from now on
- * @param priority of its runs
- * @param schedule when it runs by itself
- * @param alerts who is told what of it
- * @param paused its runs wait, and no tick of its schedule is due
- * @param versions the newest is the last; the oldest are forgotten at some time
+ * An immutable registered job with its versions.
+ * @param packed the spec for new runs
+ * @param priority the priority of its runs
+ * @param schedule when it starts automatically
+ * @param alerts its alert settings
+ * @param paused whether its queued runs are held and its schedule is suspended
+ * @param versions oldest first; old versions are eventually dropped
  */
 public record RegisteredJob(
     PackedSpec packed,
@@ -56,7 +55,7 @@ public record RegisteredJob(
     return packed.name();
   }
 
-  /** What its runs do from now on. Costs some microseconds. */
+  /** Decodes the current spec, which takes a few microseconds. */
   public JobSpec spec() {
     JobSpec spec = packed.spec();
     return latest().assets().isNone() ? spec : spec.withAssets(latest().assets());
@@ -67,7 +66,7 @@ public record RegisteredJob(
     return packed.size();
   }
 
-  /** What it takes in the state budget, with its plan, its last result and its lineage. */
+  /** The size charged to the state budget, including the job's plan, last result and lineage. */
   public long heapBytes() {
     long bytes = JOB_BYTES + packed.size() + EDGE_BYTES * packed.edges().size();
     bytes += schedule.calendar().holidays().bytes() + HeapSize.of(metadata.description());
@@ -100,7 +99,7 @@ public record RegisteredJob(
     return new RegisteredJob(marked, priority, schedule, alerts, metadata, paused, versions);
   }
 
-  /** Another definition, with what belongs to the job and not to one version. */
+  /** Applies a new definition, keeping the paused state, former names and default rules. */
   private RegisteredJob redefined(JobDefinition definition, List<JobVersion> all) {
     RegisteredJob next = of(definition, paused, all).withFormerNames(metadata.formerNames());
     return packed.predatesLevel5() ? next.predatingLevel5() : next;
@@ -114,14 +113,17 @@ public record RegisteredJob(
     return versions.stream().filter(version -> version.number() == number).findFirst();
   }
 
-  /** Whether it is like this already. */
+  /** Whether the job already matches the definition. */
   public boolean is(JobDefinition definition) {
     return latest().text().equals(definition.text())
         && latest().assets().equals(definition.spec().assets())
         && equals(redefined(definition, versions));
   }
 
-  /** A sync adopts an equal job with a new version, so that it can later delete it. */
+  /**
+   * Also compares the source. A git sync adopts an equal job as a new version, so that it can
+   * delete the job later.
+   */
   public boolean is(JobDefinition definition, GitSource from) {
     return is(definition) && (from.isNone() || from.hasDeployed(latest().source()));
   }
@@ -133,7 +135,7 @@ public record RegisteredJob(
     return redefined(definition, kept);
   }
 
-  /** With one more former name. Only the latest ones are remembered. */
+  /** Returns a copy with another former name. Only the latest names are retained. */
   RegisteredJob formerly(String name) {
     List<String> names = new ArrayList<>(metadata.formerNames());
     names.removeAll(List.of(name, name()));
@@ -149,7 +151,7 @@ public record RegisteredJob(
             packed, priority, schedule, alerts, metadata.withFormerNames(names), paused, versions);
   }
 
-  /** With other assets of its versions. */
+  /** Returns a copy with {@code change} applied to the assets of each version. */
   public RegisteredJob withAssets(UnaryOperator<Assets> change) {
     if (versions.stream().allMatch(version -> version.assets().isNone())) {
       return this;

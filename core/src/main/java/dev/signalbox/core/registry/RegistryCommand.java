@@ -19,7 +19,7 @@ public sealed interface RegistryCommand extends Command {
       author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
     }
 
-    /** Whether it creates or updates any job. */
+    /** Whether the command creates or updates any job. */
     public boolean keeps() {
       return changes.stream().anyMatch(change -> change.definition() != null);
     }

@@ -80,7 +80,7 @@ public final class RegistryDecisions {
     return state.jobs().changed(definition, author, state.clockMs(), source, ownBytes);
   }
 
-  /** A namespace that is full can still correct its jobs, so a change may take a little more. */
+  /** Checks the state budget, with some slack so that a full namespace can still fix its jobs. */
   private static Optional<String> lacksRoom(
       RegistryView state, List<RegisteredJob> changed, List<String> gone) {
     Map<String, Long> added = new TreeMap<>();

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Changes of registered jobs. */
 public sealed interface RegistryEvent extends Event {
-  /** These jobs were created or updated, and those in {@code gone} were deleted. */
+  /** The listed jobs were created or updated, and the listed names were deleted. */
   record JobsChanged(List<RegisteredJob> jobs, List<String> gone) implements RegistryEvent {}
 
   /** A job is about to be created that continues the schedule and the results of another. */

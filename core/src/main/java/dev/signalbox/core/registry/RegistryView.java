@@ -5,7 +5,7 @@ import dev.signalbox.core.run.Run;
 
 /** The part of the state that this package reads. */
 public interface RegistryView extends StateView {
-  /** Any thread may read them. */
+  /** The registered jobs. Thread-safe. */
   JobRegistry jobs();
 
   /** Whether the queue accepts runs. Any thread may ask. */

@@ -4,23 +4,22 @@ import dev.signalbox.core.text.Spans;
 import java.util.List;
 
 /**
- * When a job runs by itself. What its rules mean in times is known to the library that reads them,
- * not here.
- *
- * @param cron the rules, in cron's syntax; empty if there is {@code everyMs}
- * @param everyMs a fixed span between ticks, or 0
- * @param timezone in which the rules are meant, as in {@code Europe/Berlin}
- * @param startMs no tick is before; 0 if there is no such time
- * @param endMs no tick is after; {@link Long#MAX_VALUE} if there is no such time
- * @param catchUp what becomes of ticks that were missed
- * @param catchUpMs how far back, if {@link CatchUp#WITHIN}
- * @param overlap what becomes of a tick while the run of the last one lives
- * @param window which interval of data each run is about
- * @param after whose data it needs
+ * When a job starts automatically. A tick is a scheduled time; a library outside {@code core}
+ * computes them.
+ * @param cron cron expressions; empty if {@code everyMs} is set
+ * @param everyMs a fixed interval between ticks, or 0
+ * @param timezone the zone of the cron expressions, such as {@code Europe/Berlin}
+ * @param startMs the lower bound for ticks; 0 for none
+ * @param endMs the upper bound for ticks; {@link Long#MAX_VALUE} for none
+ * @param catchUp the policy for missed ticks
+ * @param catchUpMs the maximum age of a missed tick, for {@link CatchUp#WITHIN}
+ * @param overlap the policy for a tick while the previous run is still live
+ * @param window the interval of data that each run processes
+ * @param after the upstream jobs
  * @param except days without a tick in the schedule's time zone, each as 2026-12-25
- * @param jitterMs so much later than its ticks the job runs at most, always by the same; 0 is never
- * @param on an event that starts it as well, or instead
- * @param dst what rules mean on days when clocks are changed
+ * @param jitterMs the upper bound of a constant delay after each tick; 0 for none
+ * @param on an event that starts the job as well, or instead
+ * @param dst how cron expressions handle daylight saving changes
  * @param calendar limits the ticks to business days
  * @param backfillStartMs from when backfills may run, if that is before the start; otherwise -1
  */
@@ -42,45 +41,43 @@ public record Schedule(
     BusinessCalendar calendar,
     JobDatasets datasets,
     long backfillStartMs) {
-  /** Of {@code except}. */
+  /** The maximum number of excluded days. */
   public static final int EXCEPT_MAX = 1_000;
 
-  /** A tick that is less late has not been missed. */
+  /** A tick counts as missed only once it is this late. */
   public static final long LATE_MS = 60_000;
 
-  /** Of a job that runs only when it is told to. */
+  /** No schedule: the job runs only on request. */
   public static final Schedule NONE =
       new Schedule(List.of(), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, Overlap.QUEUE);
 
-  /** Missed ticks: no server was there, or the job was paused. Ordinals are part of the format. */
+  /** Which ticks to run after an outage or a pause. Ordinals are part of the disk format. */
   public enum CatchUp {
-    /** The newest of them runs. */
+    /** Only the newest missed tick runs. */
     LATEST,
     ALL,
     NONE,
-    /** Those that are not older than a span. */
+    /** The missed ticks that are at most {@code catchUpMs} old run. */
     WITHIN
   }
 
-  /** Ordinals are part of the format. */
+  /** What to do if the previous run is still live. Ordinals are part of the disk format. */
   public enum Overlap {
     /** The next run begins when the last one has ended. */
     QUEUE,
-    /** There is none for this tick. */
+    /** The new tick is skipped. */
     SKIP,
-    /** The last one is cancelled. */
+    /** The previous run is cancelled. */
     CANCEL,
-    /** They run side by side. */
+    /** The runs execute concurrently. */
     ALLOW
   }
 
-  /** Daylight saving, for rules that name hours. Ordinals are part of the format. */
+  /** How cron expressions with fixed hours handle daylight saving. Ordinals are stored. */
   public enum Dst {
-    /**
-     * A time that the day skips runs right after the gap; one that comes twice runs the first time.
-     */
+    /** A skipped local time runs right after the gap. A repeated one runs only the first time. */
     ONCE,
-    /** Whenever the clock shows the time: not at all, or twice. */
+    /** A skipped local time does not run, and a repeated one runs twice. */
     EXACT,
     /** As Apache Airflow does from version 2.8 on. */
     AIRFLOW
@@ -91,7 +88,7 @@ public record Schedule(
     except = List.copyOf(except);
   }
 
-  /** Each run is about the time since the one before, and needs no other job's data. */
+  /** Creates a schedule without upstream jobs, whose windows reach back to the previous tick. */
   public Schedule(
       List<String> cron,
       long everyMs,
@@ -142,7 +139,7 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** The same but for these days, and with this jitter. */
+  /** Returns a copy with these excluded days and this jitter. */
   public Schedule but(List<String> exceptDays, long otherJitterMs) {
     return new Schedule(
         cron,
@@ -164,7 +161,7 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** The same with an event that starts the job. */
+  /** Returns a copy with an event that starts the job. */
   public Schedule startedBy(OnEvent event) {
     return new Schedule(
         cron,
@@ -186,7 +183,7 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** As if it had always been there. A fixed span keeps its start, from which it counts. */
+  /** Removes the start time, except from a fixed interval, whose ticks are counted from it. */
   public Schedule withoutStart() {
     return everyMs > 0
         ? this
@@ -216,12 +213,12 @@ public record Schedule(
         jitterMs, on, dst, calendar, datasets, timeMs);
   }
 
-  /** The same with the times that only backfills and manual runs have. */
+  /** Extends the schedule back to {@code backfillStartMs}, for backfills and manual runs. */
   public Schedule withPast() {
     if (backfillStartMs < 0 || backfillStartMs >= startMs) {
       return this;
     }
-    // A fixed span counts from its start, so that moves by whole spans.
+    // Move a fixed interval's start by whole intervals, so that its ticks stay the same.
     long firstMs =
         everyMs > 0 ? backfillStartMs + (startMs - backfillStartMs) % everyMs : backfillStartMs;
     return new Schedule(
@@ -311,7 +308,7 @@ public record Schedule(
         backfillStartMs);
   }
 
-  /** For people: {@code 0 3 * * * Europe/Berlin} or {@code every 10m}. */
+  /** A readable form, such as {@code 0 3 * * * Europe/Berlin} or {@code every 10m}. */
   @Override
   public String toString() {
     String own = calendar.isNone() ? rules() : rules() + " " + calendar;
@@ -331,7 +328,7 @@ public record Schedule(
             : String.join("; ", cron) + (timezone.equals("UTC") ? "" : " " + timezone);
   }
 
-  /** Whether it has no times. */
+  /** Whether the schedule has neither cron expressions nor an interval. */
   public boolean isNone() {
     return cron.isEmpty() && everyMs == 0;
   }

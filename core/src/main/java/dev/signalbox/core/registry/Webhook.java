@@ -27,7 +27,7 @@ public record Webhook(
     String rate) {
   public static final String HEADER = "header:";
 
-  /** These have a token, or a signature of the body alone. */
+  /** The headers that carry a token, or a signature of the body alone. */
   public static final List<String> CREDENTIAL_HEADERS =
       List.of("authorization", "x-gitlab-token", "x-hub-signature-256");
 

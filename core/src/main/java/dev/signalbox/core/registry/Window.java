@@ -1,25 +1,24 @@
 package dev.signalbox.core.registry;
 
 /**
- * Which interval of data a run is about, seen from when it is due.
- *
- * @param size how long it is
- * @param shift from where it would end
- * @param truncate where it would end: at the last beginning of such a unit
+ * The interval of data that a run processes, relative to its scheduled time.
+ * @param size the window's length
+ * @param shift the offset applied to the window's end
+ * @param truncate the unit to which the scheduled time is rounded down to get the unshifted end
  */
 public record Window(Model model, CalendarSpan size, CalendarSpan shift, Unit truncate) {
-  /** From the tick before to the tick. */
+  /** The window from the previous scheduled time to the current one. */
   public static final Window OF_TICKS =
       new Window(Model.TICKS, CalendarSpan.NONE, CalendarSpan.NONE, Unit.NONE);
 
-  /** How it is counted. Ordinals are part of the format. */
+  /** How the window is computed. Ordinals are part of the disk format. */
   public enum Model {
     TICKS,
     /** On the calendar of the schedule's time zone. */
     CALENDAR,
     /** As Optimus does for specifications of version 1: a month has 30 days. */
     OPTIMUS_1,
-    /** As it does for those of version 2: in UTC, with real months. */
+    /** As Optimus does for specifications of version 2: in UTC, with calendar months. */
     OPTIMUS_2
   }
 
@@ -28,7 +27,7 @@ public record Window(Model model, CalendarSpan size, CalendarSpan shift, Unit tr
     NONE,
     HOUR,
     DAY,
-    /** It begins on Monday. */
+    /** Weeks begin on Monday. */
     WEEK,
     MONTH,
     YEAR

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Reads the request ids that the state remembers. */
 public final class RequestLookup {
-  /** Starts the request id of a webhook delivery that only its body identifies. */
+  /** The request id prefix for a webhook delivery that is identified only by its body. */
   public static final String OF_WEBHOOK_BODY = "webhook-body-";
 
   private RequestLookup() {}

@@ -57,7 +57,7 @@ public final class RequestRing {
     return size > 0 && ring[first * LONGS + 4] + rememberedMs <= nowMs;
   }
 
-  /** Passes on the owner of each id that it removes. */
+  /** Removes the expired ids, and passes the namespace of each to {@code owner}. */
   void forgetOld(long nowMs, Consumer<String> owner) {
     while (anyOld(nowMs)) {
       owner.accept(owners[first]);

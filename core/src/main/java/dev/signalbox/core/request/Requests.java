@@ -56,7 +56,7 @@ public final class Requests {
       this(high, low, run, bodyHash, timeMs, StateBudget.CLUSTER);
     }
 
-    /** Millions of entries share the few strings. */
+    /** Interns the namespace, because millions of entries share a few names. */
     public Entry ownedBy(String namespace) {
       return new Entry(high, low, run, bodyHash, timeMs, namespace.intern());
     }
@@ -86,7 +86,7 @@ public final class Requests {
     return ofTheDay.find(high, low, nowMs).or(() -> ofOneCall.find(high, low, nowMs));
   }
 
-  /** Whether there is no place for this id of a request about the job or dataset. */
+  /** Whether the limit on request ids leaves no room for this request on the job or dataset. */
   public boolean full(String requestId, String fullName, long nowMs, FeatureLevel level) {
     RequestRing ring = ring(requestId, level);
     long own =
@@ -100,7 +100,7 @@ public final class Requests {
     add(ring(requestId, level), entry);
   }
 
-  /** The ring is one of {@link #rings}. */
+  /** Adds the entry to one of the {@link #rings}, and charges its namespace. */
   public void add(RequestRing ring, Entry entry) {
     ring.add(entry);
     charge(entry.owner(), 1);
@@ -110,7 +110,7 @@ public final class Requests {
     budget.chargeNamespace(owner, StateKind.REQUEST_IDS, count * ENTRY_BYTES, count);
   }
 
-  /** Snapshots of earlier levels have no owners. */
+  /** Sets the entry's namespace, except at feature levels whose snapshots do not store it. */
   private static Entry owned(Entry entry, String fullName, FeatureLevel level) {
     return level.has(Feature.STATE_BUDGET) ? entry.ownedBy(FullName.namespace(fullName)) : entry;
   }

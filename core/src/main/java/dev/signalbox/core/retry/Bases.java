@@ -36,7 +36,7 @@ final class Bases {
       return new Scope(params, values.filter(ValueNames::isVariable).texts(), hashOf(params));
     }
 
-    /** A parameter that only one of them has was added to the job, or removed from it. */
+    /** Compares only shared parameters. The others were added to the job or removed from it. */
     boolean hasParamsOf(Scope other) {
       return differences(params, other.params).isEmpty();
     }
@@ -50,7 +50,7 @@ final class Bases {
     this.context = context;
   }
 
-  /** The names that have different values in two maps that both have them. */
+  /** The keys that are in both maps, with different values. */
   static List<String> differences(Map<String, String> one, Map<String, String> other) {
     return one.entrySet().stream()
         .filter(each -> !each.getValue().equals(other.getOrDefault(each.getKey(), each.getValue())))
@@ -63,7 +63,7 @@ final class Bases {
         run.taskSpec(task).parent(), _ -> Scope.of(run.parameters(task)));
   }
 
-  /** Null if the cluster's feature level cannot store them. */
+  /** The conditions for reusing the task's result; null if the feature level cannot store them. */
   Reuse.@Nullable Terms terms(Run run, int task) {
     return context.level().has(Feature.RECOVERY) ? new Reuse.Terms(of(run, task)) : null;
   }
@@ -92,7 +92,9 @@ final class Bases {
     return read;
   }
 
-  /** A job with only what decides the task's result, without what a run adds to the task. */
+  /**
+   * A one-task job with only the fields that affect the task's result, without run-time additions.
+   */
   private static JobSpec alone(TaskSpec written, Scope scope) {
     TaskSpec task = EarlyVariables.replace(written, scope.variables());
     Map<String, String> env = new TreeMap<>(task.env());
@@ -110,7 +112,7 @@ final class Bases {
             .with(TaskOption.STATE_KEY, task.get(TaskOption.STATE_KEY)));
   }
 
-  /** What an approval after the task is based on, besides the run that produced its result. */
+  /** Hashes the task's definition and variables, on which a downstream approval is based. */
   private String fingerprint(Run run, int task) {
     return fingerprints.computeIfAbsent(
         task, _ -> definition(run, task) + " " + hashOf(variables(run, task)));

@@ -64,7 +64,7 @@ final class EarlierResults {
   /** The name that each task had, by its identity. */
   private final Map<String, String> formerNames = new TreeMap<>();
 
-  /** Skipped tasks that ran again without an outcome, so that later results still depend on it. */
+  /** Skipped tasks that were rerun without an outcome. Downstream results still assume the skip. */
   private final Set<String> rechecked = new TreeSet<>();
 
   /** The parameters and variables that each task could read. */
@@ -119,7 +119,9 @@ final class EarlierResults {
     }
   }
 
-  /** A run that has both names is from before an unrelated task took the new one. */
+  /**
+   * The task's current name. The rename is ignored if the run has another task with the new name.
+   */
   private String nameNow(Run run, String task) {
     String name = renames.current(task);
     return name.equals(task) || run.spec().indexOf(name) < 0 ? name : task;
@@ -185,7 +187,7 @@ final class EarlierResults {
     if (ended.state() == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
       return Optional.of(Reuse.Kind.FAILED);
     }
-    // A rule or a condition skips a task before it is due, except a condition on its state.
+    // Skips by a trigger rule or condition are decided again, except for conditions on task state.
     if (ended.state() != TaskState.SKIPPED
         || (ended.firstStored() == null
             && !(Triggers.of(run, task, context) instanceof Triggers.Verdict.Start))) {
@@ -196,7 +198,7 @@ final class EarlierResults {
     return Optional.of(itself ? Reuse.Kind.SKIPPED_ITSELF : Reuse.Kind.SKIPPED);
   }
 
-  /** Whether its last attempt skipped it, and neither a user's mark nor a rejection. */
+  /** Whether the task's own exit code or timeout skipped it, rather than a user. */
   private static boolean hasSkippedItself(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     Attempt last = run.task(task).last().orElse(null);
@@ -279,7 +281,7 @@ final class EarlierResults {
     TaskSpec spec = run.taskSpec(task);
     List<String> names =
         itemNames.getOrDefault(identity(spec.name(), ItemHash.of(run, task)), List.of());
-    // The archives of a nested job refer to each other by task name, so they cannot move.
+    // A nested job's artifacts refer to each other by task name, so another item cannot reuse them.
     Optional<String> source =
         Optional.of(spec.name())
             .filter(names::contains)
@@ -360,7 +362,7 @@ final class EarlierResults {
     return finished.contains(task) || results.containsKey(task);
   }
 
-  /** What a dbt task that runs all nodes again must know, such as the batches that it lacks. */
+  /** The progress that a dbt task needs even if it reruns all nodes, such as missing batches. */
   Optional<String> progressOf(TaskSpec task) {
     return Optional.ofNullable(checkpoints.get(task.name()))
         .filter(_ -> task.action() instanceof Action.Dbt)

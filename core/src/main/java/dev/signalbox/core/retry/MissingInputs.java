@@ -17,14 +17,16 @@ import java.util.stream.Stream;
 
 /** Finds the inputs that the tasks of a trial run would be missing. */
 final class MissingInputs {
-  /** By task: it or an upstream task, which declares artifacts that this run will not have. */
+  /** By task index, a task at or upstream of it whose declared artifacts this run will not have. */
   private final Map<Integer, String> lacking = new TreeMap<>();
 
   void lacksArtifacts(Run trial, int task) {
     lacking.put(task, trial.taskSpec(task).name());
   }
 
-  /** Call this when the task has ended. */
+  /**
+   * Propagates missing artifacts from the task's dependencies. Call this when the task has ended.
+   */
   void inherit(Run trial, int task) {
     lackingBefore(trial, task)
         .findFirst()

@@ -20,9 +20,8 @@ import java.util.stream.Stream;
 /**
  * A retry of some child tasks, such as dbt models. Their task runs again, with a list of the
  * children to reuse or leave out.
- *
  * @param chosen empty if the retry names no child
- * @param downstream whether all that follows them runs too, and with it all that is unfinished
+ * @param downstream whether to also run their downstream children and all unfinished ones
  */
 public record NodeRetry(Run before, List<ChildTasks.Found> chosen, boolean downstream) {
   public static NodeRetry of(Run before, List<String> names, boolean downstream) {
@@ -37,7 +36,7 @@ public record NodeRetry(Run before, List<ChildTasks.Found> chosen, boolean downs
     return chosen.stream().map(each -> before.taskSpec(each.task()).name()).distinct().toList();
   }
 
-  /** A repeating task starts each round from nothing. */
+  /** False for repeating tasks, because each repetition starts from scratch. */
   public boolean isPossible(FeatureLevel level) {
     return level.has(Feature.DBT_GRAPH)
         && chosen.stream()
@@ -45,7 +44,8 @@ public record NodeRetry(Run before, List<ChildTasks.Found> chosen, boolean downs
   }
 
   /**
-   * The tasks of a plan, with the children that run instead of their task. An edit can add others.
+   * Replaces each chosen task in the plan with its children that will run. More children may run if
+   * the project was edited.
    */
   public List<String> inPlaceOfTask(List<String> planned) {
     return planned.stream()
@@ -75,7 +75,7 @@ public record NodeRetry(Run before, List<ChildTasks.Found> chosen, boolean downs
     return names;
   }
 
-  /** Adds the choice to a planned retry of their only task. */
+  /** Adds the selection of children to the planned retry of their parent task. */
   public Submission addTo(Submission planned) {
     Reuse reuse = planned.origin().reuse();
     return (chosen.isEmpty() || reuse == null)

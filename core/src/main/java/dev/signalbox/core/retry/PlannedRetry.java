@@ -23,10 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A retry that is ready to be submitted. Every form of retry follows one rule: a task that runs
- * again starts from the state that it started from before, and a decision is reused only if what it
- * was based on is the same.
- *
+ * A retry that is ready to be submitted. In every form of retry, a rerun task reads the same
+ * initial task state as before, such as the old watermark. An approval or skip is reused only if
+ * its inputs are unchanged.
  * @param conflict why another retry of the same run forbids this one; empty if none does
  */
 public record PlannedRetry(Submission submission, Plan plan, String conflict) {
@@ -109,7 +108,8 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
   }
 
   /**
-   * Another retry has repeated a task whose older result is reused, but not all that follows it.
+   * Reports a conflict if another retry reran a task whose older result this one reuses, without
+   * completing the downstream tasks.
    */
   private static Optional<String> conflict(Run other, Reuse reuse) {
     for (int task = 0; task < other.tasks().size() && !RetryFamily.isComplete(other); task++) {
@@ -130,7 +130,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
     return Optional.empty();
   }
 
-  /** Adds its warnings to a run of only some tasks that is not a retry. */
+  /** Adds the plan's warnings to a run of selected tasks that is not a retry. */
   public static Submission withWarnings(Submission run, Plan plan, FeatureLevel level) {
     return level.has(Feature.RECOVERY)
         ? RunMetadata.withCarryover(

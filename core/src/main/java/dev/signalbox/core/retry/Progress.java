@@ -65,7 +65,8 @@ record Progress(
   }
 
   /**
-   * A retry that has continued from another run's state hides that run, so earlier finds count too.
+   * The task state keys that unrelated runs have changed since the first run. Includes those found
+   * by earlier retries, whose own writes hide the unrelated run's.
    */
   private List<String> overtaken() {
     List<RunId> related = family.ids();
@@ -86,9 +87,9 @@ record Progress(
   }
 
   /**
-   * A state must not move past data that later tasks never get. A retry of a failed run may leave
-   * them out, because that run stays unresolved until they have run.
-   *
+   * The task state keys that this run must not update, so that a watermark does not pass data that
+   * omitted tasks never get. Retries of failed runs are exempt, because the failure stays
+   * unresolved until those tasks have run.
    * @param isRetry false for a run that only takes its inputs from an earlier one
    */
   private List<String> held(boolean isRetry) {
@@ -104,7 +105,9 @@ record Progress(
         .toList();
   }
 
-  /** A marker says that the rows are there, which work before the append may change. */
+  /**
+   * The append ids to inherit. An id is dropped if upstream work reruns, as the rows may change.
+   */
   private Map<String, String> appends(
       IntPredicate continues,
       BiFunction<Run, Integer, String> formerNames,

@@ -14,13 +14,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What later runs have made of a run's failure. This is the only place that decides whether a run
- * repairs another, whatever has started either.
- *
- * @param repairedBy the first run that has done its work; null while a resource is unreleased
+ * Whether later runs have resolved a run's failure. Only this class decides that, however the runs
+ * were started.
+ * @param repairedBy the first run that completed its work; null while a resource is unreleased
  * @param supersededBy otherwise, the latest run for the same work that was not cancelled
  * @param unreleased the teardowns that have not released the run's resources
- * @param unresolved it needs attention
+ * @param unresolved whether the failure still needs attention
  */
 public record Repair(
     @Nullable RunId repairedBy,
@@ -29,7 +28,7 @@ public record Repair(
     boolean unresolved) {
   public static final Repair NONE = new Repair(null, null, List.of(), false);
 
-  /** Whether later runs can change anything about the run. */
+  /** Whether the run has failed or left resources unreleased, and so can be repaired. */
   public static boolean appliesTo(Work run) {
     return hasFailed(run) || (run.state().terminal() && !run.effects().unreleased().isEmpty());
   }
@@ -75,7 +74,7 @@ public record Repair(
   /** The causes of the runs that can repair this one. */
   public static Set<Cause> causes(Work run) {
     Set<Cause> causes = EnumSet.complementOf(EnumSet.of(Cause.SESSION));
-    // Each time is scheduled once, and a job's scheduled runs are by far the most.
+    // Skip scheduled runs, by far the most numerous: the schedule never runs a time twice.
     if (run.purpose().kind() != Work.Kind.SYNC
         && (run.cause() == Cause.SCHEDULE || run.purpose().tickMs() < 0)) {
       causes.removeAll(List.of(Cause.SCHEDULE, Cause.EMPTY_POLL));
@@ -87,7 +86,7 @@ public record Repair(
     return run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
   }
 
-  /** Other parameters can select another state, which leaves the failed run's data behind. */
+  /** Whether the retry's parameters select different task state, so it misses the failed data. */
   private static boolean hasOtherState(Work retry, Work failed) {
     return retry.purpose().inputs() != failed.purpose().inputs()
         && !retry.effects().started().containsAll(failed.effects().advanced());
@@ -97,7 +96,7 @@ public record Repair(
   private static boolean repeats(Work later, Work failed) {
     Work.Purpose now = later.purpose();
     Work.Purpose then = failed.purpose();
-    // A run that starts from the state which the failed one has left misses that run's data.
+    // A run that starts from the task state that the failed run advanced skips that run's data.
     if (then.kind() == Work.Kind.QUERY
         || now.kind() != then.kind()
         || (later.effects().declined() && !failed.effects().declined())
@@ -108,7 +107,7 @@ public record Repair(
       return true;
     }
     if (then.isNamed()) {
-      // A scheduled time is done by any run for it, as for "after" and "backfill --only".
+      // Any run for the scheduled time completes it, as with "after" and "backfill --only".
       boolean anyInputs =
           then.kind() == Work.Kind.REGISTERED
               && (then.inputs() == 0 || failed.cause() == Cause.BACKFILL);

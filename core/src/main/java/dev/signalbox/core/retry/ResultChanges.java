@@ -24,9 +24,9 @@ final class ResultChanges {
   }
 
   /**
-   * The result with the terms on which this task can reuse it.
-   *
-   * @param upstreamChanged an upstream task has another outcome, which does not invalidate it
+   * Adds the conditions under which this task can reuse the result.
+   * @param upstreamChanged an upstream task has another outcome, which does not invalidate the
+   * result
    * @param whileSkipped see {@link Reuse.Terms}
    */
   Reuse.Result withTerms(
@@ -60,8 +60,8 @@ final class ResultChanges {
   }
 
   /**
-   * Whether the result is a decision, not work, and what it was based on has changed. A user's
-   * decision does not depend on assets. An approval is asked again only if a task needs it.
+   * Whether the result is a skip or rejection whose inputs have changed. A user's decision does not
+   * depend on assets. A granted approval is requested again only if a task needs it.
    */
   static boolean isOutdated(Reuse.Result result, TaskSpec task) {
     return switch (result.kind()) {

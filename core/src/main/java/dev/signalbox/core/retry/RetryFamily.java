@@ -59,13 +59,15 @@ public record RetryFamily(List<Run> chain, List<Run> others) {
     return base;
   }
 
-  /** A failed teardown needs the outputs of its own run's set-up task. */
+  /**
+   * Whether only failed teardowns are selected. They need the outputs of their own run's set-up.
+   */
   boolean releasesOnly(Selection selection) {
     return !selection.tasks().isEmpty()
         && Teardowns.names(Teardowns.unreleased(retried())).containsAll(selection.tasks());
   }
 
-  /** The runs with the same parameters whose results the base does not know. */
+  /** The runs with the same parameters whose results {@code base} has not inherited. */
   List<Run> unknownTo(Run base, Submission next) {
     Map<RunId, Run> unknown = new TreeMap<>();
     all().forEach(run -> unknown.put(run.id(), run));
@@ -77,14 +79,14 @@ public record RetryFamily(List<Run> chain, List<Run> others) {
     return unknown.values().stream().filter(run -> hasSameParams(run, next)).toList();
   }
 
-  /** Oldest first. */
+  /** All runs of the family, oldest first. */
   List<Run> all() {
     return Stream.concat(Stream.of(retried()), others.stream())
         .sorted(Comparator.comparing(Run::id))
         .toList();
   }
 
-  /** Includes the runs that retention has deleted. */
+  /** The ids of the family's runs, including those that retention has deleted. */
   List<RunId> ids() {
     TreeSet<RunId> ids = new TreeSet<>();
     for (Run run : all()) {

@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  * again. The log stores only the plan, so these decisions need no feature level.
  */
 public final class RetryPlanner {
-  /** No real run has it, so a question that shows the run's id is a new question. */
+  /** An id that no real run has, so an approval question that contains the run id counts as new. */
   private static final RunId TRIAL_ID = new RunId(Long.MAX_VALUE);
 
   /**
@@ -79,9 +79,8 @@ public final class RetryPlanner {
 
   /**
    * The finished trial run, with sets of its tasks.
-   *
    * @param running the tasks that run or may run
-   * @param afterWork the tasks before which work is done again, so that their progress is void
+   * @param afterWork the tasks whose saved progress is invalid because upstream work reruns
    * @param dropped the tasks that have succeeded before, and are skipped now
    * @param changedValues the parameters and variables that differ for reused results
    */
@@ -124,12 +123,12 @@ public final class RetryPlanner {
    */
   private final BitSet working = new BitSet();
 
-  /** Tasks with another outcome that invalidates no result, and their downstream tasks. */
+  /** Tasks whose outcome changed without invalidating any result, and their downstream tasks. */
   private final BitSet altered = new BitSet();
 
   private final BitSet dropped = new BitSet();
 
-  /** By task: the skipped tasks that run again, among it and its upstream tasks. */
+  /** By task index, the previously skipped tasks at or upstream of it that run again. */
   private final Map<Integer, Set<String>> rechecks = new TreeMap<>();
 
   private final ResultChanges changes;
@@ -191,7 +190,7 @@ public final class RetryPlanner {
     }
   }
 
-  /** A task with a result is not listed as running, although a recheck can invalidate that. */
+  /** Tasks with a result are not listed as running, even if a rechecked skip could rerun them. */
   private boolean mayFollowRecheck(int task) {
     return !results.containsKey(trial.taskSpec(task).name());
   }
@@ -251,7 +250,7 @@ public final class RetryPlanner {
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
       stale.set(task, stale.get(task) || earlier.hasLostItems(trial, task, groups));
-      // A part that is left out skips the group, even if that part has no work to do.
+      // Leaving out any member skips the loop or nested job, even if that member has no work.
       blocked.set(task, needs(task).anyMatch(part -> Reuse.isLeftOut(trial, part)));
     } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
       // Its condition or its expansion failed. New outputs may change that.
@@ -344,7 +343,7 @@ public final class RetryPlanner {
             task,
             anyNeed(task, altered),
             List.copyOf(upstreamRechecks(task)));
-    // A task that skipped itself has looked at the outside world, which may have changed.
+    // A task that skipped itself depended on external conditions, which may have changed.
     if (!ResultChanges.isOutdated(result, spec)
         && !(result.kind() == Reuse.Kind.SKIPPED_ITSELF && chosen.isEmpty())) {
       return reuse(task, result);
@@ -361,7 +360,7 @@ public final class RetryPlanner {
     return Optional.of(Reuse.Result.of(Reuse.Kind.SKIPPED_ITSELF, ""));
   }
 
-  /** Whether some of the tasks that it generates may have results, or may have been chosen. */
+  /** Whether any task generated from this one may have a result, or may have been chosen. */
   private boolean hasDecidableParts(TaskSpec task) {
     return earlier.wasExpanded(task.name())
         || chosen.stream().anyMatch(name -> name.startsWith(task.name() + "."));
@@ -417,7 +416,7 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> leaveOut(int task) {
     TaskSpec spec = trial.taskSpec(task);
     blocked.set(task, isOwed(spec));
-    // Handlers and clean-up tasks are no work that a failed run still owes.
+    // Failure handlers and clean-up tasks do not count as unfinished work of a failed run.
     outdated.set(
         task,
         (outdated.get(task) || stale.get(task))

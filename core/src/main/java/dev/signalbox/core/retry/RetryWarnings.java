@@ -138,7 +138,7 @@ final class RetryWarnings {
         .filter(task -> trial.running().get(task) && !RunMetadata.hasBackfillState(trial.run()));
   }
 
-  /** For a run of only some tasks that takes nothing from an earlier run. */
+  /** The warnings for a run of selected tasks that reuses nothing from an earlier run. */
   static List<String> ofSelection(RetryPlanner.Trial trial) {
     Run shape = trial.run();
     List<String> names =

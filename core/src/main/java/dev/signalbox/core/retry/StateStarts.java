@@ -29,9 +29,9 @@ final class StateStarts {
   private StateStarts() {}
 
   /**
-   * The starts of the tasks that have done work in a run or in those before it, by {@link
-   * StateKey#slots}. A task that has only failed has changed nothing, and later runs have done its
-   * work, so it has none. A backfill has its own state, which no other run continues.
+   * The initial task state of each task that did work in this run or its predecessors, keyed by
+   * {@link StateKey#slots}. A task that only failed has no entry: it changed nothing, and later
+   * runs did its work. A backfill has separate task state, which no other run continues.
    */
   static Map<String, Carryover.Start> recordedBy(Run run) {
     Map<String, Carryover.Start> starts = new TreeMap<>(RunMetadata.of(run).carryover().states());
@@ -70,8 +70,7 @@ final class StateStarts {
   }
 
   /**
-   * The starts for a retry.
-   *
+   * The initial task state for each task of a retry.
    * @param runs the runs whose records count, the most relevant first
    * @param shape a run with the tasks of the retry
    * @param continues whether an unfinished task may continue where it has stopped
@@ -117,14 +116,14 @@ final class StateStarts {
         .anyMatch(next -> Reuse.isLeftOut(run, next) && run.taskSpec(next).when().needsSuccess());
   }
 
-  /** A user who has set or cleared the state wants the retry to start from that. */
+  /** Whether a user has set or cleared the task state, in which case the retry starts from that. */
   private static boolean isOverridden(Carryover.Start start, Optional<TaskStates.Stored> current) {
     return current
         .map(stored -> stored.run().isEmpty() && !stored.values().equals(start.first()))
         .orElse(!start.first().isEmpty());
   }
 
-  /** Such a task starts again at its first repetition, because a retry has no {@code self}. */
+  /** Whether the task reads {@code self}. A retry lacks that, so it restarts at repetition one. */
   private static boolean readsOwnOutputs(TaskSpec task) {
     return Stream.concat(task.texts().stream(), task.action().code().stream())
         .anyMatch(text -> OWN_OUTPUT.matcher(text).find());

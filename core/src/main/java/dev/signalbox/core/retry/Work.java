@@ -37,9 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run was for, and how it ended. It is small, so that many can be cached.
- *
- * @param partial it leaves out tasks that have not succeeded
+ * A compact, cacheable summary of a run's purpose and outcome.
+ * @param partial whether the run leaves out tasks that have not succeeded
  */
 public record Work(
     RunId id,
@@ -49,7 +48,7 @@ public record Work(
     boolean partial,
     Purpose purpose,
     Effects effects) {
-  /** Which runs can do the same work. */
+  /** The category of a run. Only runs of the same kind can do the same work. */
   public enum Kind {
     REGISTERED,
     AD_HOC,
@@ -60,11 +59,10 @@ public record Work(
   }
 
   /**
-   * The data that a run is about.
-   *
+   * Identifies the data that a run processes.
    * @param tickMs its scheduled time, or -1
    * @param window a hash of its window's bounds; 0 if it has none
-   * @param implied nobody named its scheduled time: it got the latest one
+   * @param implied whether the scheduled time was not given, and defaulted to the latest one
    * @param inputs a hash of its other inputs that are not defaults; 0 if it has none
    */
   public record Purpose(Kind kind, long tickMs, long window, boolean implied, long inputs) {
@@ -78,11 +76,10 @@ public record Work(
   }
 
   /**
-   * What a run leaves to later ones.
-   *
-   * @param started a hash for each task with state, of the state that it started from
-   * @param advanced those of the tasks that have moved their state for work that then failed
-   * @param declined an approval in it was refused
+   * The effects of a run that matter to later runs.
+   * @param started a hash of each stateful task's initial state
+   * @param advanced the hashes of the tasks that advanced their state before downstream work failed
+   * @param declined whether an approval was rejected
    */
   public record Effects(
       Set<Long> started,
@@ -125,7 +122,7 @@ public record Work(
     if (origin.version() > 0) {
       inputs.entrySet().removeAll(job.params().entrySet());
     }
-    // Ad hoc commands are named after their program, so the name says little.
+    // Include the command line, because ad hoc commands are named only after their program.
     ActionCodec.command(first)
         .filter(_ -> single)
         .ifPresent(argv -> inputs.put(" command", argv.toString()));

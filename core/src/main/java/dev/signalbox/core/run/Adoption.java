@@ -5,16 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pod does not need its worker. When that is gone, the task's next attempt adopts the pod instead
- * of making one. It is an attempt of its own because an output has one writer: readers hold offsets
- * into it, which another worker could not reproduce.
- *
- * @param number of the attempt that the pod is named for
- * @param startedMs when the pod began to run; 0 if nobody has reported that
+ * The takeover of a pod whose worker was lost: the task's next attempt adopts the pod instead of
+ * creating one. This needs a new attempt because readers hold offsets into an attempt's output,
+ * which another worker could not reproduce.
+ * @param number the number of the attempt that the pod is named after
+ * @param startedMs when the pod began to run; 0 if that was not reported
  */
 public record Adoption(int number, long startedMs) {
 
-  /** The end of an attempt whose pod is left to the next one. */
+  /** The outcome of an attempt whose pod the next attempt adopts. */
   public static Outcome handedOver(WorkerId from) {
     return Outcome.lost(
         ErrorCode.CONTAINER_ADOPTED,
@@ -40,7 +39,7 @@ public record Adoption(int number, long startedMs) {
     return Optional.of(new Adoption(attempts.getFirst().number(), startedMs));
   }
 
-  /** The last attempt of the task, after those that had its pod before. */
+  /** The attempts that have shared the pod of the task's last attempt, oldest first. */
   static List<Attempt> attempts(Task task) {
     List<Attempt> all = task.attempts();
     int first = Math.max(0, all.size() - 1);

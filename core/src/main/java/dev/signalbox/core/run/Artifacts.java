@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Decides which tasks of a run receive whose files. */
+/** Decides which upstream artifacts each task of a run receives. */
 public final class Artifacts {
   private static final Pattern OUTPUT_IN_SQL =
       Pattern.compile("'(tasks\\.[A-Za-z0-9_.-]+\\.[A-Za-z0-9_]+)'");
@@ -42,7 +42,7 @@ public final class Artifacts {
     this.run = run;
   }
 
-  /** All that can reach a task, whichever sources it names, shallowest first. */
+  /** All artifacts upstream of the task, ignoring {@code artifacts-from}, shallowest first. */
   public static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
     if (run.spec().tasks().hasArtifacts()
@@ -60,7 +60,7 @@ public final class Artifacts {
     return walk.depths;
   }
 
-  /** Those of the upstream artifacts that the task's {@code artifacts-from} selects. */
+  /** The upstream artifacts that the task's {@code artifacts-from} selects. */
   public static List<Artifact> wantedBy(Run run, TaskSpec task, List<Artifact> upstream) {
     List<String> sources = task.files().sources();
     if (sources == null || upstream.isEmpty()) {
@@ -81,8 +81,9 @@ public final class Artifacts {
   }
 
   /**
-   * Each task of a long pipeline would otherwise download all tables before it. Beside other
-   * artifacts, the archive of a result may also have changes to those, so none is left out.
+   * Drops result files that the task does not read, so that it need not download every upstream
+   * table. Drops nothing if there are other artifacts, because a result's archive may also contain
+   * changes to those.
    */
   private static List<Artifact> withoutUnreadResults(Run run, TaskSpec reader, List<Artifact> all) {
     if (all.isEmpty() || !all.stream().allMatch(each -> hasOnlyResults(run, each))) {
@@ -162,7 +163,7 @@ public final class Artifacts {
     return depth;
   }
 
-  /** The tasks of a job within the run also get what the task that runs it has inherited. */
+  /** The task's inherited artifacts. A nested job's tasks also get those of the calling task. */
   private List<Artifact> inherited(TaskSpec task) {
     List<Artifact> all = new ArrayList<>(task.files().inherited());
     int parent = task.parent().isEmpty() ? -1 : run.spec().indexOf(task.parent());
@@ -182,7 +183,7 @@ public final class Artifacts {
 
   private boolean readsResultFile(int task) {
     TaskSpec reader = run.taskSpec(task);
-    // The item of a loop, and a parameter of a nested job, can be such a path too.
+    // A loop item or a nested job's parameter can also be the path of a result file.
     boolean isPart = !reader.parent().isEmpty() || reader.env().containsKey(FanOut.VARIABLE);
     return (isPart || (!reader.needs().isEmpty() && !outputsReadBy(reader).isEmpty()))
         && !resultsReadBy(run, task).isEmpty();
@@ -226,7 +227,7 @@ public final class Artifacts {
     return references;
   }
 
-  /** Every blob that the run refers to; some may come twice. */
+  /** Visits every blob that the run refers to, possibly with duplicates. */
   public static void forEachBlob(Run run, Consumer<Blob> action) {
     Assets.forEach(run.spec(), assets -> assets.archive().ifPresent(action));
     Reuse reuse = run.submission().origin().reuse();

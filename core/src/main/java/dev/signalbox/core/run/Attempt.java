@@ -5,24 +5,22 @@ import dev.signalbox.core.value.Values;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try of one task on one worker. Times are wall time of the leader, milliseconds since 1970; 0
- * is not yet.
- *
+ * One try of one task on one worker. Times are the leader's wall time in milliseconds since 1970; 0
+ * means not yet.
  * @param number from 1 within its task
  * @param ordinal from 0 within its run, in the order of assignment
- * @param worker who holds it
- * @param fence what its reports must carry
- * @param state where it stands
+ * @param worker the assigned worker
+ * @param fence the fencing token that its reports must carry
  * @param stop why it is being stopped
  * @param assignedMs when it was assigned
  * @param startedMs when it began to run
  * @param endedMs when its end was recorded
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
- * @param signal that ended it, or 0
- * @param message for people: how it ended, or why it does not run yet
- * @param silent it has ended, and has written nothing
- * @param values what it has handed on to later tasks
- * @param artifacts the files that it has passed on
+ * @param signal the signal that ended it, or 0
+ * @param message for users: how it ended, or why it does not run yet
+ * @param silent whether it ended without writing any output
+ * @param values its task outputs
+ * @param artifacts its output files
  * @param outputBytes the size of its log and results, once it has ended; 0 if unknown
  * @param gpus a bit for each of the worker's GPUs that it holds while it is live
  */
@@ -108,7 +106,7 @@ public record Attempt(
         Usage.NONE);
   }
 
-  /** As if the clock had always been so much further. */
+  /** Returns a copy with its times shifted by {@code byMs}, after a step of the wall clock. */
   public Attempt moved(long byMs) {
     long started = startedMs == 0 ? 0 : Math.max(1, startedMs + byMs);
     return live(state, stop, Math.max(1, assignedMs + byMs), started, message);

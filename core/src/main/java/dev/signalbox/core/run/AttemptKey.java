@@ -3,14 +3,12 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.job.Bounds;
 
 /**
- * Names one attempt for good. Engines derive the names of what they start from it, so that anybody
- * can find it again.
- *
- * @param run the run
+ * Identifies one attempt permanently. Engines derive the names of processes and containers from it,
+ * so that those can be found again.
  * @param task the task's name
  * @param number 1 for the first attempt of the task
  * @param fence grows with every assignment in the cluster; a report with another fence changes
- *     nothing
+ * nothing
  */
 public record AttemptKey(RunId run, String task, int number, long fence) {
   public AttemptKey {
@@ -20,7 +18,7 @@ public record AttemptKey(RunId run, String task, int number, long fence) {
     }
   }
 
-  /** As in {@code r42/extract/1}. */
+  /** A readable form, such as {@code r42/extract/1}. */
   @Override
   public String toString() {
     return run + "/" + task + "/" + number;

@@ -39,7 +39,8 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   }
 
   /**
-   * A worker that gets no order from the leader also reports the run's timeout as the attempt's.
+   * Whether the attempt's own timeout expired. A worker that gets no stop request from the leader
+   * also reports TIMED_OUT when the run's timeout expires.
    */
   private boolean hasTimedOut(Outcome outcome) {
     return outcome.state() == AttemptState.TIMED_OUT
@@ -73,8 +74,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   }
 
   /**
-   * The run must have the attempt's end.
-   *
+   * Decides the next step. The attempt's end must already be recorded in the run.
    * @param random 0 to 1, for the jitter of a retry
    */
   Next after(Outcome outcome, double random) {
@@ -109,13 +109,13 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
                 && CommittedSql.lostItsRows(spec, outcome)))) {
       return new Next.End(TaskState.FAILED, describe(outcome) + CommittedSql.NOT_RETRIED);
     }
-    // A task that only waits has lost nothing with its worker, and continues on another one.
+    // A wait task loses no work when its worker is lost, so it continues on another one.
     if (retries
         || (outcome.state() == AttemptState.LOST && spec.action().onlyWaits() && hasRoom())) {
       return new Next.Again(
           codes.retryAfterMs().getOrDefault(exitCode, spec.retry().delayMs(tries, random)));
     }
-    // The tasks after an optional failure run, which a refused approval must prevent.
+    // Skip a rejected optional approval, because an optional failure would let later tasks run.
     boolean skips =
         (spec.isApproval() && spec.get(TaskOption.OPTIONAL))
             || (hasTimedOut(outcome) && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP);
@@ -128,7 +128,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         || spec.action() instanceof Action.DatasetWait;
   }
 
-  /** The queries have run without an error, so another attempt would find the same rows. */
+  /** Whether a data check failed although its queries ran. A retry would find the same rows. */
   private static boolean hasFailedCheck(TaskSpec spec, Outcome outcome) {
     return spec.action() instanceof Action.Checks && outcome.exitCode() == 0;
   }

@@ -1,8 +1,8 @@
 package dev.signalbox.core.run;
 
 /**
- * The states of an attempt. LOST: we cannot know. Ordinals are part of the disk format: add at the
- * end only.
+ * The states of an attempt. LOST means that the outcome is unknown. Ordinals are part of the disk
+ * format: add at the end only.
  */
 public enum AttemptState {
   ASSIGNED,

@@ -52,7 +52,9 @@ public record Basis(long definition, long params, long variables, long assets, l
     return new long[] {definition, params, variables, assets, question};
   }
 
-  /** Most tasks have no variables, assets or question, whose hashes are 0 then. */
+  /**
+   * Uses variable-length encoding, because most tasks have 0 for variables, assets and question.
+   */
   void write(ByteWriter out) {
     for (long hash : hashes()) {
       out.zigzag(hash);

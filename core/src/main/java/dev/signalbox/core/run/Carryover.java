@@ -58,7 +58,7 @@ public record Carryover(
         .map(Start::next);
   }
 
-  /** Roughly its size in memory. */
+  /** The approximate size in memory. */
   long bytes() {
     return warnings.stream().mapToLong(String::length).sum()
         + states.values().stream().mapToLong(each -> 2 * Tasks.bytes(each.first())).sum();

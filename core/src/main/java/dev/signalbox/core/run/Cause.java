@@ -6,10 +6,10 @@ public enum Cause {
   SCHEDULE,
   BACKFILL,
   RETRY,
-  /** Somebody types what it does: its input is a program. */
+  /** An interactive session, whose program the user types as its input. */
   SESSION,
-  /** Dataset updates have started it. */
+  /** Triggered by dataset updates. */
   DATASET,
-  /** No submission has it. It replaces {@link #SCHEDULE} in lists: see {@link Polls}. */
+  /** Never submitted; only replaces {@link #SCHEDULE} in run lists. See {@link Polls}. */
   EMPTY_POLL
 }

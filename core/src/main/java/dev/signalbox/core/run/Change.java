@@ -1,9 +1,8 @@
 package dev.signalbox.core.run;
 
 /**
- * A step of a run's story: the run, a task or an attempt came into a state. A run's changes only
- * ever grow; clients count them.
- *
+ * A state transition of a run, task or attempt. A run's list of changes is append-only, and clients
+ * track their position in it.
  * @param task the index of the task, or {@link #RUN} for the run itself
  * @param attempt the attempt's number, or 0 for the task itself
  * @param state the ordinal of its RunState, TaskState or AttemptState
@@ -32,7 +31,7 @@ public record Change(int task, int attempt, int state, long timeMs) {
     return attempt > 0;
   }
 
-  /** The state's word. */
+  /** The name of the new state. */
   public String word() {
     if (ofRun()) {
       return RunState.values()[state].name();

@@ -93,14 +93,14 @@ public record ChildTask(
         otherProgress);
   }
 
-  /** With what only an earlier report of the same child has said. */
+  /** Merges in the dependencies and progress from an earlier report of the same child. */
   ChildTask after(ChildTask earlier) {
     return with(
         needs.isEmpty() ? earlier.needs : needs,
         Stream.concat(earlier.progress.stream(), progress.stream()).distinct().toList());
   }
 
-  /** Whether it has succeeded, but not with the project's current definition and inputs. */
+  /** Whether the child succeeded, but not with the project's current definition and inputs. */
   public boolean isOutdated() {
     return state == TaskState.SUCCEEDED && fingerprint.equals("-");
   }
@@ -148,7 +148,7 @@ public record ChildTask(
             report.group(7).strip()));
   }
 
-  /** What each of its lines in the attempt's log starts with. */
+  /** The prefix of this child's lines in the attempt's log. */
   public String logPrefix() {
     return "[" + name + "] ";
   }
@@ -157,7 +157,7 @@ public record ChildTask(
     return attempt == 0;
   }
 
-  /** Its size in memory, roughly. */
+  /** The approximate size in memory. */
   public long bytes() {
     return (long) OBJECT_BYTES
         + name.length()

@@ -46,7 +46,9 @@ public final class ChildTasks {
     return run.tasks().stream().mapToInt(task -> task.children().size()).sum();
   }
 
-  /** As users see them: none is still running after its attempt. */
+  /**
+   * All child tasks for display. Those still running when their attempt ended count as cancelled.
+   */
   public static List<Found> all(Run run) {
     List<Found> all = new ArrayList<>();
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -63,7 +65,7 @@ public final class ChildTasks {
     return all;
   }
 
-  /** An ordinary task of the same name hides a child. */
+  /** Finds a child task by name. An ordinary task of the same name hides it. */
   public static Optional<Found> find(Run run, String name) {
     return name.isEmpty() || run.spec().indexOf(name) >= 0
         ? Optional.empty()
@@ -71,8 +73,8 @@ public final class ChildTasks {
   }
 
   /**
-   * What the task's next attempt knows of earlier ones: the fingerprints of the work that it need
-   * not repeat, the children's progress, and the choice of a {@code NodeRetry}.
+   * The checkpoint for the task's next attempt: the fingerprints of completed work, the children's
+   * progress, and the selection of a {@code NodeRetry}.
    */
   public static List<String> done(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
@@ -82,7 +84,7 @@ public final class ChildTasks {
     List<ChildTask> children = run.task(task).children();
     Reuse reuse = run.submission().origin().reuse();
     List<String> inherited = reuse == null ? List.of() : reuse.fingerprints(spec.name());
-    // An attempt reports what it reuses before it runs anything, so its children are complete.
+    // An attempt reports its reused children first, so a non-empty list already includes them.
     return children.isEmpty()
         ? inherited
         : Stream.of(
@@ -95,7 +97,7 @@ public final class ChildTasks {
             .toList();
   }
 
-  /** Whether an item of {@link #done} holds only for the run that was given it. */
+  /** Whether an item of {@link #done} is a selection of children, which applies to one run only. */
   public static boolean isChoice(String item) {
     return CHOICE.matcher(item).lookingAt();
   }
@@ -105,7 +107,7 @@ public final class ChildTasks {
     return item.contains(":") && !isChoice(item) && !item.startsWith("rest:");
   }
 
-  /** The least from which a separate worker computes the same {@link #done}. */
+  /** The minimal child list from which a separate worker computes the same {@link #done}. */
   static List<ChildTask> forWorker(Run run, int task) {
     return done(run, task).stream()
         .map(fingerprint -> new ChildTask("", "", TaskState.SUCCEEDED, 0, 0, 0, fingerprint, ""))

@@ -28,7 +28,7 @@ public final class CopyIds {
     return String.join("/", parts);
   }
 
-  /** The appends for a separate worker, which sees neither earlier attempts nor enclosing loops. */
+  /** The append ids for a separate worker, which sees no earlier attempts or enclosing loops. */
   static Map<String, String> forWorker(Run run, int task) {
     String name = run.taskSpec(task).name();
     String id = of(run, task);
@@ -51,7 +51,7 @@ public final class CopyIds {
     return open;
   }
 
-  /** An inherited append for a task that has another name now. */
+  /** Adapts an inherited append id for a renamed task, keeping the old name in it. */
   public static String moved(String inherited, String oldName) {
     return inherited.contains("/") ? inherited : inherited + "/" + oldName;
   }

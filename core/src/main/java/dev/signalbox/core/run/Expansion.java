@@ -324,7 +324,7 @@ final class Expansion {
     }
   }
 
-  /** A job file with one task has no other place for that task's timeout than the job's. */
+  /** Applies a one-task job's timeout to its task, because such a job file has only one timeout. */
   private TaskSpec withJobTimeout(TaskSpec task, JobSpec job) {
     boolean applies =
         context.levelOf(task).has(Feature.RECOVERY)

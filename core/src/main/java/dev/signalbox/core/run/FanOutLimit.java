@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Lets tasks that were made of one begin in their order, at most so many at a time. They stand side
- * by side in the run: the first ones begin, and each that ends lets the next one in.
+ * Limits how many items of a loop run at once. The item tasks are adjacent in the run and start in
+ * order: each one that ends admits the next.
  */
 final class FanOutLimit {
   private FanOutLimit() {}
 
-  /** Whether the task waits until another one lets it in. */
+  /** Whether the item is beyond the limit, and must wait for an earlier item to end. */
   static boolean waits(Run run, int task) {
     int atMost = run.taskSpec(task).fanOut().atMost();
     return atMost > 0 && task >= atMost && together(run, task, task - atMost);
   }
 
   /**
-   * The task that may begin because this one has ended. Nested jobs wait while they run, and while
-   * they are {@code expanding}.
+   * The item to admit now that {@code ended} has ended. Nested jobs that are running or {@code
+   * expanding} are still in the state WAITING.
    */
   static OptionalInt next(Run run, int ended, List<Integer> expanding) {
     if (run.taskSpec(ended).fanOut().atMost() == 0) {

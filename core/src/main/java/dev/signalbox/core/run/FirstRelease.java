@@ -26,7 +26,7 @@ public final class FirstRelease {
     return drops ? map(submission, FirstRelease::withoutSqlOptions) : submission;
   }
 
-  /** The same for a run in a snapshot of level 1. */
+  /** Drops the SQL options from a run in a level 1 snapshot, as level 2 did. */
   public static Run asReadAt(FeatureLevel level, Run run) {
     return with(run, asReadAt(level, run.submission()));
   }

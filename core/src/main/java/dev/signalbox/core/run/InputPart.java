@@ -1,21 +1,20 @@
 package dev.signalbox.core.run;
 
 /**
- * A part of what a task reads while it runs.
- *
- * @param offset how many bytes came before it; what was taken before is not taken again
+ * A chunk of the input that a task reads while it runs.
+ * @param offset the chunk's position in the input; bytes that were already accepted are skipped
  * @param data at most {@link #BYTES_MAX} bytes
- * @param end nothing follows it
+ * @param end whether this is the last chunk
  */
 public record InputPart(long offset, byte[] data, boolean end) {
   public static final int BYTES_MAX = 64 * 1024;
 
-  /** What is told of it when nothing of it could be taken yet. */
+  /** The response when none of this chunk could be accepted yet. */
   public InputTaken notTaken() {
     return new InputTaken(offset, false);
   }
 
-  /** What is told of it when nothing will be read any more. */
+  /** The response when the task's input is closed. */
   public InputTaken refused() {
     return new InputTaken(offset, true);
   }

@@ -1,9 +1,8 @@
 package dev.signalbox.core.run;
 
 /**
- * How far a task's input has come.
- *
- * @param offset how many bytes have been taken in all
- * @param closed no more will be
+ * How much input a task has accepted.
+ * @param offset the total number of bytes accepted
+ * @param closed whether the task accepts no more input
  */
 public record InputTaken(long offset, boolean closed) {}

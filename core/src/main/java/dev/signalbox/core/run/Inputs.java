@@ -50,7 +50,7 @@ public record Inputs(Run run, FeatureLevel level) {
     if (isSql) {
       addSqlVariables(reader, basic, all);
     }
-    // A separate worker gets the rest among the run's parameters.
+    // On a separate worker, these values have already arrived among the run's parameters.
     if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
       all.putAll("run.", RunMetadata.values(run, level));
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
@@ -70,7 +70,7 @@ public record Inputs(Run run, FeatureLevel level) {
     return level.has(Feature.TYPED_VALUES);
   }
 
-  /** SQL has no environment for its item, and may read a parameter by its full name. */
+  /** Adds the loop item and fully named parameters for SQL, which cannot read the environment. */
   private static void addSqlVariables(TaskSpec reader, Values basic, Values.Builder all) {
     String item = reader.env().get(FanOut.VARIABLE);
     if (item != null) {
@@ -84,7 +84,7 @@ public record Inputs(Run run, FeatureLevel level) {
     }
   }
 
-  /** A written item can have references itself, which {@code ${each}} would insert and replace. */
+  /** Resolves the references inside a literal loop item, as inserting {@code ${each}} would. */
   private Values withExactItem(TaskSpec reader, Values values) {
     TypedValue item =
         values
@@ -107,7 +107,7 @@ public record Inputs(Run run, FeatureLevel level) {
     }
   }
 
-  /** Its state, and the outputs of its earlier attempts or rounds. */
+  /** Adds the task's stored state, and the outputs of its earlier attempts or rounds. */
   private void addOwnValues(int task, Values.Builder all) {
     TaskSpec reader = run.taskSpec(task);
     // Each item has its own state, so a loop as a whole has none.
@@ -180,7 +180,7 @@ public record Inputs(Run run, FeatureLevel level) {
       add(all, ValueNames.outputsOf(need), outputs(needed));
       String known =
           ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
-      // The state also explains why an output is missing.
+      // Also include the dependency's state if it explains why an output is missing.
       boolean explains =
           run.task(needed).state() != TaskState.SUCCEEDED
               && asked.stream().anyMatch(name -> name.startsWith(known));
@@ -191,11 +191,13 @@ public record Inputs(Run run, FeatureLevel level) {
     return all.build();
   }
 
-  /** A nested job has the outputs of its tasks. Of two with one name, the later task's counts. */
+  /**
+   * The task's outputs. A nested job has those of its tasks; on a name clash the later task wins.
+   */
   Values outputs(int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.get(TaskOption.EXPRESSIONS) && run.task(task).state() != TaskState.SUCCEEDED) {
-      // What its unfinished attempts have written is only for its next attempt.
+      // The outputs of unsuccessful attempts are visible only to the task's next attempt.
       return Values.NONE;
     }
     if (!(spec.action() instanceof Action.NestedJob || spec.isRound())
@@ -212,7 +214,7 @@ public record Inputs(Run run, FeatureLevel level) {
     return all.build();
   }
 
-  /** Below level 5, a value without a type got that of the value which it replaced. */
+  /** Below feature level 5, an untyped value inherited the type of the value that it replaced. */
   private void add(Values.Builder all, String prefix, Values values) {
     if (isTyped()) {
       all.putAll(prefix, values);

@@ -6,25 +6,27 @@ import dev.signalbox.core.text.Times;
 import java.time.Instant;
 import java.time.ZoneOffset;
 
-/** When a run takes longer than its job expects, or misses its deadline. */
+/** Computes when a run exceeds its expected duration or misses its deadline. */
 public final class Lateness {
   public static final long NEVER = Long.MAX_VALUE;
 
   private Lateness() {}
 
-  /** As {@link Run#isLate}, but also for a run whose message a reader has set to why it waits. */
+  /** Like {@link Run#isLate}, but safe for a run whose message was replaced by a wait reason. */
   public static boolean isReported(Run run) {
     return run.isLate() && run.message().startsWith(FrozenText.LATE);
   }
 
-  /** When it will be late, by the wall clock. Never, if it is known to be, or is being stopped. */
+  /**
+   * The wall time at which the run becomes late. NEVER if it is already late or is being stopped.
+   */
   public static long dueMs(Run run) {
     return run.spec().limits().isNone() || run.isLate() || run.stop().requested()
         ? NEVER
         : Math.min(expectedMs(run), deadlineMs(run));
   }
 
-  /** What to say of it then. */
+  /** The message for a run that has become late. */
   public static String text(Run run) {
     return expectedMs(run) <= deadlineMs(run)
         ? FrozenText.LATE
@@ -43,7 +45,10 @@ public final class Lateness {
     return deadline == 0 ? NEVER : fromMs(run) + deadline;
   }
 
-  /** A run of a schedule may have waited before it began; one for a past time was not due then. */
+  /**
+   * When the deadline starts: a scheduled run's tick, even if it waited; otherwise the creation
+   * time, since a run for a past time was not due then.
+   */
   private static long fromMs(Run run) {
     return run.submission().cause() == Cause.SCHEDULE
         ? Times.parse(run.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)

@@ -24,7 +24,7 @@ final class LoopOutputs {
     if (!values.isEmpty() && values.stream().allMatch(Optional::isEmpty)) {
       return Optional.empty();
     }
-    // Of the codes 01234 and 10115, only the second looks like a number.
+    // If any value is a string, treat all as strings, so that 01234 and 10115 get the same type.
     boolean texts =
         values.stream()
             .flatMap(Optional::stream)

@@ -3,18 +3,17 @@ package dev.signalbox.core.run;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run was made of.
- *
- * @param version of the job that the cluster keeps under the run's name; 0 if it was made of none
- * @param retried the run whose work it does again; null if there is none
+ * Where a run came from.
+ * @param version the registered job's version; 0 for an ad hoc run
+ * @param retried the run that it retries, or null
  * @param backfill the number of the backfill that it is a part of, or 0
- * @param scope how much of its job it does
- * @param note of a retry, for people: which part, who asked for it, and why
- * @param impliedWindow nobody named its scheduled time: it got the latest one
+ * @param scope how much of its job it runs
+ * @param note describes a retry to users: which part, who asked for it, and why
+ * @param impliedWindow whether the scheduled time was not given, and defaulted to the latest one
  * @param startedBy the authenticated caller that asked for it; empty if there was none
  * @param reuse what it takes from earlier runs; null if it runs all tasks of its job
  * @param ownAssets its submission has the assets, because its version is no longer registered
- * @param details what does not follow from its cause and its parameters
+ * @param details metadata that cannot be derived from its cause and parameters
  */
 public record Origin(
     int version,
@@ -30,13 +29,13 @@ public record Origin(
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Scope {
     WHOLE,
-    /** Some tasks; earlier runs have done all others. */
+    /** The run executes the remaining tasks; earlier runs have completed the others. */
     REST,
-    /** Some tasks, and others stay undone: its success is not the job's. */
+    /** The run leaves some tasks undone, so its success does not count for the job. */
     PART
   }
 
-  /** Of a run that brought all of itself. */
+  /** The origin of an ad hoc run, whose submission contains the whole job. */
   public static final Origin NONE = new Origin(0, null);
 
   public Origin(int version, @Nullable RunId retried) {
@@ -113,12 +112,12 @@ public record Origin(
     return scope == Scope.WHOLE || reuse != null;
   }
 
-  /** Whether its success completes the scheduled time in its parameters, for jobs that wait. */
+  /** Whether the run's success completes its scheduled time for the jobs that wait for it. */
   public boolean completesTick() {
     return countsForJob() && !impliedWindow;
   }
 
-  /** Whether its success is that of a kept job. */
+  /** Whether the run's success counts as a success of a registered job. */
   public boolean countsForJob() {
     return version > 0 && scope != Scope.PART;
   }

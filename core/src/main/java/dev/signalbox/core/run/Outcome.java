@@ -9,14 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How an attempt ended.
- *
  * @param state a terminal state
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
  * @param signal the signal that ended it, or 0
- * @param message for people; empty when there is nothing to say
- * @param silent it has written nothing: so nobody needs to look for its output anywhere
- * @param values what it hands on to later tasks
- * @param artifacts the files that it has passed on
+ * @param message a description for users; may be empty
+ * @param silent whether it wrote no output, so that readers need not look for any
+ * @param values its task outputs
+ * @param artifacts its output files
  * @param outputBytes the size of its log and results; 0 if unknown
  */
 public record Outcome(
@@ -29,10 +28,10 @@ public record Outcome(
     @Nullable Blob artifacts,
     long outputBytes,
     Usage usage) {
-  /** All that an attempt hands on, as it has written it. */
+  /** The maximum size of one attempt's task outputs, as the attempt wrote them. */
   public static final int VALUES_BYTES_MAX = 16 * 1024;
 
-  /** The names and values of all attempts of a run together. */
+  /** The maximum total size of the output names and values of all attempts in a run. */
   public static final int RUN_VALUES_BYTES_MAX = 1024 * 1024;
 
   public Outcome {
@@ -42,24 +41,24 @@ public record Outcome(
     message = Bounds.message(message);
   }
 
-  /** Of an attempt that may have written something. */
+  /** Creates the outcome of an attempt that may have written output. */
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
     this(state, exitCode, signal, message, false, Values.NONE, null, 0, Usage.NONE);
   }
 
-  /** The same of an attempt that has written nothing. */
+  /** Returns a copy that is marked as having written no output. */
   public Outcome silently() {
     return new Outcome(
         state, exitCode, signal, message, true, values, artifacts, outputBytes, usage);
   }
 
-  /** The same with these task outputs. */
+  /** Returns a copy with these task outputs. */
   public Outcome with(Values outputs) {
     return new Outcome(
         state, exitCode, signal, message, silent, outputs, artifacts, outputBytes, usage);
   }
 
-  /** The same with outputs in their stored form, such as plain texts. */
+  /** Returns a copy with task outputs given in their stored form, such as plain strings. */
   public Outcome with(Map<String, String> outputs) {
     return with(Values.of(outputs));
   }
@@ -78,7 +77,7 @@ public record Outcome(
         state, exitCode, signal, message, silent, values, archive, outputBytes, usage);
   }
 
-  /** With what the program itself has said of it. An error code of ours says it all. */
+  /** Appends the program's error to the message. An error with a Signalbox code replaces it. */
   public Outcome because(String error) {
     String why =
         error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error;
@@ -95,7 +94,7 @@ public record Outcome(
         state, exitCode, signal, text, silent, values, artifacts, outputBytes, usage);
   }
 
-  /** With the beginning of its message only. */
+  /** Returns a copy with a truncated message. */
   public Outcome brief() {
     return new Outcome(
         state,

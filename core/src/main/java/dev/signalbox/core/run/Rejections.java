@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Makes a missing approval inside a loop or a nested job stop the tasks after that. */
+/** Stops the tasks downstream of a loop or nested job in which an approval was not granted. */
 public final class Rejections {
   private Rejections() {}
 

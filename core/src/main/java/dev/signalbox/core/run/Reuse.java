@@ -31,17 +31,17 @@ import org.jspecify.annotations.Nullable;
 public final class Reuse {
   /** Ordinals are part of the disk format. */
   public enum Kind {
-    /** It succeeded in an earlier run. */
+    /** The task succeeded in an earlier run. */
     SUCCEEDED,
-    /** A user, a rejection or a condition on its state skipped it in an earlier run. */
+    /** A user, a rejection or a condition on task state skipped the task in an earlier run. */
     SKIPPED,
-    /** A user has done its work by hand. */
+    /** A user has done the task's work manually. */
     DONE,
-    /** It was not selected. */
+    /** The task was not selected. */
     LEFT_OUT,
-    /** It is optional, and an earlier run has continued after its failure. */
+    /** The task is optional, and an earlier run continued after its failure. */
     FAILED,
-    /** Its exit code or its timeout skipped it in an earlier run. */
+    /** The task's exit code or timeout skipped it in an earlier run. */
     SKIPPED_ITSELF
   }
 
@@ -158,7 +158,7 @@ public final class Reuse {
     valuesBytes = results.values().stream().mapToLong(each -> Tasks.bytes(each.values())).sum();
   }
 
-  /** The result that the run has for the task, whether or not the task has reached it. */
+  /** The stored result for the task, whether or not the task has ended with it yet. */
   public static Optional<Result> resultOf(Run run, int task) {
     Reuse reuse = run.submission().origin().reuse();
     return reuse == null
@@ -167,7 +167,10 @@ public final class Reuse {
             .filter(result -> holds(result, run, task));
   }
 
-  /** A task with a rule that starts early may have taken its result before the others ended. */
+  /**
+   * Whether the result is still valid. A task whose trigger rule starts early keeps a result that
+   * it took before its dependencies ended.
+   */
   private static boolean holds(Result result, Run run, int task) {
     return result.whileSkipped().isEmpty()
         || run.task(task).message().equals(result.message())
@@ -188,7 +191,7 @@ public final class Reuse {
     return resultOf(run, task).filter(_ -> run.task(task).state() == TaskState.SUCCEEDED);
   }
 
-  /** By the name of the task. */
+  /** The results by task name. */
   public Map<String, Result> results() {
     return Collections.unmodifiableMap(results);
   }

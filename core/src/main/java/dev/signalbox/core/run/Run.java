@@ -20,21 +20,18 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * One execution of a job. Immutable: a change makes a new one, so readers need no lock.
- *
- * @param id its number
- * @param submission what was asked for
- * @param spec what it does: the submitted job, with the tasks that were made on the way
- * @param index of the log entry that submitted it; a node that has not applied it yet does not know
- *     the run
+ * One execution of a job. Immutable, so readers need no lock.
+ * @param submission the accepted request
+ * @param spec the submitted job, plus the tasks added by expanding loops and nested jobs
+ * @param index the index of the log entry that submitted it; a server that has not applied that
+ * entry does not know the run
  * @param createdMs when it was submitted, wall time of the leader, milliseconds since 1970
  * @param startedMs when its first attempt was assigned; 0 is not yet
  * @param endedMs when it ended; 0 is not yet
- * @param state where it stands
  * @param stop why it is being stopped
- * @param message for people
+ * @param message a description for users
  * @param tasks in the order of the spec
- * @param changes its story so far; QUEUED, with which each begins, is not in it
+ * @param changes its state transitions so far, without the initial QUEUED
  */
 public record Run(
     RunId id,
@@ -98,7 +95,7 @@ public record Run(
     return resolver(task, FeatureLevel.CURRENT);
   }
 
-  /** The same at another level. */
+  /** Evaluates a task's references by the rules of the given feature level. */
   public Resolver resolver(int task, FeatureLevel level) {
     return new Inputs(this, level).resolver(task, List.of());
   }
@@ -137,7 +134,7 @@ public record Run(
         .or(() -> Reuse.successOf(this, task).map(Reuse.Result::artifacts));
   }
 
-  /** The files that a task finds: those of its job, or of the job within the run. */
+  /** The assets available to a task: those of its nested job, or else of the run's job. */
   public Assets assets(int task) {
     if (taskSpec(task).get(TaskOption.NO_ASSETS)) {
       return Assets.NONE;
@@ -145,12 +142,14 @@ public record Run(
     return nestedJobOf(task).map(Action.NestedJob::assets).orElse(spec.assets());
   }
 
-  /** As it is written down: the files of a kept job are there with the job. */
+  /**
+   * The form for storage: a registered job's assets become ids, since the registry has the files.
+   */
   public Run brief() {
     return submission.origin().version() > 0 ? withAssets(Assets::reference) : this;
   }
 
-  /** With other assets instead of those that it has. */
+  /** Returns a copy with {@code change} applied to its assets. */
   public Run withAssets(UnaryOperator<Assets> change) {
     return Assets.areIn(spec) ? withSpecs(job -> Assets.map(job, change)) : this;
   }
@@ -160,7 +159,7 @@ public record Run(
     return withSpecs(job -> job.with(TaskOption.PREDATES_LEVEL_5, true));
   }
 
-  @SuppressWarnings("ReferenceEquality") // Most runs have what was submitted, be it ever so long.
+  @SuppressWarnings("ReferenceEquality") // Avoids a deep comparison of large specs.
   private Run withSpecs(UnaryOperator<JobSpec> change) {
     JobSpec submitted = change.apply(submission.spec());
     return new Run(
@@ -191,7 +190,7 @@ public record Run(
     return task(task).live().orElseThrow();
   }
 
-  /** Whether the run is being stopped, and this task with it: some run all the same. */
+  /** Whether a stop of the run applies to this task. Clean-up tasks and handlers can be exempt. */
   public boolean stopped(int task) {
     TriggerRule rule = taskSpec(task).when().rule();
     boolean goesOn =
@@ -218,12 +217,12 @@ public record Run(
     return loop >= 0 && loop != task ? loop : spec.indexOf(taskSpec(task).parent());
   }
 
-  /** Whether it was found to be late: else a run that goes on by itself has nothing to say. */
+  /** Whether the run was marked late, the only message that a live, unstopped run can have. */
   public boolean isLate() {
     return !state.terminal() && !stop.requested() && !message.isEmpty();
   }
 
-  /** How many attempts it has had so far; the next attempt's ordinal. */
+  /** The number of attempts so far, which is also the next attempt's ordinal. */
   public int attemptsTotal() {
     return tasks.attempts();
   }
@@ -233,7 +232,7 @@ public record Run(
     return new AttemptKey(id, taskSpec(task).name(), attempt.number(), attempt.fence());
   }
 
-  /** What a worker needs to know of it that has one of its tasks: as if it had no other. */
+  /** Reduces the run to one task and its inputs, for the worker that executes that task. */
   public Run only(int task) {
     Task now = task(task);
     TaskSpec one = TaskResources.forWorker(this, task);
@@ -269,7 +268,7 @@ public record Run(
         List.of());
   }
 
-  /** Has what a worker cannot derive from the task alone. */
+  /** An origin with only the details that a worker cannot derive from the task alone. */
   private Origin originFor(int task) {
     RunDetails zoned = RunDetails.decode(Map.of(), submission.origin().details().zone());
     return Origin.NONE.withDetails(
@@ -310,7 +309,7 @@ public record Run(
         changes);
   }
 
-  /** With other times, which are no step of its story. */
+  /** Returns a copy with adjusted times, without recording a change. */
   public Run moved(long started, List<Task> moved) {
     return new Run(
         id,
@@ -327,7 +326,7 @@ public record Run(
         changes);
   }
 
-  /** As readers see it who shall know why it waits. */
+  /** Returns a copy for display, with the reason for waiting as its message. */
   public Run waiting(String why) {
     return stopping(stop, why);
   }
@@ -348,7 +347,7 @@ public record Run(
         SharedList.grown(changes, Change.of(end, ms)));
   }
 
-  /** With more tasks at its end, which wait. */
+  /** Returns a copy with the expanded spec. The added tasks are WAITING. */
   public Run with(JobSpec more) {
     List<Task> all = new ArrayList<>(tasks);
     while (all.size() < more.tasks().size()) {
@@ -357,12 +356,12 @@ public record Run(
     return with(more, Tasks.of(all), changes);
   }
 
-  /** With another task at the index and one more step in its story. */
+  /** Replaces the task at the index, and records the change. */
   public Run with(int taskIndex, Task task, Change change) {
     return with(spec, tasks.with(taskIndex, task), SharedList.grown(changes, change));
   }
 
-  /** With another task at the index, which is no step of the story. */
+  /** Replaces the task at the index without recording a change. */
   public Run with(int taskIndex, Task task) {
     return with(spec, tasks.with(taskIndex, task), changes);
   }

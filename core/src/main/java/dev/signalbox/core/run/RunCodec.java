@@ -24,28 +24,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a run, as snapshots and history keep them. Each begins with a version. This layout
- * is frozen: new fields are {@link Extensions}.
+ * The binary encoding of a run in snapshots and the history. It begins with a version byte. This
+ * layout is frozen: new fields are {@link Extensions}.
  */
 public final class RunCodec {
   private static final int VERSION = 1;
 
-  /** After the submission there is what the run does, which was made of it on the way. */
+  /** The format version in which the expanded spec follows the submission. */
   private static final int WITH_SPEC = 2;
 
-  /** Stands with a signal, and is beyond all of them. */
+  /** A flag in the signal field, above all signal numbers: the attempt wrote no output. */
   private static final int SILENT = 1 << 7;
 
-  /** Likewise: values follow after the message. */
+  /** A flag in the signal field: task outputs follow the message. */
   private static final int HAS_VALUES = 1 << 8;
 
-  /** Beside the cause: an origin follows. */
+  /** A flag in the cause byte: an origin follows. */
   private static final int HAS_ORIGIN = 0x80;
 
-  /** Beside the cause, too: the origin ends with a backfill. */
+  /** A flag in the cause byte: the origin includes a backfill number. */
   private static final int OF_BACKFILL = 0x40;
 
-  /** Beside the cause, too: after that come its scope and its note. */
+  /** A flag in the cause byte: the origin ends with its scope and note. */
   private static final int HAS_NOTE = 0x20;
 
   private static final Extensions.Schema ATTEMPT_FIELDS = new Extensions.Schema();
@@ -55,10 +55,8 @@ public final class RunCodec {
   private static final Extensions.Field USAGE = ATTEMPT_FIELDS.field(3, Feature.RESOURCES);
   private static final Extensions.Field GPUS = ATTEMPT_FIELDS.field(4, Feature.RESOURCES);
 
-  /** Of attempts and of outcomes. */
   private static final Extensions.Schema ORIGIN_FIELDS = new Extensions.Schema();
 
-  /** Of origins. */
   private static final Extensions.Field IMPLIED_WINDOW =
       ORIGIN_FIELDS.field(1, Feature.MANUAL_RUN_WINDOWS);
 
@@ -72,7 +70,6 @@ public final class RunCodec {
 
   private static final Extensions.Schema TASK_FIELDS = new Extensions.Schema();
 
-  /** Of tasks. */
   private static final Extensions.Field STORED = TASK_FIELDS.field(1, Feature.TASK_STATE);
 
   private static final Extensions.Field ABSORBS = TASK_FIELDS.field(2, Feature.CONTROL_FLOW);
@@ -89,8 +86,7 @@ public final class RunCodec {
 
   /**
    * Reads a run.
-   *
-   * @throws MalformedException if the bytes are no run, or of a newer version
+   * @throws MalformedException if the bytes are invalid or have a newer format version
    */
   public static Run decode(byte[] bytes) {
     return read(new ByteReader(bytes));
@@ -109,7 +105,7 @@ public final class RunCodec {
   }
 
   public static void write(Run run, ByteWriter out) {
-    @SuppressWarnings("ReferenceEquality") // Most runs have what was submitted, be it ever so long.
+    @SuppressWarnings("ReferenceEquality") // Avoids a deep comparison of large specs.
     boolean grown = run.spec() != run.submission().spec();
     out.u8(grown ? WITH_SPEC : VERSION).varint(run.id().value());
     writeSubmission(run.submission(), out);
@@ -281,7 +277,7 @@ public final class RunCodec {
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
 
-  /** Tells two submissions apart whatever their request ids and callers; the same on every node. */
+  /** Hashes a submission without its request id and caller. All servers compute the same hash. */
   public static long bodyHash(Submission submitted) {
     Submission submission =
         submitted
@@ -292,7 +288,7 @@ public final class RunCodec {
             .withFormOf(Assets.map(submitted.spec(), Assets::reference));
     ByteWriter out = new ByteWriter(256);
     if (submission.origin().version() > 0) {
-      // Whoever asks again for a run of a kept job asks for the same, though the job has changed.
+      // Hash only a registered job's name, so a repeated request matches even if the job changed.
       RunId retried = submission.origin().retried();
       out.string(submission.spec().name()).map(submission.values().encoded());
       out.zigzag(submission.priority()).varint(submission.fetchTimeoutMs());

@@ -23,13 +23,13 @@ public record RunContext(
     Function<String, Optional<String>> variables,
     FeatureLevel level,
     StateBudget budget) {
-  /** For a trial run, which takes no room in the state. */
+  /** Creates a context for a trial run, which is not charged to the cluster's state budget. */
   public RunContext(
       JobLookup jobs, Function<String, Optional<String>> variables, FeatureLevel level) {
     this(jobs, variables, level, new StateBudget());
   }
 
-  /** The level that decides for this task where {@link JobRules} differ. */
+  /** The task's effective feature level for behavior that depends on {@link JobRules}. */
   public FeatureLevel levelOf(TaskSpec task) {
     return JobRules.of(task).limit(level);
   }

@@ -54,9 +54,8 @@ public record RunDetails(
   public record Updates(String json, long omitted, List<String> causes) {}
 
   /**
-   * The datasets that the run's success updates for a task that has started it without waiting.
-   *
-   * @param params those that hold the task's window
+   * The datasets that a detached run updates on success, on behalf of the task that started it.
+   * @param params the parameters that hold that task's window
    */
   public record Delegated(List<String> datasets, Map<String, String> params) {}
 

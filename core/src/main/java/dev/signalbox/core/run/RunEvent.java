@@ -4,7 +4,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.value.Values;
 import java.util.List;
 
-/** What has happened to one run. Tasks are named by their index. */
+/** An event of one run. Tasks are identified by their index. */
 public sealed interface RunEvent {
   RunId run();
 
@@ -19,12 +19,12 @@ public sealed interface RunEvent {
 
   record StopRequested(RunId run, StopCause cause, String message) implements RunEvent {}
 
-  /** It takes longer than its job expects, or has missed its deadline. */
+  /** The run has exceeded its expected duration or missed its deadline. */
   record RunLate(RunId run, String message) implements RunEvent {}
 
   record RunEnded(RunId run, RunState state, String message, long timeMs) implements RunEvent {}
 
-  /** Tasks were made of one that runs for each of several items; they are the last ones. */
+  /** Loops or nested jobs were expanded. The new tasks are at the end of the spec. */
   record TasksMade(RunId run, JobSpec spec) implements RunEvent {}
 
   record TaskReady(RunId run, int task, long notBeforeMs, long timeMs) implements RunEvent {}
@@ -41,7 +41,7 @@ public sealed interface RunEvent {
     }
   }
 
-  /** The next attempt of the task gets this state. With {@code first}, the task starts from it. */
+  /** The task state for the next attempt. With {@code first}, it is also the initial state. */
   record StateRead(RunId run, int task, Values values, boolean first) implements RunEvent {}
 
   /** The task now has these child tasks. */
@@ -50,7 +50,7 @@ public sealed interface RunEvent {
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs, long gpus)
       implements RunEvent {}
 
-  /** Its engine says why it does not run yet. */
+  /** The engine has reported why the attempt is not running yet. */
   record AttemptWaiting(RunId run, int task, String why) implements RunEvent {}
 
   record AttemptStarted(RunId run, int task, long startedMs, long timeMs) implements RunEvent {}

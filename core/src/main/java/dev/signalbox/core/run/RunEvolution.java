@@ -3,9 +3,9 @@ package dev.signalbox.core.run;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What an event makes of a run. Decides nothing: an event has happened. */
+/** Applies events to a run. It makes no decisions. */
 public final class RunEvolution {
-  /** Stands for all tasks and the run itself. */
+  /** The task index of an event that concerns the whole run. */
   public static final int WHOLE_RUN = -1;
 
   private RunEvolution() {}
@@ -70,8 +70,8 @@ public final class RunEvolution {
   }
 
   /**
-   * What waits for a time, or will, as if the clock had always been so much further: the rest keeps
-   * the time that was shown when it happened.
+   * Shifts the times that timers depend on by {@code byMs}, after a step of the wall clock. Other
+   * timestamps keep their recorded values.
    */
   public static Run moved(Run run, long byMs) {
     List<Task> tasks = new ArrayList<>(run.tasks());
@@ -88,7 +88,7 @@ public final class RunEvolution {
     return run.moved(timed ? later(run.startedMs(), byMs) : run.startedMs(), tasks);
   }
 
-  /** Never 0, which would be no time at all. */
+  /** Shifts a time, but never to 0, which means unset. */
   private static long later(long timeMs, long byMs) {
     return Math.max(1, timeMs + byMs);
   }

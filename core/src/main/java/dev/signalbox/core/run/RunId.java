@@ -3,9 +3,7 @@ package dev.signalbox.core.run;
 import java.util.OptionalLong;
 
 /**
- * The id of a run: a number that the state machine gives, growing from 1, never used twice in a
- * cluster.
- *
+ * The id of a run. The state machine assigns increasing numbers, and never reuses one in a cluster.
  * @param value 1 or more
  */
 public record RunId(long value) implements Comparable<RunId> {
@@ -15,7 +13,7 @@ public record RunId(long value) implements Comparable<RunId> {
     }
   }
 
-  /** Reads the form people see, e.g. {@code r42}; empty if the text is not one. */
+  /** Parses an id such as {@code r42}; empty if the text is not a run id. */
   public static OptionalLong parse(String text) {
     if (text.length() < 2 || text.length() > 19 || text.charAt(0) != 'r' || text.charAt(1) == '0') {
       return OptionalLong.empty();

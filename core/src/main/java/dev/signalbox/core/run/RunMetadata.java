@@ -54,7 +54,7 @@ public final class RunMetadata {
     return with(outdated(run), details -> details.afterBackfill = true);
   }
 
-  /** Warns in a run that starts although it still waits for this. */
+  /** Adds a warning to a run that was released while it was still blocked by {@code wait}. */
   public static Submission released(Submission run, Optional<String> wait) {
     return wait.map(
             text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text)))))
@@ -159,14 +159,12 @@ public final class RunMetadata {
     return trigger(run) == RunKind.BACKFILL;
   }
 
-  /** The same, or whether such a run has triggered it, directly or through others. */
+  /** Whether the run belongs to a backfill, or was triggered by one, directly or indirectly. */
   public static boolean followsBackfill(Run run) {
     return isOfBackfill(run) || of(run).afterBackfill();
   }
 
-  /**
-   * Whether it works on a backfill's copy of the task state. By the rules of 0.4, there is none.
-   */
+  /** Whether the run uses a backfill's copy of the task state. Never under release 0.4's rules. */
   public static boolean hasBackfillState(Run run) {
     return isOfBackfill(run) && run.spec().rules() != JobRules.V0_4;
   }

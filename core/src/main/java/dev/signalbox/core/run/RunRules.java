@@ -18,15 +18,15 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The rules within one run: what follows when an attempt has ended, or when the run is to stop.
- * Each rule sees the run as the event before has left it.
+ * Decides what happens in one run when an attempt ends or the run is stopped. Events apply
+ * immediately, so each rule sees the effects of the previous one.
  */
 public final class RunRules {
   private final long nowMs;
   private final Function<RunEvent, Run> happen;
   private final RunContext context;
 
-  /** Tasks of which others are to be made now. */
+  /** The loops and nested jobs that are due for expansion. */
   private final List<Integer> makers = new ArrayList<>(0);
 
   private BiFunction<Run, Integer, Optional<Reuse.Result>> results = Reuse::resultOf;
@@ -34,8 +34,9 @@ public final class RunRules {
   private Run run;
 
   /**
-   * @param nowMs what the wall clock says
-   * @param happen makes an event happen, and gives the run after it
+   * Creates the rules for one run.
+   * @param nowMs the current wall time
+   * @param happen applies an event and returns the updated run
    */
   public RunRules(Run run, long nowMs, RunContext context, Function<RunEvent, Run> happen) {
     this.run = run;
@@ -44,7 +45,9 @@ public final class RunRules {
     this.happen = happen;
   }
 
-  /** For a trial run: the function is asked once for each task that is due, and may end it. */
+  /**
+   * Sets a trial run's source of results. It is called once per due task, and may end that task.
+   */
   public RunRules withResults(BiFunction<Run, Integer, Optional<Reuse.Result>> others) {
     results = others;
     return this;
@@ -57,7 +60,7 @@ public final class RunRules {
   // ---- stopping ------------------------------------------------------------------------------
 
   public void stop(StopCause cause, String message) {
-    // What runs always cleans up after others: of a run that has not begun there is nothing.
+    // Tasks with the rule ALWAYS clean up after others, so a run that never started omits them.
     boolean begun = run.state() == RunState.RUNNING;
     emit(new RunEvent.StopRequested(run.id(), cause, message));
     List<Integer> ended = new ArrayList<>();
@@ -77,7 +80,7 @@ public final class RunRules {
     finishIfDone();
   }
 
-  /** Whether it ends with those that were made of it, and never before them. */
+  /** Whether the task is an expanded loop or nested job, which ends only after its tasks. */
   private boolean standsForOthers(int task) {
     return run.taskSpec(task).standsForOthers();
   }
@@ -88,7 +91,7 @@ public final class RunRules {
       Outcome stopped = new Outcome(AttemptState.CANCELLED, -1, 0, message);
       emit(new RunEvent.AttemptEnded(run.id(), task, stopped, nowMs));
     }
-    // One that had not been let in makes no room for another.
+    // A loop item that was never admitted frees no place under the loop's limit.
     boolean letIn = run.task(task).state() != TaskState.WAITING;
     end(task, state, message);
     settle(List.of(task), letIn);
@@ -114,7 +117,7 @@ public final class RunRules {
       emit(new RunEvent.StateRead(run.id(), task, stored, first));
       return true;
     }
-    // With the initial values, so that the run shows that the condition was evaluated.
+    // Include the initial values, so that the run shows that the condition was evaluated.
     emit(
         new RunEvent.StateRead(
             run.id(),
@@ -141,7 +144,7 @@ public final class RunRules {
     finishIfDone();
   }
 
-  /** A reason that comes after the start is out of date. */
+  /** Records why the attempt has not started. A report that arrives after the start is ignored. */
   public void attemptWaiting(int task, String why) {
     Attempt attempt = run.liveAttempt(task);
     if (attempt.state() == AttemptState.ASSIGNED && !attempt.message().equals(why)) {
@@ -156,14 +159,16 @@ public final class RunRules {
     }
   }
 
-  /** Leaves the pod of the live attempt to the next one, which is due at once. */
+  /**
+   * Ends the live attempt, and makes the task ready at once so that the next one adopts the pod.
+   */
   public void handOver(int task) {
     Outcome outcome = Adoption.handedOver(run.liveAttempt(task).worker());
     emit(new RunEvent.AttemptEnded(run.id(), task, outcome, nowMs));
     emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
   }
 
-  /** A worker's clock may be off; the run's own order of times holds all the same. */
+  /** Records the start. The time is clamped, because the worker's clock may be skewed. */
   public void attemptStarted(int task, long startedMs) {
     Attempt attempt = run.liveAttempt(task);
     if (attempt.state() == AttemptState.ASSIGNED) {
@@ -173,8 +178,7 @@ public final class RunRules {
   }
 
   /**
-   * An attempt has ended, and nothing of it is alive.
-   *
+   * Handles the end of an attempt whose processes have all exited.
    * @param random 0 to 1, for the jitter of a retry
    */
   public void attemptEnded(int task, Outcome reported, double random) {
@@ -202,7 +206,10 @@ public final class RunRules {
     }
   }
 
-  /** Level 1 skips in rounds. The order matters, because tokens point into a run's changes. */
+  /**
+   * Skips blocked tasks in passes, as feature level 1 did. The order matters, because tokens point
+   * into a run's changes.
+   */
   private void skipDownstream() {
     int changes;
     do {
@@ -214,7 +221,7 @@ public final class RunRules {
 
   // ---- the graph -----------------------------------------------------------------------------
 
-  /** Decides of tasks that need no other: they wait for nothing but their conditions. */
+  /** Evaluates the waiting tasks without dependencies, which only their conditions can block. */
   public void begin() {
     List<Integer> waiting = new ArrayList<>(0);
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -228,15 +235,14 @@ public final class RunRules {
     }
   }
 
-  /** Starts or skips what waits for these tasks, which have ended, and for those that it skips. */
+  /** Starts or skips the dependents of these ended tasks, and propagates the skips. */
   private void settle(List<Integer> ended) {
     settle(ended, true);
   }
 
   /**
-   * As above.
-   *
-   * @param makeRoom whether others of their kind may begin in their place
+   * Starts or skips the dependents of these ended tasks.
+   * @param makeRoom whether further items of the same loop may start in their place
    */
   private void settle(List<Integer> ended, boolean makeRoom) {
     if (run.tasks().size() == 1 && makers.isEmpty()) {
@@ -254,7 +260,7 @@ public final class RunRules {
           unsettled.add(task);
         }
       }
-      // An item that ends as a consequence had been admitted, so it makes room.
+      // An item that ended during this propagation had been admitted, so it frees a place.
       if (makeRoom || (context.level().has(Feature.POOLS) && !ended.contains(over))) {
         FanOutLimit.next(run, over, makers).stream()
             .filter(this::endsOnEntry)
@@ -263,7 +269,9 @@ public final class RunRules {
     }
   }
 
-  /** Starts a task that waits, if it is time. Whether it has ended instead, without a start. */
+  /**
+   * Starts a waiting task if it is due. Returns true if the task ended instead, without starting.
+   */
   private boolean endsBefore(int task) {
     Triggers.Verdict verdict = Triggers.of(run, task, context);
     if (!(verdict instanceof Triggers.Verdict.Wait) && endsUnapproved(task)) {
@@ -306,7 +314,7 @@ public final class RunRules {
     return run.stopped(task) ? TaskState.CANCELLED : TaskState.FAILED;
   }
 
-  /** Lets the next item of a limited loop start. Returns whether it has a result instead. */
+  /** Admits the next item of a limited loop. Returns true if it ended with a reused result. */
   private boolean endsOnEntry(int task) {
     if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start) {
       admit(task);
@@ -314,7 +322,7 @@ public final class RunRules {
     return run.task(task).state().terminal();
   }
 
-  /** Ends a task that is due with the result that the run has for it, if there is one. */
+  /** Ends a due task with its reused result, and returns whether there was one. */
   private boolean reuses(int task) {
     Optional<Reuse.Result> result = results.apply(run, task);
     result.ifPresent(given -> end(task, given.state(), given.message()));
@@ -346,7 +354,7 @@ public final class RunRules {
     }
   }
 
-  /** The items are asked, because the loop's own task no longer has their action. */
+  /** Inspects the items, because the expanded loop's own task no longer has their action. */
   private boolean hasSkippedItem(TaskSpec loop) {
     return loop.needs().stream()
             .limit(1)
@@ -354,7 +362,7 @@ public final class RunRules {
         && Upstream.results(run, loop.needs()).contains(Upstream.Result.SKIPPED);
   }
 
-  /** The tasks after an optional failure run, which an approval that never opened must prevent. */
+  /** Fails the task, but skips an optional approval: an optional failure lets later tasks run. */
   private void failBeforeStart(int task, String why) {
     TaskSpec spec = run.taskSpec(task);
     boolean approves =
@@ -379,11 +387,11 @@ public final class RunRules {
   }
 
   /**
-   * Adds the tasks that are made of these, and starts what may start. Gives those that have ended
-   * without a start.
+   * Expands the due loops and nested jobs, and starts the new tasks that are ready. Returns the
+   * tasks that ended without starting.
    */
   private List<Integer> makeTasks() {
-    // A task is due once for each of its dependencies that have ended together.
+    // A task is listed more than once if several of its dependencies ended together.
     List<Integer> due =
         context.level().has(Feature.SINGLE_EXPANSION)
             ? makers.stream().distinct().toList()
@@ -416,7 +424,7 @@ public final class RunRules {
     }
     for (int task = before; task < run.tasks().size(); task++) {
       if (run.taskSpec(task).fanOut().isOfItem() && !run.taskSpec(task).isRound()) {
-        // All that it needs was looked at for the one that it is made of.
+        // An item's dependencies were already checked for its loop task.
         start(task);
         if (run.task(task).state().terminal()) {
           ended.add(task);
@@ -434,16 +442,16 @@ public final class RunRules {
     if (!run.tasks().allEnded()) {
       return;
     }
-    // What was skipped was not needed, unless something has failed.
+    // Skipped tasks alone do not fail the run.
     boolean succeeded = IntStream.range(0, run.tasks().size()).noneMatch(run::failsRun);
-    // Whoever asked to stop too late gets what has become of it.
+    // A stop request that came too late does not override a success.
     RunState end =
         succeeded
             ? RunState.SUCCEEDED
             : run.stop().requested() && run.stop() != StopCause.TIMEOUT
                 ? RunState.CANCELLED
                 : RunState.FAILED;
-    // That it was late stays true of one that succeeds.
+    // A late run that succeeds keeps its lateness message.
     boolean says = succeeded ? run.isLate() : run.stop().requested();
     String message = says ? run.message() : succeeded ? "" : failure();
     if (context.level().has(Feature.RECOVERY)) {

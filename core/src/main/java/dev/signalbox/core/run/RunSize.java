@@ -89,7 +89,7 @@ public final class RunSize {
             : HeapSize.of(ActionCodec.storedTexts(action)));
   }
 
-  /** The measure of the released limits on outputs and task state. */
+  /** The size that counts against the limits on outputs and task state, as released. */
   public static long texts(Map<String, String> map) {
     long bytes = 0;
     for (Map.Entry<String, String> each : map.entrySet()) {

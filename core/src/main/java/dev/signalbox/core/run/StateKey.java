@@ -35,8 +35,8 @@ public record StateKey(String job, String task) implements Comparable<StateKey> 
   }
 
   /**
-   * Like the task parts of {@link #withFormer}, but each round of a nested job has its own. This
-   * identifies a task in the retries of its run.
+   * Like the task names in {@link #withFormer}, but distinct for each round of a nested job. They
+   * identify a task across the retries of its run.
    */
   public static List<String> slots(Run run, int task) {
     String suffix = suffix(run, task);

@@ -6,13 +6,13 @@ package dev.signalbox.core.run;
  */
 public enum StopCause {
   NONE,
-  /** Somebody asked. */
+  /** A user requested cancellation. */
   CANCEL,
-  /** It took longer than it may. */
+  /** The timeout expired. */
   TIMEOUT,
-  /** Nobody has fetched for as long as the submission allows. */
+  /** No client fetched output within the submission's fetch timeout. */
   NOT_FETCHED,
-  /** Somebody asked, and even what runs always is not to run. */
+  /** A user requested cancellation, including of tasks with the rule {@code always}. */
   AT_ONCE;
 
   public boolean requested() {

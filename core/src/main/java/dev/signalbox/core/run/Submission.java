@@ -15,15 +15,14 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * What was asked for, as it was accepted.
- *
+ * An accepted request to run a job.
  * @param spec the job
  * @param values the parameters that override the spec's, and the variables that the run has read
  * @param priority -100 to 100; higher goes first within a queue
- * @param fetchTimeoutMs cancel when nobody fetches for so long; 0 is never
+ * @param fetchTimeoutMs cancels the run if no client fetches for this long; 0 is never
  * @param cause why it was submitted
- * @param requestId makes it idempotent; empty if it is not
- * @param origin what it was made of
+ * @param requestId the idempotency key; may be empty
+ * @param origin the job version, retry or backfill that it comes from
  */
 public record Submission(
     JobSpec spec,
@@ -39,7 +38,7 @@ public record Submission(
     }
   }
 
-  /** With parameters as the API and the log have them. */
+  /** Creates a submission from parameters in the string form of the API and the log. */
   public Submission(
       JobSpec spec,
       Map<String, String> params,
@@ -51,7 +50,7 @@ public record Submission(
     this(spec, Values.of(params), priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** For a job that is not registered. */
+  /** Creates a submission of an unregistered job. */
   public Submission(
       JobSpec spec,
       Map<String, String> params,
@@ -62,7 +61,7 @@ public record Submission(
     this(spec, params, priority, fetchTimeoutMs, cause, requestId, Origin.NONE);
   }
 
-  /** A manual submission with nothing but a job. */
+  /** A manual submission with default settings. */
   public static Submission of(JobSpec spec) {
     return new Submission(spec, Map.of(), 0, 0, Cause.MANUAL, "");
   }
@@ -80,12 +79,16 @@ public record Submission(
     return new Submission(other, values, priority, fetchTimeoutMs, cause, requestId, Origin.NONE);
   }
 
-  /** With the same job in another form. */
+  /**
+   * Returns a copy with another representation of the same job, such as one with only asset ids.
+   */
   public Submission withFormOf(JobSpec same) {
     return new Submission(same, values, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** As it is written down: the files of a kept job are there with the job. */
+  /**
+   * The form for storage: a registered job's assets become ids, since the registry has the files.
+   */
   public Submission brief() {
     return origin.version() > 0 && !origin.ownAssets()
         ? withFormOf(Assets.map(spec, Assets::reference))
@@ -100,12 +103,14 @@ public record Submission(
     return new Submission(spec, others, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** With the variables that a run of it reads from its namespace. */
+  /** Returns a copy with the namespace variables that the run reads. */
   public Submission withVariables(Variables variables) {
     return variables.values().isEmpty() ? this : withValues(values.with(variables.values()));
   }
 
-  /** With the scheduled time and window of these parameters, unless it sets any of those itself. */
+  /**
+   * Copies the scheduled time and window from {@code others}, unless any of them is already set.
+   */
   public Submission withWindowOf(Map<String, String> others) {
     if (ValueNames.OF_SCHEDULE.stream().anyMatch(effectiveValues()::has)) {
       return this;
@@ -115,7 +120,9 @@ public record Submission(
     return withValues(Values.of(window).with(values));
   }
 
-  /** As the client sent it. A repeated request is the same, even if a scheduled time has passed. */
+  /**
+   * Removes a defaulted window, so a repeated request matches even after the next scheduled time.
+   */
   Submission withoutImpliedWindow() {
     return origin.impliedWindow()
         ? withValues(values.filter(name -> !ValueNames.OF_SCHEDULE.contains(name)))
@@ -136,8 +143,8 @@ public record Submission(
   }
 
   /**
-   * What the request id is stored under. The ids of authenticated callers count per namespace, so
-   * that nobody can take or probe the ids of another one.
+   * The storage key of the request id. Ids of authenticated callers are scoped by namespace, so
+   * that one namespace cannot claim or probe another's ids.
    */
   public String requestKey() {
     return origin.startedBy().isEmpty()
@@ -155,7 +162,7 @@ public record Submission(
     return effectiveValues().texts();
   }
 
-  /** The job's defaults, with this submission's values over them. */
+  /** The job's defaults, overridden by this submission's values. */
   public Values effectiveValues() {
     Values all = Values.of(spec.params()).with(values);
     if (!values.resolvesDefaults()) {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Says everything that is wrong with what was asked for: the job, and what is given beside it. */
+/** Validates a submission, both its job and its parameters, and reports all problems. */
 public final class SubmissionCheck {
   private SubmissionCheck() {}
 
-  /** What is wrong with a submission; empty if nothing is. */
+  /** The submission's problems; empty if it is valid. */
   public static List<Problem> check(Submission submission) {
     SpecCheck check = new SpecCheck(submission.spec(), submission.effectiveParams());
     Map<String, String> params = new TreeMap<>(submission.params());

@@ -7,18 +7,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a task of a run stands; what it is to do is in the spec at the same index.
- *
- * @param state where it stands
- * @param message for people
+ * The status of one task in a run. Its definition is at the same index in the run's spec.
+ * @param message a description for users
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
- * @param stored its state from earlier runs, as read for its last attempt
- * @param firstStored the same, as read before any of its attempts had succeeded; null if it has
- *     read none, and below feature level 5
+ * @param stored its task state from earlier runs, as read for its last attempt
+ * @param firstStored the task state as read before any of its attempts had succeeded; null if it
+ * has read none, and below feature level 5
  * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
- *     failures do not count for later tasks
- * @param children what its attempts have reported, the latest of each name
+ * failures do not count for later tasks
+ * @param children the latest report of each child task
  */
 public record Task(
     TaskState state,

@@ -23,7 +23,7 @@ public final class TaskDatasets {
     return run.nestedJobOf(task).map(Action.NestedJob::name).orElse(run.spec().name());
   }
 
-  /** The version of that job; 0 if it is not registered. */
+  /** The version of the task's job; 0 if the job is not registered. */
   public static int version(Run run, int task) {
     return run.nestedJobOf(task)
         .map(Action.NestedJob::version)
@@ -53,8 +53,7 @@ public final class TaskDatasets {
   public static List<String> producedAtEnd(Run run, int task, FeatureLevel level) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names = DatasetUse.of(spec).produces();
-    // The items decide, because a loop over a plain list has no task of its own. They are
-    // neighbors.
+    // A loop's adjacent items decide, because a loop over a literal list has no task of its own.
     boolean isLoop = spec.fanOut().standsForOthers(spec.name());
     if (names.isEmpty()
         || !isComplete(run, task)
@@ -70,7 +69,7 @@ public final class TaskDatasets {
         .toList();
   }
 
-  /** Whether the update is left to the task's checks. */
+  /** Whether the dataset update is deferred to the task's data checks. */
   private static boolean awaitsCheck(Run run, int task, String name) {
     return CheckedTasks.checkerOf(run.spec(), run.taskSpec(task)).stream()
         .flatMap(checker -> produces(run, run.spec().indexOf(checker.name())))
@@ -102,8 +101,8 @@ public final class TaskDatasets {
   }
 
   /**
-   * Whether all items that produce the dataset are complete, and one has worked. The tables of
-   * items can differ.
+   * Whether all loop items that produce the dataset are complete, and one succeeded in this run.
+   * Items can write different tables.
    */
   private static boolean completes(Run run, int task, String name) {
     TaskSpec spec = run.taskSpec(task);
@@ -155,7 +154,7 @@ public final class TaskDatasets {
     return task.fanOut().isNone() && task.env().containsKey(FanOut.VARIABLE) ? task.listLoop() : "";
   }
 
-  /** Whether it has succeeded in this run, instead of in one that this run retries. */
+  /** Whether the task succeeded in this run, rather than reusing an earlier run's result. */
   public static boolean hasWorked(Run run, int task) {
     if (run.submission().origin().reuse() == null) {
       return run.task(task).state() == TaskState.SUCCEEDED;
