@@ -4,10 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The files that a task finds, made for it from its job's assets.
- *
- * @param files by their paths
- * @param problem why they could not be made, for people; empty if they were
+ * The files that a task receives, generated from its job's assets.
+ * @param files the contents by path
+ * @param problem the error message if generation failed; otherwise empty
  */
 public record TaskFiles(Map<String, byte[]> files, String problem) {
   public static final TaskFiles NONE = new TaskFiles(Map.of(), "");

@@ -37,7 +37,7 @@ public final class TaskOutcomes {
   }
 
   /**
-   * The tasks that failed by themselves: the one that the run's message names, then the earliest.
+   * The tasks that failed directly. The one in the run's message comes first, then the earliest.
    */
   public static List<Integer> failures(Run run, int countMax) {
     return run.changes().stream()
@@ -53,7 +53,10 @@ public final class TaskOutcomes {
         .toList();
   }
 
-  /** The SQL, leaf and interrupted tasks that have started: running ones, then the last to end. */
+  /**
+   * The tasks to show as results: started SQL, leaf and interrupted tasks. Running tasks come
+   * first, then the most recently ended.
+   */
   public static List<Integer> results(Run run, int countMax) {
     return indexes(run)
         .filter(task -> run.task(task).attempts().stream().anyMatch(each -> each.startedMs() > 0))
@@ -71,7 +74,10 @@ public final class TaskOutcomes {
         .toList();
   }
 
-  /** A task that only collects the outcomes of generated tasks is no successor of them. */
+  /**
+   * Whether the task has no dependents, ignoring those that only collect the outcomes of expanded
+   * tasks.
+   */
   private static boolean isLeaf(Run run, int task) {
     return run.spec().tasks().dependents(task).stream()
         .allMatch(next -> run.taskSpec(next).standsForOthers() && isLeaf(run, next));

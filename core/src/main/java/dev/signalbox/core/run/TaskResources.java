@@ -14,7 +14,7 @@ import java.util.function.Function;
 public final class TaskResources {
   private TaskResources() {}
 
-  /** Of the task's live attempt, or else of its next one. */
+  /** The resources of the task's live attempt, or else of its next attempt. */
   public static Resources of(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     Resources asked = spec.get(TaskOption.RESOURCES);
@@ -29,7 +29,10 @@ public final class TaskResources {
     return asked.with(Resources.MEMORY, bytes);
   }
 
-  /** The task with the memory of its live attempt, for a worker that lacks the earlier ones. */
+  /**
+   * The task spec with its live attempt's memory. The worker cannot derive that, because it lacks
+   * the earlier attempts.
+   */
   static TaskSpec forWorker(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     return spec.get(TaskOption.MEMORY_MAX) == 0
@@ -38,8 +41,8 @@ public final class TaskResources {
   }
 
   /**
-   * The run's job with the defaults of each task's namespace, from this task on. Tasks keep them if
-   * the policy changes, so that what an attempt releases is what it took.
+   * Applies each namespace's default resources to the tasks from index {@code from}. Tasks keep
+   * them if the policy changes, so an attempt releases exactly what it took.
    */
   public static JobSpec withDefaults(Run run, int from, Function<String, Resources> defaults) {
     List<TaskSpec> tasks = new ArrayList<>(run.spec().tasks());

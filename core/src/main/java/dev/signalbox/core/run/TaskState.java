@@ -14,7 +14,7 @@ public enum TaskState {
     return ordinal() > RUNNING.ordinal();
   }
 
-  /** Whether it had a reason to run, and has not succeeded. */
+  /** Whether the task ended without success and was not skipped. */
   public boolean failure() {
     return this == FAILED || this == CANCELLED;
   }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.RandomAccess;
 
 /**
- * How the tasks of a run stand, in the order of its job, with the sums over all of them that its
- * rules ask for at every step.
+ * The states of a run's tasks, in job order. Caches the totals that the run's rules need at every
+ * step.
  */
 public final class Tasks extends AbstractList<Task> implements RandomAccess {
   private final List<Task> all;
@@ -44,7 +44,7 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return new Tasks(SharedList.copyOf(tasks), open, running, attempts, valuesBytes);
   }
 
-  /** With another task at the index. */
+  /** Returns a copy with the task at the index replaced. */
   Tasks with(int index, Task task) {
     Task before = all.get(index);
     return new Tasks(
@@ -71,7 +71,7 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return bytes;
   }
 
-  /** What values that were handed on take, with their names. */
+  /** The size of task outputs, including their names. */
   static long bytes(Values values) {
     long bytes = 0;
     for (Map.Entry<String, String> value : values.encoded().entrySet()) {
@@ -94,17 +94,17 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return open == 0;
   }
 
-  /** How many have an attempt that has not ended. */
+  /** The number of tasks with a live attempt. */
   public int running() {
     return running;
   }
 
-  /** How many attempts they have had together. */
+  /** The total number of attempts. */
   int attempts() {
     return attempts;
   }
 
-  /** What all of their attempts have handed on, in bytes. */
+  /** The total size of the task outputs of all attempts. */
   long valuesBytes() {
     return valuesBytes;
   }

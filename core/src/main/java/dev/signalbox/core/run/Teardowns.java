@@ -67,7 +67,7 @@ public final class Teardowns {
     return resources.values().stream().flatMap(Collection::stream).distinct().toList();
   }
 
-  /** A run's final message, with the teardowns that it does not name yet. */
+  /** Appends to a run's final message the failed teardowns that it does not mention yet. */
   static String withFailures(String message, Run run) {
     List<String> names =
         names(unreleased(run)).stream()
@@ -81,7 +81,7 @@ public final class Teardowns {
     return Bounds.message(message.isEmpty() ? note : message + "; " + note);
   }
 
-  /** A teardown that was skipped on purpose is not owed. */
+  /** A deliberately skipped teardown counts as done. */
   private static boolean isDone(Run run, int teardown) {
     TaskState state = run.task(teardown).state();
     return state == TaskState.SUCCEEDED
@@ -93,7 +93,7 @@ public final class Teardowns {
     Map<Integer, List<Integer>> found = new TreeMap<>();
     for (int task = 0; run.spec().tasks().hasTeardowns() && task < run.tasks().size(); task++) {
       TaskSpec spec = run.taskSpec(task);
-      // A loop of teardowns ends with its items, and stands for all of them.
+      // Skip loop items: the loop's own task ends after them, and represents them all.
       if (spec.fanOut().isOfItem() && !spec.standsForOthers()) {
         continue;
       }

@@ -20,27 +20,27 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Whether a task of a run may start, by its rule and by what it needs. */
+/** Decides whether a task may start, from its trigger rule and its dependencies. */
 public final class Triggers {
-  /** What is to be done with a task that waits. */
+  /** The decision for a waiting task. */
   public sealed interface Verdict {
-    /** Something it needs has not ended. */
+    /** A dependency has not ended. */
     record Wait() implements Verdict {}
 
     record Start() implements Verdict {}
 
-    /** It will never start. */
+    /** The task will never start. */
     record Skip(String why, boolean absorbsFailures) implements Verdict {
       Skip(String why) {
         this(why, false);
       }
     }
 
-    /** Nobody can say whether it may start. */
+    /** The task's start condition cannot be evaluated. */
     record Fail(String why) implements Verdict {}
   }
 
-  /** Of a condition in a message. */
+  /** The maximum length of a condition quoted in a message. */
   private static final int CONDITION_CHARS_MAX = 200;
 
   private static final String NOTHING_TO_TEAR_DOWN = "there is nothing to tear down";
@@ -49,7 +49,7 @@ public final class Triggers {
 
   private Triggers() {}
 
-  /** The tasks of which more can be said now that this one has ended. */
+  /** The tasks to re-evaluate now that the given task has ended. */
   static List<Integer> concerned(Run run, int ended) {
     TaskState state = run.task(ended).state();
     List<Integer> concerned = new ArrayList<>();
@@ -101,7 +101,7 @@ public final class Triggers {
         && Upstream.satisfies(rule, Set.of(Upstream.result(run, ended)));
   }
 
-  /** Tasks start in order, so the last is about the last to end: of ten thousand, one is asked. */
+  /** Checks in reverse: tasks start in order, so the last dependency usually ends last. */
   private static boolean waitsForAnother(Run run, int task) {
     for (String need : run.taskSpec(task).needs().reversed()) {
       if (!state(run, need).terminal()) {
@@ -176,7 +176,7 @@ public final class Triggers {
         return new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (rule == TriggerRule.ALL_SUCCEEDED && state == TaskState.SKIPPED && skip == null) {
-        // Whether it counts as failed is known when all have ended.
+        // Whether this skip counts as a failure is known only once all dependencies have ended.
         skip = new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (!state.terminal()) {
@@ -252,8 +252,8 @@ public final class Triggers {
   }
 
   /**
-   * A teardown's dependencies can end before their own: after a failure, a cancellation or an early
-   * start.
+   * Checks the whole group, because after a failure, cancellation or early start a teardown's
+   * direct dependencies can end before its indirect ones.
    */
   private static boolean groupHasEnded(Run run, List<String> setups, int teardown) {
     TaskGraph tasks = run.spec().tasks();

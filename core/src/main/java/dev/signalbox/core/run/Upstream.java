@@ -83,7 +83,7 @@ public final class Upstream {
       String name = open.remove();
       int need = run.spec().indexOf(name);
       TaskState state = run.task(need).state();
-      // An optional loop fails with its items.
+      // A loop's own failed items count even if the loop is optional.
       boolean isItem = run.taskSpec(need).fanOut().of().equals(spec.name());
       if (state.failure() && (isItem || !isTolerated(run, need))) {
         return Optional.of(name);

@@ -13,7 +13,7 @@ import dev.signalbox.core.codec.ByteWriter;
 public record Usage(long peakMemoryBytes, long cpuMs, boolean outOfMemory) {
   public static final Usage NONE = new Usage(0, 0, false);
 
-  /** Of all attempts of a run: the highest peak, and the total time. */
+  /** The usage of all attempts of a run: the highest memory peak, and the total CPU time. */
   public static Usage of(Run run) {
     Usage all = NONE;
     for (Task task : run.tasks()) {

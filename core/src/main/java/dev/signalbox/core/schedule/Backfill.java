@@ -9,17 +9,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Runs for times that are past, as somebody asked for them. Immutable.
- *
- * @param number from 1
- * @param phase where it stands
- * @param message for people: why it stands there
- * @param count how many ticks it has
- * @param begun how many of them have begun their run
- * @param live those whose run goes on
- * @param failures how many runs have not succeeded, and were not repaired
- * @param failed the last of those
- * @param beganMs when it was asked for
+ * The progress of a request to run a job for past scheduled times (ticks). Immutable.
+ * @param number starts at 1
+ * @param message explains the phase to users
+ * @param count the number of ticks
+ * @param begun the number of ticks whose run has started
+ * @param live the runs in progress
+ * @param failures the number of unsuccessful runs that were not repaired
+ * @param failed the most recent of those runs
+ * @param beganMs when it was requested
  * @param endedMs when it ended, or 0
  */
 public record Backfill(
@@ -34,16 +32,16 @@ public record Backfill(
     List<Ran> failed,
     long beganMs,
     long endedMs) {
-  /** Of the failed ones that are told by name. */
+  /** The maximum number of failed runs that are listed individually. */
   private static final int FAILED_MAX = 100;
 
   /** Ordinals are part of the format. */
   public enum Phase {
     RUNNING,
-    /** What has begun goes on; the next ones wait. */
+    /** Started runs continue, but no new ones start. */
     PAUSED,
     SUCCEEDED,
-    /** All have run, and some have not succeeded. */
+    /** All runs have ended, and at least one did not succeed. */
     FAILED,
     CANCELLED;
 
@@ -52,7 +50,7 @@ public record Backfill(
     }
   }
 
-  /** What may be done with one. Ordinals are part of the format. */
+  /** A user's action on a backfill. Ordinals are part of the stored format. */
   public enum Action {
     PAUSE,
     RESUME,
@@ -73,7 +71,7 @@ public record Backfill(
         number, order, Phase.RUNNING, "", count, 0, List.of(), 0, List.of(), nowMs, 0);
   }
 
-  /** As people write it. */
+  /** The user-visible id, such as {@code b7}. */
   public String id() {
     return id(number);
   }
@@ -82,7 +80,7 @@ public record Backfill(
     return "b" + number;
   }
 
-  /** Reads what {@link #id} gives; a number alone is one, too. */
+  /** Parses an {@link #id} or a bare number. */
   public static Optional<Long> parse(String text) {
     return text.matches("b?[1-9][0-9]{0,17}")
         ? Optional.of(Long.parseLong(text.replaceFirst("b", "")))
@@ -105,7 +103,7 @@ public record Backfill(
     return order.ticks().subList(Math.min(begun, order.ticks().size()), order.ticks().size());
   }
 
-  /** A time that the downstream time needs, and that has still to run, runs now, or has failed. */
+  /** A pending, running or failed tick that the downstream job depends on. */
   Optional<Tick> owedTo(Dependency downstream) {
     return Stream.concat(
             Stream.concat(live.stream(), failed.stream()).map(Ran::tick),
@@ -122,16 +120,15 @@ public record Backfill(
     return times;
   }
 
-  // ---- change --------------------------------------------------------------------------------
 
-  /** Its next tick has begun this run. */
+  /** Records that the next tick has started this run. */
   Backfill began(long run) {
     List<Ran> all = new ArrayList<>(live);
     all.add(new Ran(order.ticks().get(begun), run));
     return with(phase, message, begun + 1, all);
   }
 
-  /** A run of it has ended. */
+  /** Records that one of the backfill's runs has ended. */
   Backfill ended(long run, boolean succeeded, long nowMs) {
     List<Ran> left = live.stream().filter(ran -> ran.run() != run).toList();
     Backfill after = with(phase, message, begun, left);
@@ -164,7 +161,7 @@ public record Backfill(
         endedMs);
   }
 
-  /** Another run for this time has succeeded, whoever began it: it is no failure any more. */
+  /** Clears the failure for this scheduled time, because another run for it has succeeded. */
   Backfill repaired(long timeMs) {
     List<Ran> left = failed.stream().filter(ran -> ran.tick().timeMs() != timeMs).toList();
     int failuresLeft = failures - (failed.size() - left.size());
@@ -193,7 +190,7 @@ public record Backfill(
     return with(now ? Phase.PAUSED : Phase.RUNNING, "", begun, live);
   }
 
-  /** No more of it begins. */
+  /** Ends the backfill, so that it starts no more runs. */
   Backfill over(Phase end, String why, long nowMs) {
     return new Backfill(
         number,

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes of backfills, and of what is asked for. */
+/** Encodes backfills and backfill requests. */
 public final class BackfillCodec {
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
   private static final Extensions.Field STARTED_BY = FIELDS.field(1, Feature.AUTH);
@@ -74,8 +74,7 @@ public final class BackfillCodec {
 
   /**
    * Reads a backfill.
-   *
-   * @throws MalformedException if the bytes are none
+   * @throws MalformedException if the bytes are invalid
    */
   public static Backfill read(ByteReader in) {
     try {

@@ -9,19 +9,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What somebody wants to have run for times that are past.
- *
- * @param requestId makes it idempotent
- * @param job whose runs they are
- * @param queue in which they wait; empty for the job's own
- * @param atMost so many of them at a time
- * @param goesOn whether the next ones begin though one has failed
- * @param ticks in the order in which they run; those of a backfill that has ended are forgotten
- * @param startedBy the authenticated caller that asked for it; empty if there was none
- * @param params for each of its runs
+ * A request to run a job for past scheduled times (ticks).
+ * @param requestId makes the request idempotent
+ * @param queue the queue for the runs; empty for the job's own
+ * @param atMost the maximum number of concurrent runs
+ * @param goesOn whether to continue after a run fails
+ * @param ticks in execution order; cleared when the backfill ends
+ * @param startedBy the authenticated caller; empty if there was none
+ * @param params the parameters of every run
  * @param triggers whether its dataset updates start other jobs
  * @param ignoresInputs whether its runs start without waiting for other jobs and datasets
- * @param rules those of its job when it began
+ * @param rules the job's rules version when the backfill began
  */
 public record BackfillOrder(
     String requestId,
@@ -39,7 +37,7 @@ public record BackfillOrder(
   private static final long BACKFILL_BYTES = 8_000;
   private static final long TICK_BYTES = 100;
 
-  /** An hourly job's year has fewer. */
+  /** Enough for one year of an hourly job. */
   public static final int TICKS_MAX = 10_000;
 
   public static final int AT_MOST_MAX = 100;
@@ -131,7 +129,7 @@ public record BackfillOrder(
     return all;
   }
 
-  /** What its backfill takes in the state budget, with the lists of live and failed runs. */
+  /** The backfill's size in the state budget, including the lists of live and failed runs. */
   public long bytes() {
     return BACKFILL_BYTES + TICK_BYTES * ticks.size() + HeapSize.of(params);
   }

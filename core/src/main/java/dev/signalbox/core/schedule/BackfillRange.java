@@ -4,9 +4,9 @@ import dev.signalbox.core.registry.Schedule;
 import java.time.Instant;
 import java.util.Optional;
 
-/** From when until when somebody wants ticks to run, both included. */
+/** The time range of a backfill. Both ends are inclusive. */
 public record BackfillRange(long fromMs, long toMs) {
-  /** What is wrong with it, for people; empty if it can be. */
+  /** The error message for an invalid range; empty if the range is valid. */
   public Optional<String> problem(Schedule schedule, long nowMs) {
     if (schedule.isNone()
         && (schedule.datasets().trigger().isNone() || !schedule.datasets().byWindow())) {

@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** The backfills that go on, and the last ones that have ended. Immutable. */
+/** The active backfills, and the most recently ended ones. Immutable. */
 public final class Backfills {
   public static final Backfills NONE = new Backfills(new TreeMap<>());
 
-  /** More that go on are refused. */
+  /** The maximum number of active backfills. Further ones are rejected. */
   public static final int LIVE_MAX = 100;
 
-  /** Of those that have ended. */
+  /** The number of ended backfills to retain. */
   private static final int ENDED_MAX = 100;
 
   private final NavigableMap<Long, Backfill> byNumber;
@@ -25,7 +25,7 @@ public final class Backfills {
     this.byNumber = byNumber;
   }
 
-  /** The oldest first. */
+  /** All backfills, oldest first. */
   public Collection<Backfill> all() {
     return Collections.unmodifiableCollection(byNumber.values());
   }
@@ -34,7 +34,7 @@ public final class Backfills {
     return Optional.ofNullable(byNumber.get(number));
   }
 
-  /** What came of an order. */
+  /** The backfill that this request created. */
   public Optional<Backfill> ofRequest(String requestId) {
     return byNumber.values().stream()
         .filter(b -> !requestId.isEmpty() && b.order().requestId().equals(requestId))
@@ -45,7 +45,7 @@ public final class Backfills {
     return byNumber.values().stream().filter(b -> !b.phase().ended()).toList();
   }
 
-  /** One that has still to run, or runs, a tick that the order has, too. */
+  /** An active backfill with a pending or running tick that the request also covers. */
   public Optional<Backfill> overlapping(BackfillOrder order) {
     return live().stream()
         .filter(b -> b.job().equals(order.job()))
@@ -58,9 +58,8 @@ public final class Backfills {
   }
 
   /**
-   * Describes what a backfill of an upstream job still owes to a downstream time.
-   *
-   * @param sinceMs backfills that had failed before this do not count
+   * Describes the upstream backfill run that a downstream tick still waits for.
+   * @param sinceMs backfills that failed before this time are ignored
    */
   public Optional<String> lacks(String upstream, Dependency downstream, long sinceMs) {
     return all().stream()
@@ -78,14 +77,13 @@ public final class Backfills {
         .findFirst();
   }
 
-  // ---- change --------------------------------------------------------------------------------
 
   public Backfills begin(BackfillOrder order, long nowMs) {
     long number = byNumber.isEmpty() ? 1 : byNumber.lastKey() + 1;
     return with(Backfill.begin(number, order, nowMs));
   }
 
-  /** The next tick of this one has begun the run. */
+  /** Records that the backfill's next tick has started this run. */
   public Backfills began(long number, long run) {
     return changed(number, backfill -> backfill.began(run));
   }
@@ -116,7 +114,7 @@ public final class Backfills {
     return all;
   }
 
-  /** The job is kept no more. */
+  /** Ends the active backfills of a deleted job. */
   public Backfills without(String job, long nowMs) {
     Backfills all = this;
     for (Backfill backfill : live()) {
@@ -132,7 +130,7 @@ public final class Backfills {
     return get(number).map(backfill -> with(change.apply(backfill))).orElse(this);
   }
 
-  /** With this one in its place, also one of a restored state. */
+  /** Adds or replaces a backfill. Also used to restore a snapshot. */
   public Backfills with(Backfill backfill) {
     NavigableMap<Long, Backfill> all = new TreeMap<>(byNumber);
     all.put(backfill.number(), backfill);

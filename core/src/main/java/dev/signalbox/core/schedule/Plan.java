@@ -9,19 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A job's schedule at work. Immutable.
- *
- * @param job its name
- * @param paused no tick of it is due
- * @param ticks those that are known and not decided yet, in order
- * @param knownMs all ticks up to here are decided, or among {@code ticks}
- * @param lastRun the number of the run that the last tick has begun; 0 if none has
- * @param ran the last ticks that began a run, as {@link TickRanges} has them: a clock that is set
- *     back may not begin them again
- * @param waiting whether the next tick was found to be run, and waits for other jobs
- * @param undone ticks whose run has not succeeded so far; other jobs may wait for them. Of more
- *     than 1,000 the oldest are forgotten
- * @param skippedMs the last tick since {@code lastRun} that was left out; 0 if none was
+ * The progress of a job's schedule through its scheduled times (ticks). Immutable.
+ * @param paused if true, no tick is due
+ * @param ticks the computed ticks that are not yet run or skipped, in order
+ * @param knownMs all ticks up to this time are decided or in {@code ticks}
+ * @param lastRun the number of the last run that a tick started, or 0
+ * @param ran the recent ticks that started a run, as {@link TickRanges}; prevents repeats after the
+ * clock is set back
+ * @param waiting whether the next tick should run, but waits for other jobs
+ * @param undone the newest 1,000 ticks whose run has not succeeded; other jobs may wait for them
+ * @param skippedMs the last tick skipped since {@code lastRun}, or 0
  * @param resumedMs when the job was last resumed, or 0. Ticks that were due by then are missed
  */
 public record Plan(
@@ -40,23 +37,23 @@ public record Plan(
 
   private static final int UNDONE_MAX = 1_000;
 
-  /** With fewer, more are asked for: the next ones are known before they are due. */
+  /** Below this count, more ticks are computed, so that they are known before they are due. */
   private static final int TICKS_MIN = 2;
 
-  /** What becomes of the next tick. */
+  /** The decision for the next tick. */
   public enum Verdict {
-    /** It is not due. */
+    /** The tick is not due. */
     NOT_YET,
     RUN,
     SKIP,
-    /** Whether there is a newer one is not known yet. */
+    /** Undecided until it is known whether a newer tick is also due. */
     ASK
   }
 
   /**
-   * Of a tick for other jobs.
-   *
-   * @param deadlineMs when people are told that it is late, wall time; {@link #NEVER} once they are
+   * A tick's wait for other jobs.
+   * @param deadlineMs the wall time at which the tick is reported as late; {@link #NEVER} after
+   * that
    * @param held the tick is not checked again until one of its inputs changes
    */
   public record Wait(boolean begun, long deadlineMs, boolean held) {
@@ -81,8 +78,8 @@ public record Plan(
   }
 
   /**
-   * The plan of a schedule that begins now. What was before is not its own, unless it says since
-   * when it counts, and that all is to be caught up.
+   * The plan of a new schedule. It includes past times only if the schedule has a start time and
+   * catches up on all ticks.
    */
   public static Plan begin(String job, Schedule schedule, boolean paused, long nowMs) {
     boolean fromStart = schedule.catchUp() == Schedule.CatchUp.ALL && schedule.startMs() > 0;
@@ -91,14 +88,12 @@ public record Plan(
         job, schedule, paused, List.of(), from, 0, List.of(), Wait.NONE, List.of(), 0, 0);
   }
 
-  /**
-   * By how much it runs later than its ticks: jobs that have the same rule do not all come at once.
-   */
+  /** The job's fixed jitter, which keeps jobs with the same schedule from starting at once. */
   public long delayMs() {
     return schedule.jitterMs() == 0 ? 0 : Math.floorMod(job.hashCode(), schedule.jitterMs());
   }
 
-  /** When the next tick is due; it must have one. */
+  /** When the next tick is due. The plan must have a tick. */
   long dueMs() {
     return ticks.getFirst().timeMs() + delayMs();
   }
@@ -113,12 +108,12 @@ public record Plan(
     return waiting.begun();
   }
 
-  /** Whether more ticks should be found. */
+  /** Whether the leader should compute more ticks. */
   public boolean wanting() {
     return !paused && ticks.size() < TICKS_MIN && knownMs < schedule.endMs();
   }
 
-  /** No tick up to this would run, so that none need be found. */
+  /** The time after which to compute ticks. Earlier ticks would not run. */
   public long findFromMs(long clockMs) {
     long nowMs = clockMs - delayMs();
     return switch (schedule.catchUp()) {
@@ -130,9 +125,8 @@ public record Plan(
   }
 
   /**
-   * What becomes of the next tick, if nothing else is in its way.
-   *
-   * @param lastLives whether the run of the last one does
+   * Decides the next tick, assuming that nothing else blocks it.
+   * @param lastLives whether the previous tick's run is still live
    */
   public Verdict next(long clockMs, boolean lastLives) {
     long nowMs = clockMs - delayMs();
@@ -167,8 +161,8 @@ public record Plan(
   }
 
   /**
-   * With another schedule, which counts from where this one has got to: nothing runs twice, what
-   * was due is still owed, and others go on waiting for what has failed.
+   * Switches to another schedule, continuing from the current position. No tick runs twice, due
+   * runs are not lost, and downstream jobs keep waiting for failed runs.
    */
   Plan changed(Schedule other, long nowMs) {
     long decidedMs = ticks.isEmpty() ? knownMs : ticks.getFirst().timeMs() - 1;
@@ -187,7 +181,7 @@ public record Plan(
         resumedMs);
   }
 
-  /** With the ticks that come next. */
+  /** Appends newly computed ticks. */
   Plan knowing(List<Tick> next, long untilMs) {
     List<Tick> all = new ArrayList<>(ticks);
     all.addAll(next);
@@ -195,7 +189,7 @@ public record Plan(
         job, schedule, paused, all, untilMs, lastRun, ran, waiting, undone, skippedMs, resumedMs);
   }
 
-  /** Without its first tick, which has begun a run, or none if 0. */
+  /** Removes the first tick, which started this run, or was skipped if {@code run} is 0. */
   Plan decided(long run, FeatureLevel level) {
     List<Tick> rest = ticks.subList(1, ticks.size());
     long timeMs = ticks.getFirst().timeMs();
@@ -224,14 +218,14 @@ public record Plan(
         resumedMs);
   }
 
-  /** With one more, and without the first ones if there are too many. */
+  /** Appends an item, and keeps only the last {@code countMax}. */
   private static <T> List<T> last(List<T> all, T next, int countMax) {
     List<T> more = new ArrayList<>(all);
     more.add(next);
     return more.subList(Math.max(0, more.size() - countMax), more.size());
   }
 
-  /** The next tick waits for other jobs, however late it is then. */
+  /** Marks the next tick as waiting for other jobs. It then runs however late it is. */
   Plan waiting(long deadlineMs) {
     return waiting(new Wait(true, deadlineMs, waiting.held()));
   }
@@ -241,7 +235,7 @@ public record Plan(
         job, schedule, paused, ticks, knownMs, lastRun, ran, begun, undone, skippedMs, resumedMs);
   }
 
-  /** A run for this time has succeeded, whoever began it. */
+  /** Records that a run for this time has succeeded, however it was started. */
   Plan done(long timeMs) {
     List<Undone> left = undone.stream().filter(tick -> tick.timeMs() != timeMs).toList();
     return left.size() == undone.size()
@@ -287,7 +281,7 @@ public record Plan(
     if (!ticks.isEmpty()) {
       return downstream.isBefore(ticks.getFirst());
     }
-    // The next window is known as soon as the leader has found the next time.
+    // The next window is known once the leader has computed the next tick.
     return (downstream.byWindow() && !paused)
         ? !wanting()
         : knownMs >= downstream.tick().needsUntilMs();
@@ -298,8 +292,8 @@ public record Plan(
   }
 
   /**
-   * The clock was set back to this time: what was skipped while it was wrong may come again, and
-   * what waits goes on to do so, unless others come before it now.
+   * Handles the clock being set back. Ticks skipped while it was wrong may be due again. A waiting
+   * tick keeps waiting, unless other ticks now precede it.
    */
   Plan setBack(long clockMs) {
     long nowMs = clockMs - delayMs();
@@ -324,7 +318,7 @@ public record Plan(
         Math.min(resumedMs, clockMs));
   }
 
-  /** Without the ticks up to this time, including those that have not been found yet. */
+  /** Drops the ticks up to this time, including those not computed yet. */
   Plan skippedUntil(long nowMs) {
     List<Tick> later = ticks.stream().filter(tick -> tick.timeMs() > nowMs).toList();
     return new Plan(

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** All schedules at work. What is due next is found at once, however many there are. */
+/** The plans of all scheduled jobs, indexed by due time. */
 public final class Plans {
   private record Due(long timeMs, String job) implements Comparable<Due> {
     @Override
@@ -39,7 +39,7 @@ public final class Plans {
   private final TreeMap<Due, Plan> due = new TreeMap<>();
   private final TreeSet<String> wanting = new TreeSet<>();
 
-  /** By a job, those that need its data. */
+  /** The downstream jobs of each job or dataset. */
   private final TreeMap<String, TreeSet<String>> followers = new TreeMap<>();
 
   private final LongPredicate lives;
@@ -47,10 +47,9 @@ public final class Plans {
   private final Supplier<FeatureLevel> level;
 
   /**
-   * None yet.
-   *
-   * @param lives whether the run of this number is live
-   * @param datasetLacks describes what a dataset lacks for a time
+   * Creates an empty set of plans.
+   * @param lives whether the run with this number is live
+   * @param datasetLacks describes the data that a dataset is missing for a tick
    */
   public Plans(
       LongPredicate lives,
@@ -87,7 +86,7 @@ public final class Plans {
     return nextDueMs(_ -> 0);
   }
 
-  /** The same, if nothing is decided for a plan before the time that the function gives. */
+  /** When the next tick is due, if each plan is postponed until {@code heldUntilMs}. */
   public OptionalLong nextDueMs(ToLongFunction<Plan> heldUntilMs) {
     long firstMs = Plan.NEVER;
     for (Map.Entry<Due, Plan> next : due.entrySet()) {
@@ -100,12 +99,12 @@ public final class Plans {
     return firstMs == Plan.NEVER ? OptionalLong.empty() : OptionalLong.of(firstMs);
   }
 
-  /** Those that have a due tick, the longest due first, at most so many. */
+  /** Up to {@code countMax} plans with a due tick, most overdue first. */
   public List<Plan> due(long nowMs, int countMax) {
     return due(nowMs, countMax, _ -> 0);
   }
 
-  /** The same without those that are held, so that they delay no others. */
+  /** The due plans, excluding held ones so that they do not delay others. */
   public List<Plan> due(long nowMs, int countMax, ToLongFunction<Plan> heldUntilMs) {
     return due.entrySet().stream()
         .takeWhile(next -> next.getKey().timeMs() <= nowMs)
@@ -115,7 +114,7 @@ public final class Plans {
         .toList();
   }
 
-  /** Those whose next ticks should be found, at most so many. */
+  /** Up to {@code countMax} plans that need more ticks computed. */
   public List<Plan> wanting(int countMax) {
     return wanting.stream().limit(countMax).map(plans::get).toList();
   }
@@ -148,7 +147,7 @@ public final class Plans {
         : inputs.apply(plan).orElse("");
   }
 
-  /** What the next tick of a plan waits for of other jobs, for people; empty if it can run. */
+  /** Describes the upstream work that the plan's next tick waits for; empty if it can run. */
   public Optional<String> lacks(Plan plan) {
     if (plan.ticks().isEmpty()) {
       return Optional.empty();
@@ -166,7 +165,7 @@ public final class Plans {
         .findFirst();
   }
 
-  /** Describes what the schedule of an upstream job still owes to a downstream time. */
+  /** Describes the upstream job's scheduled run that a downstream tick still waits for. */
   public Optional<String> lacks(String upstream, Dependency downstream) {
     Plan plan = plans.get(upstream);
     return plan == null
@@ -174,7 +173,6 @@ public final class Plans {
         : plan.lacks(downstream);
   }
 
-  // ---- change --------------------------------------------------------------------------------
 
   /** The job has changed, or was paused or resumed. */
   public void change(RegisteredJob job, long nowMs, FeatureLevel level) {
@@ -184,7 +182,7 @@ public final class Plans {
     change(job.name(), job.schedule(), job.paused(), nowMs);
   }
 
-  /** The job's schedule is like this from now on. */
+  /** Sets the job's schedule. */
   void change(String job, Schedule schedule, boolean paused, long nowMs) {
     Plan before = plans.get(job);
     if (schedule.isNone()) {
@@ -224,7 +222,7 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.decided(run, level.get())));
   }
 
-  /** The feature level has changed, and with it what waiting ticks need. */
+  /** Re-evaluates waiting ticks, whose dependencies can change with the feature level. */
   public void reconsider() {
     followers.keySet().forEach(this::relistFollowers);
   }
@@ -238,7 +236,7 @@ public final class Plans {
     List.copyOf(plans.values()).forEach(plan -> put(plan.setBack(nowMs)));
   }
 
-  /** The job's next tick waits for others. */
+  /** Records that the job's next tick is waiting. */
   public void waits(String job, long deadlineMs) {
     get(job).ifPresent(plan -> put(plan.waiting(deadlineMs)));
   }
@@ -252,12 +250,12 @@ public final class Plans {
     get(job).ifPresent(this::put);
   }
 
-  /** A run of the job has succeeded that was for this time: other jobs may have waited for it. */
+  /** Records a successful run for this scheduled time, which may unblock other jobs. */
   public void done(String job, long timeMs) {
     get(job).ifPresent(plan -> put(plan.done(timeMs)));
   }
 
-  /** All that a restored state has. Its runs are there already: a tick may wait for one. */
+  /** Restores plans from a snapshot. Restore the runs first, because a tick may wait for one. */
   public void restore(List<Plan> all) {
     TreeMaps.putAll(plans, all.stream().map(plan -> Map.entry(plan.job(), plan)).toList());
     List<Map.Entry<Due, Plan>> coming = new ArrayList<>(all.size());
@@ -265,7 +263,7 @@ public final class Plans {
       enlist(plan);
       next(plan).ifPresent(next -> coming.add(Map.entry(next, plan)));
     }
-    // They come by name, and the sort is stable: to compare names again would take seconds.
+    // The input is in name order and the sort is stable. Comparing names again would take seconds.
     coming.sort((a, b) -> Long.compare(a.getKey().timeMs(), b.getKey().timeMs()));
     TreeMaps.putAll(due, coming);
   }
@@ -280,7 +278,7 @@ public final class Plans {
     relistFollowers(plan.job());
   }
 
-  /** Its keys in {@link #followers}. */
+  /** The plan's keys in {@link #followers}. */
   private static List<String> upstream(Plan plan) {
     List<String> jobs = plan.schedule().after().jobs();
     List<String> datasets = plan.schedule().datasets().after();
@@ -299,7 +297,7 @@ public final class Plans {
     }
   }
 
-  /** When something is to be decided for a plan next; empty while it waits for others. */
+  /** When the plan next needs a decision; empty while it is blocked. */
   private Optional<Due> next(Plan plan) {
     boolean waits = plan.schedule().overlap() == Schedule.Overlap.QUEUE && lastLives(plan);
     if (plan.paused() || plan.ticks().isEmpty() || waits) {
@@ -319,7 +317,7 @@ public final class Plans {
         plan.schedule().after().timeoutMs() > 0 ? timeoutMs(plan) : Plan.NEVER);
   }
 
-  /** When the next tick fails that waits for other jobs. */
+  /** When the next tick's wait for other jobs times out. */
   public static long timeoutMs(Plan plan) {
     return plan.dueMs() + plan.schedule().after().timeoutMs();
   }
@@ -342,7 +340,7 @@ public final class Plans {
     }
   }
 
-  /** What waits for this job may wait no more. */
+  /** Re-evaluates the plans that depend on this job, which may now be unblocked. */
   private void relistFollowers(String job) {
     for (String follower : followers.getOrDefault(job, NOBODY)) {
       get(follower)

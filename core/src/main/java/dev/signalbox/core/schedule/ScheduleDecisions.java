@@ -70,7 +70,9 @@ public final class ScheduleDecisions {
     return held ? plan.waiting().deadlineMs() : 0;
   }
 
-  /** What the quota lacks for the next tick. Empty if the tick can cancel a run to make room. */
+  /**
+   * Describes the quota that blocks the next tick. Empty if the tick can cancel a run to make room.
+   */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
     Optional<String> lack = state.lines().quotas().lacksForRun(plan.job());
     if (lack.isEmpty() || !state.level().has(Feature.RUN_ADMISSION)) {
@@ -131,7 +133,7 @@ public final class ScheduleDecisions {
         && !released
         && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
       markWaiting(step, plan, job, lack.get());
-      // Plans itself notices when upstream schedules move on. Other inputs report their changes.
+      // Plans tracks upstream schedules itself. For other inputs, hold the tick until they change.
       if (!plan.waiting().held() && state.plans().lacks(plan).isEmpty()) {
         step.emit(new ScheduleEvent.TickHeld(plan.job(), true));
       }
@@ -145,7 +147,7 @@ public final class ScheduleDecisions {
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
       return false;
     }
-    // Whether the run is the latest is known once the leader has found the next time.
+    // Wait until the leader computes the next tick, which shows whether this run is the latest.
     if (plan.wanting()
         && plan.knownMs() < state.clockMs()
         && RunMetadata.mayBeRead(job.spec(), state.level())) {
@@ -214,7 +216,10 @@ public final class ScheduleDecisions {
         Origin.ofVersion(job.latest().number()));
   }
 
-  /** Records that the tick waits or is late. With no run yet, the tick has the deadline. */
+  /**
+   * Records that the tick is waiting or late. The run's deadline applies to the tick until the run
+   * exists.
+   */
   private static void markWaiting(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
     Tick tick = plan.ticks().getFirst();

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 public interface ScheduleView extends SubmissionView {
   Plans plans();
 
-  /** Any thread may read them. */
+  /** Safe to read from any thread. */
   Backfills backfills();
 
   TimeZones zones();
@@ -26,12 +26,12 @@ public interface ScheduleView extends SubmissionView {
    */
   Optional<String> waitOf(Plan plan, Predicate<String> visible, boolean advice);
 
-  /** The same for the backfill's next time. */
+  /** Describes the input that the backfill's next tick waits for. */
   Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice);
 
   /** A live run that the job's trigger has started for the tick's window. */
   Optional<Long> triggeredRunFor(String job, Tick tick);
 
-  /** The failure of a time whose window starts before the dataset's first. */
+  /** The error message if the tick's window starts before the dataset's first window. */
   Optional<String> tooEarly(String dataset, Tick tick);
 }

@@ -7,14 +7,13 @@ import java.time.format.DateTimeFormatter;
 import java.util.TreeMap;
 
 /**
- * One time of a schedule, and the interval of data that it is about.
- *
- * @param timeMs when it is due, milliseconds since 1970
- * @param fromMs the beginning of its interval
- * @param toMs the end of its interval, which is not a part of it
- * @param offsetSeconds of local time from UTC when it is due, as people of its zone see it
- * @param fromOffset the same at the beginning of its interval
- * @param toOffset the same at the end of its interval
+ * One scheduled time, and the data interval that its run processes.
+ * @param timeMs when it is due, in epoch milliseconds
+ * @param fromMs the start of the interval
+ * @param toMs the end of the interval, exclusive
+ * @param offsetSeconds the time zone's UTC offset at {@code timeMs}
+ * @param fromOffset the offset at {@code fromMs}
+ * @param toOffset the offset at {@code toMs}
  */
 public record Tick(
     long timeMs, long fromMs, long toMs, int offsetSeconds, int fromOffset, int toOffset) {
@@ -22,20 +21,20 @@ public record Tick(
     this(timeMs, fromMs, toMs, offsetSeconds, offsetSeconds, offsetSeconds);
   }
 
-  /** One whose interval ends when it is due. */
+  /** Creates a tick whose interval ends at its scheduled time. */
   public Tick(long timeMs, long fromMs, int offsetSeconds) {
     this(timeMs, fromMs, timeMs, offsetSeconds);
   }
 
   /**
-   * Up to which tick it needs the runs of other jobs. The data of a day is made by runs that are
-   * due after that day has ended.
+   * The latest upstream scheduled time that this tick needs. A day's data is produced by runs that
+   * are due after that day ends.
    */
   public long needsUntilMs() {
     return Math.max(toMs, timeMs);
   }
 
-  /** As parameters of its run. */
+  /** The run parameters that describe this tick. */
   public TreeMap<String, String> params() {
     TreeMap<String, String> params = new TreeMap<>();
     params.put("tick", text());
@@ -45,7 +44,7 @@ public record Tick(
     return params;
   }
 
-  /** When it is due, as its run's parameter {@code tick} has it. */
+  /** The scheduled time, formatted as in the run parameter {@code tick}. */
   public String text() {
     return text(timeMs, offsetSeconds);
   }

@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The bytes of ticks and plans. */
+/** Encodes ticks and plans. */
 public final class TickCodec {
-  /** In place of an offset, which is less than a day: three follow. */
+  /** Marks that three UTC offsets follow. No real offset is this large. */
   private static final int SEVERAL_OFFSETS = 1_000_000;
 
-  /** In place of whether a tick waits: it does, and a deadline follows. */
+  /** A third value of the waiting flag: the tick waits, and a deadline follows. */
   private static final int WAITS_UNTIL = 2;
 
   private static final Extensions.Schema FIELDS = new Extensions.Schema();
@@ -35,7 +35,7 @@ public final class TickCodec {
     }
   }
 
-  /** Nearly always there is one, and once there was never more. */
+  /** Writes one offset if all three are equal, which is the usual case and the old format. */
   private static void writeOffsets(Tick tick, ByteWriter out) {
     int one = tick.offsetSeconds();
     if (tick.fromOffset() == one && tick.toOffset() == one) {
@@ -63,7 +63,7 @@ public final class TickCodec {
         : new Tick(timeMs, fromMs, toMs, offset);
   }
 
-  /** As they were written when all intervals ended with their ticks. */
+  /** Reads the old format, in which every interval ends at its scheduled time. */
   public static List<Tick> readWithoutEnds(ByteReader in) {
     List<Tick> ticks = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
@@ -72,7 +72,7 @@ public final class TickCodec {
     return ticks;
   }
 
-  /** What the job itself does not say of its plan. */
+  /** Writes the plan's fields that cannot be derived from its job. */
   public static void write(Plan plan, ByteWriter out) {
     Extensions fields = new Extensions();
     if (plan.resumedMs() > 0) {
@@ -98,9 +98,8 @@ public final class TickCodec {
 
   /**
    * Reads a plan.
-   *
-   * @param old whether it knows neither the ends of its ticks' intervals nor of other jobs
-   * @param skips whether it knows of ticks that were left out
+   * @param old whether the format lacks interval ends and job dependencies
+   * @param skips whether the format records skipped ticks
    */
   public static Plan read(ByteReader in, RegisteredJob job, boolean old, boolean skips) {
     Extensions fields = Extensions.read(in, FIELDS);
@@ -114,7 +113,7 @@ public final class TickCodec {
       ran.add(in.varint());
     }
     if (ran.size() % 2 != 0) {
-      // They were single times once, and not rows.
+      // The old format stored single times instead of ranges.
       ran.add(ran.getLast());
     }
     Plan.Wait waits = old ? Plan.Wait.NONE : readWait(in);

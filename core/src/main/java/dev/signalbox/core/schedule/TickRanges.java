@@ -4,14 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which ticks of a schedule have begun a run: the first and the last time of each range of ticks
- * that all have, one range after the other. After a tick that was skipped the last range is empty:
- * it begins after its end.
+ * Records which ticks have started a run, as a flat list of (first, last) time ranges. After a
+ * skipped tick, the last range is empty: its start is after its end.
  */
 final class TickRanges {
   private static final int RANGES_MAX = 16;
 
-  /** Rather than silence a schedule for longer, ticks that are forgotten may run once more. */
+  /** The longest pause after the clock is set back. Beyond it, forgotten ticks may run again. */
   private static final long SILENCE_MS_MAX = 3_600_000;
 
   private TickRanges() {}
@@ -55,7 +54,7 @@ final class TickRanges {
     return ranges.subList(Math.max(0, ranges.size() - 2 * RANGES_MAX), ranges.size());
   }
 
-  /** When the clock is set back to a time: from when on it is known which ticks have run. */
+  /** After the clock is set back, the time from which the ranges show which ticks have run. */
   static long forgottenMs(List<Long> ranges, long nowMs) {
     return ranges.size() < 2 * RANGES_MAX
         ? nowMs

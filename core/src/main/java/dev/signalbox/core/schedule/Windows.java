@@ -11,21 +11,20 @@ import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAdjusters;
 
 /**
- * What a window means for a time. Only a leader asks, as it finds ticks: two members whose time
- * zones' rules differ must not decide by them.
+ * Computes the data interval of a scheduled time. Only the leader calls this, when it computes
+ * ticks, because servers may have different time zone rules.
  */
 public final class Windows {
   private static final long MONTH_MS = 30L * 24 * 3_600_000;
 
   private Windows() {}
 
-  /** An interval of data; its end is not a part of it. */
+  /** A data interval. The end is exclusive. */
   public record Interval(ZonedDateTime from, ZonedDateTime to) {}
 
   /**
-   * The interval that a run is about.
-   *
-   * @param due when the run is, in the schedule's time zone
+   * The data interval that a run processes.
+   * @param due the scheduled time, in the schedule's time zone
    * @throws IllegalArgumentException if the window is between ticks, which are not known here
    */
   public static Interval of(Window window, ZonedDateTime due) {
@@ -42,7 +41,7 @@ public final class Windows {
     return new Interval(moved(to, window.size(), -1), to);
   }
 
-  /** What has a fixed length is counted before months, whose lengths depend on where one is. */
+  /** Adds fixed-length units before months, whose length depends on the date. */
   private static ZonedDateTime moved(ZonedDateTime time, CalendarSpan span, int sign) {
     return time.plus(Duration.ofMillis(sign * span.ms()))
         .plusDays((long) sign * span.days())
@@ -61,7 +60,7 @@ public final class Windows {
     };
   }
 
-  /** A week ends on the next Sunday; a month is told from its first day to its last. */
+  /** A weekly window ends on the next Sunday. A monthly window spans the first to the last day. */
   private static Interval first(Window window, ZonedDateTime due) {
     if (window.truncate() != Unit.MONTH) {
       ZonedDateTime end =

@@ -38,7 +38,7 @@ public final class SettingDecisions {
       if (StateBudget.exceedsShared(own, rest.count(added.kind()) + 1L, Settings.RECORDS_MAX)) {
         return Step.rejected(Reason.TOO_MANY_AUTH_RECORDS, Integer.toString(Settings.RECORDS_MAX));
       }
-      // A full namespace still needs tokens, to clean up with.
+      // A namespace with a full budget still needs API tokens, so that its users can clean up.
       boolean adds = !added.owner().isEmpty() && now.get(added.kind(), added.key()).isEmpty();
       Optional<String> full =
           budget.refusal(

@@ -4,6 +4,6 @@ import dev.signalbox.core.machine.StateView;
 
 /** The part of the state that this package reads. */
 public interface SettingView extends StateView {
-  /** Any thread may read them. */
+  /** Safe to read from any thread. */
   Settings settings();
 }

@@ -16,7 +16,7 @@ public final class Settings {
   /** The limit for each kind of record. */
   public static final int RECORDS_MAX = 50_000;
 
-  /** What one record takes in the state budget. */
+  /** The size of one record in the state budget. */
   public static final long RECORD_BYTES = 1_000;
 
   /** By tag and key. No inner map is empty. */

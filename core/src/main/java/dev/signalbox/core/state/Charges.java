@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Connects the state to its budget: the limits, and the charges for the immutable parts. The
- * mutable parts charge for themselves.
+ * Supplies the state budget's limits, and accounts for the memory of the state's immutable parts.
+ * The mutable parts do their own accounting.
  */
 record Charges(State state) implements StateBudget.Limits {
   private static final long FAILURE_BYTES = 400;
@@ -87,7 +87,7 @@ record Charges(State state) implements StateBudget.Limits {
     return removed ? before.without(value.kind(), value.name()) : before.with(value);
   }
 
-  /** Returns its argument. There are only a few hundred backfills. */
+  /** Recomputes the charge for all backfills (a few hundred at most), and returns the argument. */
   Backfills backfills(Backfills after) {
     if (!after.equals(state.backfills())) {
       backfills(state.backfills(), -1);

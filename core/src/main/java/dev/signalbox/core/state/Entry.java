@@ -44,9 +44,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the log: many commands and the leader's time.
- *
- * @param timeMs wall time of the leader, milliseconds since 1970
+ * A log entry: a batch of commands with a timestamp.
+ * @param timeMs the leader's wall time, in epoch milliseconds
  * @param commands in the order they are applied
  */
 public record Entry(long timeMs, List<Command> commands) {
@@ -113,8 +112,7 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /**
    * Reads what {@link #encode(Command)} wrote.
-   *
-   * @throws MalformedException if the bytes are none, or of a newer version
+   * @throws MalformedException if the bytes are invalid or from a newer version
    */
   public static Command decodeCommand(byte[] bytes) {
     return decode(join(0, List.of(bytes))).commands().getFirst();
@@ -141,7 +139,7 @@ public record Entry(long timeMs, List<Command> commands) {
         .map(feature -> rejection(level, feature));
   }
 
-  /** For a feature that the level lacks. */
+  /** The rejection for a feature that this level does not support. */
   public static Decision.Rejected rejection(FeatureLevel level, Feature feature) {
     return new Decision.Rejected(
         Decision.Reason.FEATURE_LEVEL,
@@ -158,8 +156,7 @@ public record Entry(long timeMs, List<Command> commands) {
 
   /**
    * Reads an entry.
-   *
-   * @throws MalformedException if the bytes are none, or of a newer version
+   * @throws MalformedException if the bytes are invalid or from a newer version
    */
   public static Entry decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

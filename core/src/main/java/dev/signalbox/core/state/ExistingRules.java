@@ -8,12 +8,13 @@ import dev.signalbox.core.run.Run;
 import java.util.List;
 
 /**
- * Keeps the rules of all existing work when a cluster goes from level 4 or lower to 6 or higher.
+ * Pins existing work to its old job rules when a cluster upgrades from feature level 4 or lower to
+ * 6 or higher.
  */
 final class ExistingRules {
   private ExistingRules() {}
 
-  /** The marks change neither where a run waits nor when a job is due. */
+  /** Pinning the rules affects neither queue positions nor due times. */
   static void keep(State state, LiveRuns runs, FeatureLevel next) {
     if (!state.level().isBelow(FeatureLevel.L5) || !next.has(Feature.JOB_RULES)) {
       return;

@@ -23,7 +23,10 @@ public final class Holders {
     this.namespace = namespace;
   }
 
-  /** The largest first. Request ids have no names, and only admins may list tokens. */
+  /**
+   * The holders, largest first. Omits request ids, which have no names, and tokens, which only
+   * admins may list.
+   */
   public static List<Holder> of(State state, String namespace, StateKind kind) {
     Holders found = new Holders(namespace);
     long count = state.budget().count(namespace, kind);
@@ -43,7 +46,7 @@ public final class Holders {
           state.taskStates().all().forEach(each -> add(each.key().job(), each.bytes()));
       case DATASETS ->
           state.datasets().after("").forEach(each -> add(each.name(), DatasetSizes.of(each)));
-      // Inboxes share their updates, so each entry gets the mean.
+      // Jobs share their pending updates in memory, so charge each entry the mean size.
       case PENDING_UPDATES ->
           state
               .datasets()

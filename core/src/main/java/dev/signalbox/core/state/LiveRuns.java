@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
- * The live runs by number, and what they take. Any thread may read the runs, since they are
- * immutable values in a map made for that.
+ * The live runs by number, with their budget accounting. Any thread may read the runs, which are
+ * immutable values in a concurrent map.
  */
 final class LiveRuns {
   private final ConcurrentSkipListMap<Long, Run> byNumber = new ConcurrentSkipListMap<>();
 
-  // The map counts by walking; the limit is checked for every submission.
+  // Cached, because every submission checks the run limit.
   private int count;
 
   private final Quotas quotas;
@@ -49,7 +49,7 @@ final class LiveRuns {
     charge(run, RunSize.of(run), 1);
   }
 
-  /** The run is like this after an event, and goes if it has ended. */
+  /** Updates the run after an event, or removes it if it has ended. */
   void change(Run before, Run after, RunEvent event) {
     int task = RunEvolution.taskOf(event);
     if (event instanceof RunEvent.TasksMade) {
@@ -70,7 +70,7 @@ final class LiveRuns {
     }
   }
 
-  /** The run is like this though nothing has happened to it. */
+  /** Replaces the run without an event. */
   void replace(Run run) {
     Run before = Objects.requireNonNull(byNumber.put(run.id().value(), run));
     charge(run, RunSize.of(run) - RunSize.of(before), 0);

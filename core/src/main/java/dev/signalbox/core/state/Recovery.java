@@ -21,12 +21,15 @@ import java.util.List;
  */
 public final class Recovery {
   /**
-   * The lost cluster may have gone on. Its later run ids must not be used again, because people
+   * The lost cluster may have started more runs. Their ids must not be reused, because users
    * remember them, and containers and pods are named after them.
    */
   public static final long SKIPPED_IDS = 1_000_000;
 
-  /** A server waits for the log entry that a token names, or that a worker has seen. */
+  /**
+   * The new log must start past any index that a token or worker has seen, or servers would wait
+   * for that entry.
+   */
   private static final long SKIPPED_ENTRIES = 1_000_000_000;
 
   /** The last log entry and the highest run id that the history has. */

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Keeps the lines, the timers and the waits for datasets in step with the live runs. A run is
- * delisted before each change, and enlisted after it.
+ * Keeps the ready queues, timers and dataset waits consistent with the live runs. A run is removed
+ * before each change, and added again after it.
  */
 final class RunIndexes {
   private final TreeSet<Timer> timers = new TreeSet<>();
@@ -23,7 +23,7 @@ final class RunIndexes {
   private final ReadyQueues lines;
   private final Predicate<Run> held;
 
-  /** A held run has its timers, but is in no line. */
+  /** A run that matches {@code held} has timers, but is in no ready queue. */
   RunIndexes(ReadyQueues lines, Predicate<Run> held) {
     this.lines = lines;
     this.held = held;

@@ -127,7 +127,7 @@ final class SnapshotHead {
     if (!state.lines().pools().sizes().isEmpty()) {
       fields.put(POOLS, state.lines().pools()::write);
     }
-    // From this level on they can be large, so they have blocks of their own.
+    // From this level on, task states and notes can be large, so they have their own blocks.
     boolean inHead = !state.level().has(Feature.STATE_BUDGET);
     if (inHead && !state.taskStates().isEmpty()) {
       fields.put(TASK_STATES, state.taskStates()::write);
@@ -242,7 +242,7 @@ final class SnapshotHead {
     return new MalformedException("labels of a worker that is not there");
   }
 
-  /** Others are part of a server, and have what all of those have. */
+  /** Whether the worker's labels differ from the defaults of a server's built-in worker. */
   private static boolean isLabelled(WorkerSlots worker) {
     return !worker.offers(worker.slots(), QueueCommand.RegisterWorker.SERVER);
   }

@@ -122,9 +122,8 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /**
    * Applies one command of an entry.
-   *
    * @param entryIndex the entry's index in the log
-   * @param entryMs the leader's time when it made the entry; the state's own never goes back
+   * @param entryMs the entry's timestamp from the leader; the state's time never decreases
    */
   public Decision apply(long entryIndex, long entryMs, Command command) {
     index = entryIndex;
@@ -234,12 +233,12 @@ public final class State implements AttemptView, LineageView, SettingView {
     return lines;
   }
 
-  /** Whether a worker could take something now, if it were let. */
+  /** Whether a ready task fits on some worker, if no worker is excluded. */
   public boolean placeable() {
     return Placement.nextExcept(lines, Set.of()).isPresent();
   }
 
-  /** When the next thing is due, by the time of entries. */
+  /** The next deadline, on the clock of the log's timestamps. */
   public OptionalLong nextDueMs() {
     return StateMachine.nextDueMs(this);
   }
@@ -254,7 +253,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     return timeMs;
   }
 
-  /** How far the wall clock is ahead of the time of entries. */
+  /** How far the wall clock is ahead of the log's timestamps. */
   public long aheadMs() {
     return aheadMs;
   }
@@ -264,7 +263,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     return timeMs + aheadMs;
   }
 
-  /** With {@link #evolve(RunEvent)} the only place where state changes. */
+  /** Applies an event. Only this method and {@link #evolve(RunEvent)} change the state. */
   void evolve(Event event) {
     switch (event) {
       case Event.OfRun(RunEvent ofRun) -> evolve(ofRun);
@@ -321,7 +320,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-  /** Gives the run after the event. */
+  /** Applies the event, and returns the updated run. */
   Run evolve(RunEvent event) {
     if (event instanceof RunEvent.RunSubmitted(Run submitted)) {
       admit(submitted);
@@ -332,7 +331,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   void setSettings(Settings other) {
     auth = new AuthState(other);
-    settings = other; // Last, so that a reader of its version then sees records at least as new.
+    settings = other; // Set last, so that records are never older than the version read.
     lines.quotas().configure(auth, level());
   }
 
@@ -406,7 +405,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     backfills = charges.backfills(backfills.done(job, tickMs));
   }
 
-  /** Whatever waits for a time, or is about to, moves with the clock. */
+  /** Sets the wall clock offset, and shifts the times of runs with timers or live attempts. */
   private void setClock(long ahead) {
     long byMs = ahead - aheadMs;
     aheadMs = ahead;
@@ -422,7 +421,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-  /** Changes the jobs and the level, which decide where runs wait. */
+  /** Replaces the jobs and the feature level, and requeues the affected runs. */
   private void relist(JobRegistry newJobs, LevelHistory newLevels) {
     List<Run> moving =
         runs.all().values().stream()
@@ -443,7 +442,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     return JobLimits.of(run, jobs, level());
   }
 
-  // ---- for the machine and the codec ---------------------------------------------------------
+  // Accessors for StateMachine and StateCodec.
 
   RunIndexes indexes() {
     return indexes;
@@ -476,7 +475,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     nextFence = restoredFence;
   }
 
-  /** Before the runs, which depend on them. */
+  /** Call before restoring the runs, which depend on the jobs. */
   void restore(List<RegisteredJob> kept) {
     charges.jobs(kept, List.of());
     jobs = jobs.with(kept, List.of());
@@ -490,7 +489,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     aheadMs = restoredMs;
   }
 
-  /** Puts a run of a restored state in its place; queues and workers are there already. */
+  /** Restores a run. Queues and workers must already be restored. */
   void restore(Run run) {
     runs.add(run);
     indexes.enlist(run);

@@ -51,9 +51,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The bytes of a whole state, as a snapshot keeps them: a version, then blocks of a length and its
- * bytes; a length of 0 ends a list. The same state gives the same bytes, so that their hash
- * compares replicas.
+ * Encodes snapshots: a version, then length-prefixed blocks, where length 0 ends a list. Equal
+ * states give equal bytes, so replicas can be compared by hash.
  */
 public final class StateCodec {
   private static final int VERSION = 10;
@@ -67,22 +66,21 @@ public final class StateCodec {
   /** Still written at level 2, so that its release can read the snapshot and compare hashes. */
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
 
-  /** Its jobs had no files that go with them. */
   private static final int VERSION_WITHOUT_ASSETS = 6;
 
-  /** It had no secrets, no variables and no alerts. */
+  /** The format before secrets, variables and alerts. */
   private static final int VERSION_WITHOUT_VALUES = 5;
 
-  /** Its plans did not know of ticks that were left out. */
+  /** The format before plans recorded skipped ticks. */
   private static final int VERSION_WITHOUT_SKIPS = 4;
 
-  /** It had no backfills, and plans that knew less. */
+  /** The format before backfills. Its plans also have fewer fields. */
   private static final int VERSION_WITHOUT_BACKFILLS = 3;
 
-  /** It had no kept jobs. */
+  /** The format before registered jobs. */
   private static final int VERSION_WITHOUT_JOBS = 2;
 
-  /** It had request ids, and hashes of bodies, as texts in one list. */
+  /** The format that stores request ids and body hashes as strings in one list. */
   private static final int VERSION_WITH_TEXTS = 1;
 
   private StateCodec() {}
@@ -133,7 +131,7 @@ public final class StateCodec {
       runs.forEach(run -> Artifacts.forEachBlob(run, action));
     }
 
-    /** Writes it. The caller buffers and closes the stream. */
+    /** Writes the snapshot. The caller buffers and closes the stream. */
     public void write(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
       out.writeInt(version);
@@ -203,7 +201,7 @@ public final class StateCodec {
       }
     }
 
-    /** Once for all jobs and runs that have the same. */
+    /** Writes each set of assets once, however many jobs and runs share it. */
     private void writeAssets(ByteWriter writer, DataOutputStream out) throws IOException {
       SortedMap<String, Assets> all = new TreeMap<>();
       UnaryOperator<Assets> found =
@@ -246,9 +244,8 @@ public final class StateCodec {
 
   /**
    * Reads a state.
-   *
-   * @throws MalformedException if the bytes are none, or of a newer version
-   * @throws IOException if they end too early, or cannot be read
+   * @throws MalformedException if the bytes are invalid or from a newer version
+   * @throws IOException if the stream is truncated or unreadable
    */
   public static State read(InputStream stream) throws IOException {
     return read(stream, FeatureLevel.L2);
@@ -295,7 +292,7 @@ public final class StateCodec {
       var codec = new DatasetCodec();
       readEach(in, each -> state.evolve(new DatasetsChanged(codec.read(each), false)));
     }
-    // After the runs: a queue that is to go stays while there are runs in it.
+    // Apply after the runs, because a deleted queue remains while it has runs.
     queues.forEach(state::evolve);
     readRequests(in, state, version);
     if (version > VERSION_WITHOUT_BUDGET) {
@@ -324,7 +321,7 @@ public final class StateCodec {
     }
   }
 
-  /** Gives the files that an id stands for. */
+  /** Returns a function that resolves an assets id to its files. */
   private static UnaryOperator<Assets> readAssets(DataInputStream in) throws IOException {
     Map<String, Assets> all = new TreeMap<>();
     for (byte[] bytes : blocks(in)) {
@@ -345,7 +342,7 @@ public final class StateCodec {
   private static void readPlans(DataInputStream stream, State state, int version)
       throws IOException {
     List<Plan> plans = new ArrayList<>();
-    // Both are in the order of their names.
+    // Plans and jobs are both sorted by name.
     Iterator<RegisteredJob> jobs = state.jobs().all().iterator();
     for (byte[] bytes = block(stream); bytes.length > 0; bytes = block(stream)) {
       ByteReader in = new ByteReader(bytes);
@@ -424,7 +421,7 @@ public final class StateCodec {
     if (length < 0) {
       throw new MalformedException("a block of " + length + " bytes");
     }
-    // Grows as it reads: a length that is a lie costs no memory.
+    // readNBytes allocates as it reads, so a corrupt length cannot exhaust memory.
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException("a snapshot that ends too early");

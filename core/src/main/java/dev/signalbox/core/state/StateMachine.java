@@ -42,7 +42,7 @@ import java.util.OptionalLong;
 
 /** Passes each command to its feature. */
 final class StateMachine {
-  /** Bounds the work of one entry. The rest is due with the next. */
+  /** The most timers that one log entry fires. The next entry fires the rest. */
   private static final int TIMERS_MAX = 1_000;
 
   private StateMachine() {}
@@ -117,7 +117,9 @@ final class StateMachine {
     Requests.expire(step);
   }
 
-  /** When a timer, schedule, backfill or alert is due next, by the time of entries. */
+  /**
+   * When a timer, schedule, backfill or alert is next due, on the clock of the log's timestamps.
+   */
   static OptionalLong nextDueMs(State state) {
     if (DatasetTriggers.anyDue(state)
         || state.backfills().live().stream()

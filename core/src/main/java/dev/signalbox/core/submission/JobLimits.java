@@ -52,9 +52,9 @@ public final class JobLimits {
   }
 
   /**
-   * What the namespace's quota lacks for the submission. A run that replaces another needs no place
-   * of its own. The excess is bounded, because it stays queued until that run has ended, and a
-   * queued run ends at once when it is replaced in turn.
+   * Describes the namespace quota that blocks the submission. A run that replaces another is
+   * exempt. The excess is bounded, because it stays queued until that run has ended, and a queued
+   * run ends at once when it is replaced in turn.
    */
   public static Optional<String> lacksQuota(SubmissionView state, Submission next) {
     Quotas quotas = state.lines().quotas();

@@ -124,7 +124,10 @@ public final class RunDecisions {
     return step.accepted(cancel.run());
   }
 
-  /** Whether all tasks need the same of a worker. Placement of a queued run ignores marks. */
+  /**
+   * Whether all tasks need the same labels and resources. Placement of a queued run ignores that
+   * tasks were marked as done.
+   */
   private static boolean beginsAnywhere(Run run) {
     return run.spec().tasks().stream()
             .filter(task -> !task.standsForOthers())

@@ -86,7 +86,7 @@ public final class SeparateRuns {
       endAttempt(
           step, run.id(), ref.task(), outcome.with(Map.of(RUN_OUTPUT, finished.id().toString())));
     } else if (!task.state().terminal()) {
-      // It is between two attempts, and the next one would start the job again.
+      // The task is between attempts, and its next attempt would start the job again.
       step.rulesOf(run.id())
           .mark(ref.task(), succeeded ? TaskState.SUCCEEDED : TaskState.FAILED, outcome.message());
     }

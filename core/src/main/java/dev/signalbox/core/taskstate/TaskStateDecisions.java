@@ -109,7 +109,10 @@ public final class TaskStateDecisions {
     }
   }
 
-  /** Moves a job's state to the current names of its tasks. Finds those only if it has any. */
+  /**
+   * Moves a job's state to its tasks' current names. Evaluates {@code renames} only if there is
+   * state.
+   */
   public static void renameTasks(
       Step<? extends TaskStateView> step, String job, Supplier<TaskRenames> renames) {
     List<TaskStates.Stored> states = step.state().taskStates().ofJob(job);

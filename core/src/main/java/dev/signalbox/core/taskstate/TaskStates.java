@@ -53,7 +53,7 @@ public final class TaskStates {
       return new Stored(key, Values.NONE, author, timeMs);
     }
 
-    /** What it takes in the state budget. */
+    /** The size in the state budget. */
     public long bytes() {
       return values.isEmpty()
           ? 0

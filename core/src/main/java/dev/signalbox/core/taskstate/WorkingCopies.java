@@ -67,7 +67,10 @@ public final class WorkingCopies {
     return hasReadIt && !(isNewer && goesBack(current.values(), next));
   }
 
-  /** A task may store its window's date whatever it has read. Other values have no order. */
+  /**
+   * Whether a time or number would decrease; other values have no order. This can happen because a
+   * task may store its window's date regardless of what it read.
+   */
   private static boolean goesBack(Values from, Values to) {
     return from.texts().entrySet().stream()
         .anyMatch(each -> isBefore(to.text(each.getKey()).orElse(""), each.getValue()));

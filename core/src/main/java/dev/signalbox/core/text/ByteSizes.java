@@ -5,16 +5,14 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Amounts of bytes as people write them: {@code 512MiB}, {@code 1GiB}, {@code 100MB}, {@code 4096}.
- */
+/** Parses and formats byte sizes: {@code 512MiB}, {@code 1GiB}, {@code 100MB}, {@code 4096}. */
 public final class ByteSizes {
   public static final String FORM = "a size such as 512MiB, 2GiB or 4096";
   private static final Pattern SHAPE = Pattern.compile("(\\d{1,15})\\s?([A-Za-z]*)");
 
   private ByteSizes() {}
 
-  /** Reads one; at most 2^60 bytes. */
+  /** Parses a size of at most 2^60 bytes. */
   public static OptionalLong parse(String text) {
     Matcher matcher = SHAPE.matcher(text.strip());
     if (!matcher.matches()) {
@@ -37,7 +35,7 @@ public final class ByteSizes {
     return Long.toString(bytes);
   }
 
-  /** Rounded down for people: {@code 1.5 GiB}, {@code 300 MiB}. */
+  /** Formats a size for display, rounded down: {@code 1.5 GiB}, {@code 300 MiB}. */
   public static String text(long bytes) {
     for (String name : List.of("TiB", "GiB", "MiB", "KiB")) {
       long whole = bytes / unit(name);
@@ -49,7 +47,7 @@ public final class ByteSizes {
     return bytes + " B";
   }
 
-  /** How many bytes the unit is; 0 if there is none of this name. */
+  /** The unit's size in bytes, or 0 if the unit is unknown. */
   private static long unit(String name) {
     return switch (name) {
       case "", "B" -> 1;

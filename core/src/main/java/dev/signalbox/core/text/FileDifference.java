@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** The lines in which the files of two lists differ, below the names of the files. */
+/** A line diff of two sets of files, with a heading for each file. */
 public final class FileDifference {
   private static final byte[] NOTHING = {};
 
@@ -20,7 +20,7 @@ public final class FileDifference {
     return lines(before, after, LineDifference.AROUND).stream().map(Line::prefixed).toList();
   }
 
-  /** The diff with so many lines of context; no lines if the files are the same. */
+  /** The diff with {@code around} lines of context; empty if the files are equal. */
   public static List<Line> lines(
       Map<String, byte[]> before, Map<String, byte[]> after, int around) {
     TreeSet<String> names = new TreeSet<>(before.keySet());

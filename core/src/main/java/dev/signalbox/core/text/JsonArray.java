@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The top level of a JSON array. Decisions depend on it, so it uses no library. */
+/**
+ * Parses the top level of a JSON array. Uses no library, because the state machine needs the same
+ * result in every release.
+ */
 public final class JsonArray {
   private static final int DEPTH_MAX = 50;
   private static final Pattern SCALAR =

@@ -9,12 +9,11 @@ public final class LineDifference {
   /** The lines of context in the text form. */
   static final int AROUND = 2;
 
-  /** Of the table that is filled to compare; texts that need a greater one differ as a whole. */
+  /** The size limit of the comparison table. Larger texts are shown as entirely replaced. */
   private static final long CELLS_MAX = 4_000_000;
 
   private static final Line GAP = new Line(Kind.GAP, "");
 
-  /** What a line of a diff is. */
   public enum Kind {
     SAME,
     REMOVED,
@@ -50,12 +49,12 @@ public final class LineDifference {
     this.around = around;
   }
 
-  /** The diff as text; no lines if the texts have the same. */
+  /** The diff as text; empty if the texts have the same lines. */
   public static List<String> of(String before, String after) {
     return lines(before, after, AROUND).stream().map(Line::prefixed).toList();
   }
 
-  /** The diff with so many lines of context; no lines if the texts have the same. */
+  /** The diff with {@code around} lines of context; empty if the texts have the same lines. */
   public static List<Line> lines(String before, String after, int around) {
     return new LineDifference(before, after, around).compare();
   }
@@ -137,7 +136,7 @@ public final class LineDifference {
     between(unchanged);
   }
 
-  /** Of many lines that are the same only the first and the last are shown. */
+  /** Shows only the start and end of a long unchanged section. */
   private void between(List<String> unchanged) {
     int count = unchanged.size();
     if (count <= 2 * around + 1) {
@@ -150,7 +149,7 @@ public final class LineDifference {
     unchanged.clear();
   }
 
-  /** How many lines the rests of both have in common, from each line on. */
+  /** The length of the longest common subsequence for each pair of suffixes. */
   private static int[][] common(List<String> old, List<String> now) {
     int[][] common = new int[old.size() + 1][now.size() + 1];
     for (int i = old.size() - 1; i >= 0; i--) {

@@ -3,7 +3,7 @@ package dev.signalbox.core.text;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the word that somebody meant. */
+/** Suggests a correction for a misspelled word. */
 public final class Nearest {
   /** Longer words and longer lists are not compared: the work is bounded. */
   private static final int CHARS_MAX = 64;
@@ -36,12 +36,12 @@ public final class Nearest {
     return to(word, candidates).map(near -> " Did you mean \"" + near + "\"?").orElse("");
   }
 
-  /** The same after words that no full stop follows yet: {@code . Did you mean "load"?}. */
+  /** Like {@link #hint}, but first ends the preceding sentence: {@code . Did you mean "load"?}. */
   public static String sentence(String word, Collection<String> candidates) {
     return to(word, candidates).map(near -> ". Did you mean \"" + near + "\"?").orElse("");
   }
 
-  /** Changes of one character, and swaps of neighbours, that turn one into the other. */
+  /** The edit distance, where swapping adjacent characters counts as one edit. */
   public static int distance(String a, String b) {
     int[][] d = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {

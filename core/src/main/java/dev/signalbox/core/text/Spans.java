@@ -3,7 +3,7 @@ package dev.signalbox.core.text;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Spans of time as people write and read them: {@code 250ms}, {@code 30s}, {@code 1h30m}. */
+/** Parses and formats durations: {@code 250ms}, {@code 30s}, {@code 1h30m}. */
 public final class Spans {
   public static final String FORM = "a duration such as 30s, 5m, 1h30m or 250ms";
 
@@ -16,12 +16,12 @@ public final class Spans {
 
   private Spans() {}
 
-  /** Reads one, in milliseconds; units go from large to small, each at most once. */
+  /** Parses a duration to milliseconds. Units go from large to small, each at most once. */
   public static OptionalLong parse(String text) {
     return parse(text, MS_MAX);
   }
 
-  /** The same, of at most so many milliseconds. */
+  /** Parses a duration of at most {@code msMax} milliseconds. */
   public static OptionalLong parse(String text, long msMax) {
     String rest = text.strip();
     if (rest.isEmpty()) {
@@ -46,12 +46,7 @@ public final class Spans {
     return OptionalLong.of(totalMs);
   }
 
-  /**
-   * As people write them in job files: in the largest unit that needs no fraction, e.g. {@code 90s}
-   * or {@code 24h}.
-   *
-   * @param ms milliseconds
-   */
+  /** Formats a duration in the largest unit that needs no fraction: {@code 90s}, {@code 24h}. */
   public static String text(long ms) {
     if (ms == 0 || ms % 1_000 != 0) {
       return ms + "ms";

@@ -6,18 +6,18 @@ import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.OptionalLong;
 
-/** Times as people write them: a day such as 2026-01-31, or 2026-01-31T12:00:00Z. */
+/** Parses a date such as 2026-01-31, or a timestamp such as 2026-01-31T12:00:00Z. */
 public final class Times {
   private static final int DAY_CHARS = 10;
 
   private Times() {}
 
-  /** Milliseconds since 1970; of a day its beginning in the zone. Empty if it is no time. */
+  /** Returns epoch milliseconds, or empty if invalid. A date means its start in the zone. */
   public static OptionalLong parse(String text, ZoneId zone) {
     return parse(text, zone, 0);
   }
 
-  /** The same for the last moment that is meant: of a day its last millisecond. */
+  /** Parses the inclusive end of a range. A date means its last millisecond. */
   public static OptionalLong parseLast(String text, ZoneId zone) {
     OptionalLong next = parse(text, zone, 1);
     return isDay(text) && next.isPresent() ? OptionalLong.of(next.getAsLong() - 1) : next;

@@ -3,14 +3,13 @@ package dev.signalbox.core.token;
 import java.util.List;
 
 /**
- * How much of a run has been handed out.
- *
- * @param changes how many of the run's changes
- * @param turn the ordinal of the attempt whose output is read first next time, so that an attempt
- *     that writes much does not keep the others from being heard
- * @param positions within the output of attempts that have begun and not ended in the reader's
- *     view, by ordinal; an attempt that is missing stands at its beginning
- * @param delivered what was handed out of tasks whose pods may be adopted, by task
+ * How much of a run a client has fetched.
+ * @param changes the number of state changes delivered
+ * @param turn the ordinal of the attempt to read first next time, so that a verbose attempt cannot
+ * starve the others
+ * @param positions the output positions of attempts that the client has seen start but not end, by
+ * ordinal; a missing attempt is at its start
+ * @param delivered the delivered output of tasks whose pods a later attempt may adopt, by task
  */
 public record Cursor(int changes, int turn, List<Position> positions, List<Delivered> delivered) {
   /**
@@ -38,10 +37,9 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
   }
 
   /**
-   * How much of one pod's output has been handed out.
-   *
+   * How much of one pod's output the client has received.
    * @param task the task's index
-   * @param results heads, rows and ends of statements
+   * @param results headers, rows and statement ends
    * @param lines complete lines of stdout
    * @param firstLine a 16-bit hash of the first of those lines
    */
@@ -57,9 +55,8 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
 
   /**
    * A number of responses.
-   *
-   * @param total how many have been handed out
-   * @param repeated how many of them the adopting attempt has yet to repeat
+   * @param total how many were delivered
+   * @param repeated how many of them the attempt that adopted the pod has yet to repeat
    */
   public record Count(long total, long repeated) {
     public static final Count ZERO = new Count(0, 0);
@@ -78,12 +75,11 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
   }
 
   /**
-   * A place in one attempt's output.
-   *
-   * @param ordinal the attempt's, within its run
-   * @param offset of a frame in its file
-   * @param given how many of that frame's responses have been handed out
-   * @param stdoutOpen the last line of stdout that was handed out goes on
+   * A position in one attempt's output.
+   * @param ordinal the attempt's ordinal in its run
+   * @param offset the file offset of a frame
+   * @param given how many of that frame's responses were delivered
+   * @param stdoutOpen whether the last delivered stdout line is incomplete
    * @param stderrOpen the same for stderr
    */
   public record Position(

@@ -13,13 +13,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Keeps a short secret in a place that others may read, such as the log: {@code sealed:LABEL:} and
- * base64url of nonce and AES-256-GCM. After a rotation, the key's generation and a dot precede the
- * base64url. Only the key's owner can open it. Safe from any thread.
- *
- * <p>The same secret gives the same text, so that a submission that is sent twice stays the same
- * submission: the nonce is an HMAC of the secret, not chance. A reader can thus see that two are
- * equal, and nothing else.
+ * Encrypts a short secret for storage that others may read, such as the log. The format is {@code
+ * sealed:LABEL:}, then base64url of the nonce and the AES-256-GCM ciphertext. After a rotation, the
+ * key's generation and a dot precede the base64url. Thread-safe.
+ * <p>Encryption is deterministic, so that a repeated submission is identical: the nonce is an HMAC
+ * of the secret. This reveals only whether two secrets are equal.
  */
 public final class SecretSeal {
   private static final String PREFIX = "sealed:";
@@ -72,15 +70,14 @@ public final class SecretSeal {
   }
 
   /**
-   * One that is never rotated.
-   *
-   * @param key the cluster's; this use of it is kept apart from any other
+   * Uses a fixed key that is never rotated.
+   * @param key the cluster key, from which separate keys are derived for this use
    */
   public SecretSeal(byte[] key) {
     this(new Fixed(key));
   }
 
-  /** One with keys that no other use has. */
+  /** Returns an instance with separate keys derived for this use. */
   public SecretSeal forUse(String use) {
     return new SecretSeal(new Derived(keys, use));
   }
@@ -95,16 +92,15 @@ public final class SecretSeal {
     return text.startsWith(PREFIX);
   }
 
-  /** The label in the clear of a sealed text. */
+  /** The plaintext label of an encrypted text. */
   public static String label(String sealed) {
     int colon = sealed.indexOf(':', PREFIX.length());
     return colon < 0 ? "" : sealed.substring(PREFIX.length(), colon);
   }
 
   /**
-   * Seals a secret.
-   *
-   * @param label without a colon; readable, and protected against change
+   * Encrypts a secret.
+   * @param label authenticated but not encrypted; must not contain a colon
    */
   public String seal(String label, String secret) {
     int generation = keys.newest();
@@ -122,7 +118,7 @@ public final class SecretSeal {
     }
   }
 
-  /** The secret; empty if the text was not sealed with this key, or was changed. */
+  /** Decrypts a secret. Empty if the key does not match or the text was modified. */
   public Optional<String> open(String sealed) {
     String label = label(sealed);
     int generation = generation(sealed);
@@ -159,7 +155,7 @@ public final class SecretSeal {
     return Hashes.hmac(key).doFinal(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What clients may see: of an encrypted text, only its label. */
+  /** The form shown to clients. An encrypted text is reduced to its label. */
   public static String shown(String stored) {
     return isSealed(stored) ? label(stored) + ":…" : stored;
   }

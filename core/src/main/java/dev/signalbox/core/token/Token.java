@@ -6,14 +6,12 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 
 /**
- * A client's place in a run's story.
- *
- * @param run which run
- * @param index of the log entry that submitted it: a node that has not applied it yet must wait
- *     before it may say that there is no such run
+ * A client's handle for a run, with its position in the run's events and output.
+ * @param index the log entry that submitted the run; a server must apply it before reporting that
+ * the run does not exist
  * @param cursor how far the client has fetched
- * @param createdMs of the run, or 0. After a restore from a backup, another run can get the same id
- *     and the same index.
+ * @param createdMs the run's creation time, or 0. After a restore from a backup, another run can
+ * get the same id and the same index.
  */
 public record Token(RunId run, long index, Cursor cursor, long createdMs) {
   public Token {
@@ -38,7 +36,7 @@ public record Token(RunId run, long index, Cursor cursor, long createdMs) {
         && (createdMs == 0 || createdMs == found.createdMs());
   }
 
-  /** At the start of the story. */
+  /** A token positioned at the start of the run. */
   public static Token start(RunId run, long index) {
     return new Token(run, index, Cursor.START);
   }

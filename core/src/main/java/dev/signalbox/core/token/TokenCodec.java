@@ -18,17 +18,15 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns tokens into text and back. The text is {@code sb1_} and base64url of the version, the
- * fields and the first 16 bytes of their HMAC-SHA256. Safe from any thread.
- *
- * <p>Whatever is wrong with a text (forged, of another cluster, cut, too long), the answer is the
- * same, so that it tells nothing to who tries.
+ * Encodes and decodes tokens. The text is {@code sb1_} and base64url of the version, the fields and
+ * the first 16 bytes of their HMAC-SHA256. Thread-safe.
+ * <p>All invalid texts (forged, from another cluster, truncated, too long) give the same result, so
+ * an attacker learns nothing.
  */
 public final class TokenCodec {
-  /** No token is longer; a usual one has about 60 characters. */
+  /** The maximum token length. A typical token has about 60 characters. */
   public static final int CHARS_MAX = 6 * 1024;
 
-  /** A key has at least so many bytes. */
   public static final int KEY_BYTES_MIN = 16;
 
   private static final String PREFIX = "sb1_";
@@ -51,19 +49,19 @@ public final class TokenCodec {
     this.key = key.clone();
   }
 
-  /** Not before it is needed: the first of a process sets up much of the JDK's cryptography. */
+  /** Initialized lazily, because a process's first Mac loads much of the JDK's cryptography. */
   private Mac keyed() {
     Mac made = keyed;
     if (made == null) {
       made = Hashes.hmac(key);
-      // The words before the payload keep this use of the key apart from any other use of it.
+      // The prefix separates this use of the key from all others.
       made.update("signalbox token\0".getBytes(StandardCharsets.US_ASCII));
       keyed = made;
     }
     return made;
   }
 
-  /** Whether the text means to be a token, rather than a run's id; it may still be a bad one. */
+  /** Distinguishes tokens from run ids by their prefix. Does not validate the token. */
   public static boolean looksLikeToken(String text) {
     return text.startsWith(PREFIX);
   }
@@ -86,14 +84,14 @@ public final class TokenCodec {
     return text(out.toByteArray());
   }
 
-  /** A signature of any text, which never fits a token. */
+  /** Signs arbitrary text. The signature is never valid for a token. */
   public String sign(String text) {
     byte[] mac =
         Hashes.hmac(key).doFinal(("signalbox signature\0" + text).getBytes(StandardCharsets.UTF_8));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(mac, MAC_BYTES));
   }
 
-  /** Reads a text from outside; empty if it is not a token of this key. */
+  /** Decodes untrusted text. Empty unless it is a token signed with this key. */
   public Optional<Token> decode(String text) {
     if (text.length() > CHARS_MAX || !looksLikeToken(text)) {
       return Optional.empty();
@@ -110,7 +108,7 @@ public final class TokenCodec {
     }
     byte[] given = Arrays.copyOfRange(bytes, size, bytes.length);
     byte[] expected = Arrays.copyOf(mac(bytes, size), MAC_BYTES);
-    // Base64 leaves up to four bits without a meaning: only one text stands for a token.
+    // Base64 has up to four unused bits, so accept only the canonical encoding.
     if (!MessageDigest.isEqual(expected, given) || !text(bytes).equals(text)) {
       return Optional.empty();
     }
@@ -168,7 +166,7 @@ public final class TokenCodec {
               new Token(run, index, new Cursor(changes, turn, positions, delivered), createdMs))
           : Optional.empty();
     } catch (MalformedException | IllegalArgumentException e) {
-      // Signed, yet not ours to read: made by a later version.
+      // The signature is valid, so a newer version wrote this token.
       return Optional.empty();
     }
   }

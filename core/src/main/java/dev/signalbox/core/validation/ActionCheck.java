@@ -59,7 +59,7 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
     Map<String, String> params = new TreeMap<>(call.params());
     params.keySet().removeIf(ValueNames::isVariable);
     check.variables(".params", params, Bounds.PARAMS_MAX);
-    // Once the nested job has started, its variables and parameter types are stored too.
+    // A started nested job also stores its variables and parameter types among its arguments.
     Map<String, String> rest = new TreeMap<>(ActionCodec.arguments(call));
     rest.keySet().removeAll(params.keySet());
     rest.forEach(
@@ -109,7 +109,7 @@ record ActionCheck(SpecCheck check, TaskSpec task) {
   }
 
   private void waitWithText(String text) {
-    // Released size limits also count the three texts of a probe.
+    // For compatibility with earlier releases, also count the three strings of a probe.
     check.countBytes(3L * Bounds.TEXT_BYTES);
     check.text(".waitFor", text, Bounds.VALUE_BYTES_MAX);
     waitSettings();

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds what waits for each other for ever: tasks, or jobs. */
+/** Finds dependency cycles among tasks or jobs. */
 public final class Cycle {
   private Cycle() {}
 
-  /** Of the tasks of a job. */
+  /** Finds a cycle among a job's tasks. */
   public static Optional<List<String>> find(List<TaskSpec> tasks) {
     Map<String, List<String>> needs = new LinkedHashMap<>();
     tasks.forEach(task -> needs.put(task.name(), task.needs()));
@@ -22,16 +22,15 @@ public final class Cycle {
   }
 
   /**
-   * A cycle's names, the first one again at the end: each needs the one after it.
-   *
-   * @param needs by name; what is needed and has no entry is taken as there
+   * Returns a cycle in which each name depends on the next, and the first is repeated at the end.
+   * @param needs the dependencies by name; a dependency without an entry counts as satisfied
    */
   public static Optional<List<String>> find(Map<String, List<String>> needs) {
     Set<String> stuck = stuck(needs);
     if (stuck.isEmpty()) {
       return Optional.empty();
     }
-    // Whoever is stuck needs another one that is: so this comes back to where it was.
+    // Every stuck name depends on another stuck name, so this walk must reach a cycle.
     Set<String> path = new LinkedHashSet<>();
     String name = stuck.iterator().next();
     while (path.add(name)) {
@@ -47,7 +46,7 @@ public final class Cycle {
     return Optional.of(cycle);
   }
 
-  /** What is left when all that can go on has gone on. */
+  /** The names that a topological sort cannot remove. */
   private static Set<String> stuck(Map<String, List<String>> needs) {
     Map<String, Integer> open = new LinkedHashMap<>();
     Map<String, List<String>> followers = new LinkedHashMap<>();

@@ -10,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where tasks run that have no {@code runs-on}. It is part of the state, since schedules and
- * backfills begin their runs there.
- *
- * @param cluster one of {@link Engines#ALL}
- * @param queues the same for queues that have one of their own
+ * The engines for tasks without {@code runs-on}. They are replicated, because the state machine
+ * starts scheduled and backfill runs.
+ * @param cluster the cluster's default, one of {@link Engines#ALL}
+ * @param queues the overrides by queue
  */
 public record DefaultEngines(String cluster, Map<String, String> queues) {
   public static final DefaultEngines NONE = new DefaultEngines(Engines.DOCKER, Map.of());
@@ -23,12 +22,12 @@ public record DefaultEngines(String cluster, Map<String, String> queues) {
     queues = Bounds.copy(queues);
   }
 
-  /** Whether jobs of this queue may run elsewhere than they say. */
+  /** Whether the queue's default engine is not Docker, and so can change where tasks run. */
   public boolean concern(String queue) {
     return !queues.getOrDefault(queue, cluster).equals(Engines.DOCKER);
   }
 
-  /** The job with the default of its queue in the tasks from this index on. */
+  /** Applies the queue's default engine to the tasks from this index on. */
   public JobSpec applyTo(JobSpec job, int from) {
     if (!concern(job.queue())) {
       return job;
@@ -39,7 +38,7 @@ public record DefaultEngines(String cluster, Map<String, String> queues) {
     return job.withTasks(tasks);
   }
 
-  /** A prompt stays on the server: no pod reads input. */
+  /** Interactive tasks stay on the server, because pods cannot read input. */
   private static TaskSpec on(String engine, TaskSpec task) {
     TaskSpec moved = task.withRunsOn(engine);
     return task.runsOn().isEmpty() && !task.input() && Engines.isInPod(moved) ? moved : task;

@@ -16,17 +16,17 @@ public final class Engines {
   /** Runs containers as pods. */
   public static final String KUBERNETES = "kubernetes";
 
-  /** Runs every program in a workflow; one that names no image gets the server's. */
+  /** Runs every program in an Argo workflow. A task without an image gets the server's default. */
   public static final String ARGO = "argo";
 
   public static final List<String> ALL = List.of(DOCKER, KUBERNETES, ARGO);
 
-  /** A workflow is one object, of which Kubernetes keeps about a megabyte. */
+  /** A workflow is one Kubernetes object, which is limited to about a megabyte. */
   static final int WORKFLOW_TASKS_MAX = 250;
 
   private Engines() {}
 
-  /** Whether the task starts a program, as opposed to waiting or standing for others. */
+  /** Whether the task starts a program, as opposed to waiting or grouping other tasks. */
   public static boolean isProgram(TaskSpec task) {
     // A loop keeps the container and the labels of its items.
     return task.action() instanceof Action.Program || task.action() instanceof Action.Loop;
@@ -44,7 +44,7 @@ public final class Engines {
     return !task.container().isNone() || isInWorkflow(task);
   }
 
-  /** Why the job cannot run where its tasks are to run. */
+  /** Why the job cannot run on the engines that its tasks select. */
   public static Optional<SpecCheck.Problem> problem(JobSpec job) {
     int inWorkflow = 0;
     for (TaskSpec task : job.tasks()) {
@@ -65,7 +65,7 @@ public final class Engines {
                     + ": take runs-on: kubernetes, which has no such limit"));
   }
 
-  /** The same for one task. */
+  /** Why the task cannot run on the engine that it selects. */
   public static Optional<String> problem(TaskSpec task) {
     if (!task.get(TaskOption.POD_TEMPLATE).isEmpty() && !isInPod(task)) {
       return Optional.of("pod-template needs a pod: add a container and runs-on: kubernetes");

@@ -39,10 +39,10 @@ import java.util.regex.Pattern;
  * filled in. Rewording a message that can appear then needs a feature level.
  */
 public final class SpecCheck {
-  /** More are not told: nobody reads them. */
+  /** Further problems are not reported. */
   public static final int PROBLEMS_MAX = 50;
 
-  /** Twice what a user may give: a sealed one is longer. */
+  /** Twice the limit for user input, because encryption makes the value longer. */
   static final int DATASOURCE_BYTES_MAX = 2 * Datasource.BYTES_MAX;
 
   private static final Pattern UMASK = Pattern.compile(Bounds.UMASK_PATTERN);
@@ -50,7 +50,7 @@ public final class SpecCheck {
   private final List<Problem> problems = new ArrayList<>();
   private long bytesTotal;
 
-  /** What the paths given to {@link #add} begin with: no path is made up unless it is told. */
+  /** The prefix for paths passed to {@link #add}. A full path is built only for a problem. */
   private String at = "";
 
   /**
@@ -61,7 +61,7 @@ public final class SpecCheck {
   public SpecCheck(JobSpec spec, Map<String, String> params) {
     spec(spec);
     spec.tasks().stream()
-        // A job within this one was checked alone, with its own parameters.
+        // A nested job was checked separately, with its own parameters.
         .filter(task -> task.parent().isEmpty())
         .forEach(task -> references(task, params));
     at = "";
@@ -71,10 +71,9 @@ public final class SpecCheck {
   }
 
   /**
-   * One thing that is wrong.
-   *
-   * @param path where, e.g. {@code tasks.load.needs}
-   * @param message what, with the value, and what would be right
+   * A validation error.
+   * @param path the location, e.g. {@code tasks.load.needs}
+   * @param message describes the invalid value and what is expected
    */
   public record Problem(String path, String message) {
     @Override
@@ -88,13 +87,13 @@ public final class SpecCheck {
     return new SpecCheck(spec, spec.params()).result();
   }
 
-  /** All that was found, the total size included. */
+  /** All problems found, including an excessive total size. */
   public List<Problem> result() {
     total();
     return List.copyOf(problems);
   }
 
-  /** What is wrong with a name. The model's records cannot be made before this is empty. */
+  /** Validates a name. Call this first, because the record constructors throw on invalid names. */
   public static Optional<Problem> name(String path, String value) {
     if (Bounds.isName(value)) {
       return Optional.empty();
@@ -195,7 +194,7 @@ public final class SpecCheck {
         "a trigger rule requires at least one task in needs");
   }
 
-  /** What a task reads of others, it must wait for. */
+  /** A task must depend on every task whose outputs it references. */
   private void references(TaskSpec task, Map<String, String> params) {
     at = "tasks." + task.name();
     String condition = task.when().condition();
@@ -280,7 +279,10 @@ public final class SpecCheck {
         "a container has a umask of its own: set it in the script");
   }
 
-  /** A short text may name a long parameter often: no system starts a process with so much. */
+  /**
+   * Checks sizes after parameter substitution, which can exceed the OS limit for starting a
+   * process.
+   */
   private void filled(JobSpec spec, Map<String, String> params) {
     Map<String, Integer> sizes = new TreeMap<>();
     params.forEach((name, value) -> sizes.put(name, Bounds.bytes(value)));
@@ -312,7 +314,7 @@ public final class SpecCheck {
     }
   }
 
-  /** Its bytes are kept nowhere: nobody could send them to a second attempt. */
+  /** Input is not stored, so it cannot be replayed to a second attempt. */
   private void input(TaskSpec task, int tasks) {
     if (task.input()) {
       require(tasks == 1, ".input", "only the one task of a run can have an input");
@@ -410,7 +412,7 @@ public final class SpecCheck {
     }
   }
 
-  /** The same with a message that is only made when it is needed: nearly never. */
+  /** Builds the message only if the check fails. */
   void require(boolean right, String path, Supplier<String> message) {
     if (!right) {
       add(path, message.get());

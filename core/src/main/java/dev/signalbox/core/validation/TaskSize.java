@@ -18,20 +18,20 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Measures tasks before they are made. The result is a lower bound of what {@link SpecCheck} would
- * count for them, so a job that fits is never rejected by it.
+ * Estimates the size of tasks before expansion. The result is a lower bound of what {@link
+ * SpecCheck} counts, so it never rejects a job that fits.
  */
 public final class TaskSize {
   private TaskSize() {}
 
-  /** Of all tasks that {@link FanOut#tasks} would make. */
+  /** The size of all tasks that {@link FanOut#tasks} would create. */
   public static long ofCopies(TaskSpec task, List<String> items) {
     long references = sum(replaced(task), TaskSize::references);
     long fixed = of(task) - references * FanOut.ITEM.length();
     return items.size() * fixed + references * sum(items, String::length);
   }
 
-  /** Of a list such as {@code needs}. */
+  /** The size of a list such as {@code needs}. */
   public static long ofTexts(Collection<String> texts) {
     return sum(texts, text -> Bounds.TEXT_BYTES + (long) text.length());
   }
@@ -51,7 +51,10 @@ public final class TaskSize {
         + ofTexts(task.container().mounts());
   }
 
-  /** The bytes of its arguments, environment and directory, with values of these sizes in them. */
+  /**
+   * The bytes of the task's arguments, environment and directory after substituting values of these
+   * sizes.
+   */
   static long withValues(TaskSpec task, Map<String, Integer> sizes) {
     List<String> texts = new ArrayList<>(task.env().values());
     texts.add(task.workdir());
@@ -70,7 +73,7 @@ public final class TaskSize {
         .sum();
   }
 
-  /** The texts in which an item can stand. */
+  /** The strings that may reference the loop item. */
   private static List<String> replaced(TaskSpec task) {
     Collection<String> action = ActionCodec.storedTexts(task.action());
     List<String> places = List.of(task.workdir(), task.files().workspace());

@@ -25,23 +25,21 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The variables that a job names, as they are when a run of it is made. The run keeps them among
- * its parameters, so that it can be seen what it used, and nothing changes while it runs.
- *
- * @param values by the names that runs have them under, {@code vars.NAME}
- * @param problem why no run can be made with them; empty if one can
+ * The values of a job's variables when a run is created. The run stores them with its parameters,
+ * so they are visible and stay fixed.
+ * @param values keyed by {@code vars.NAME}
+ * @param problem why the run cannot be created; empty if it can
  */
 public record Variables(Values values, String problem) {
   private static final Variables NONE = new Variables(Values.NONE, "");
 
-  /** Of one run. */
+  /** The total size limit for one run's variables. */
   public static final int BYTES_MAX = 512 * 1024;
 
   /**
-   * What a run of the job is given.
-   *
-   * @param params the run's others
-   * @param kept gives a variable by its full name
+   * Resolves the variables for a new run of the job.
+   * @param params the run's other parameters
+   * @param kept looks up a variable by its full name
    */
   public static Variables of(
       JobSpec job,
@@ -65,7 +63,7 @@ public record Variables(Values values, String problem) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
       Optional<String> value = kept.apply(fullName);
       if (value.isEmpty() && !required.contains(name)) {
-        // A file may have a default for it, and a template that has none says so.
+        // A template may supply a default, and otherwise reports the missing variable itself.
         continue;
       }
       if (value.isEmpty()) {
@@ -174,7 +172,7 @@ public record Variables(Values values, String problem) {
                     Quoting.quote(bound.container().image())));
   }
 
-  /** What to say of a variable that is not there. */
+  /** The error message for a missing variable. */
   public static String missing(String fullName) {
     return "there is no variable "
         + fullName
@@ -183,7 +181,7 @@ public record Variables(Values values, String problem) {
         + " VALUE";
   }
 
-  /** The names of all that the job's tasks and files refer to, without the namespace. */
+  /** The variables that the job's tasks and files reference, without the namespace. */
   public static Set<String> named(JobSpec job) {
     return withAssets(job, false, EarlyVariables.names(job, job.params()));
   }
@@ -193,7 +191,7 @@ public record Variables(Values values, String problem) {
     return withAssets(job, true, EarlyVariables.names(job, job.params()));
   }
 
-  /** Those in the written items of loops that the run expands. */
+  /** The variables in the literal items of loops that are expanded at run time. */
   private static List<String> inItems(JobSpec job) {
     return job.tasks().stream()
         .flatMap(task -> References.inItems(task).stream())
@@ -213,7 +211,7 @@ public record Variables(Values values, String problem) {
   private static Set<String> namedByTasks(JobSpec job, boolean exact) {
     Set<String> names = new TreeSet<>();
     for (TaskSpec task : job.tasks()) {
-      // A job within this one has had its own.
+      // A nested job resolves its own variables.
       if (task.parent().isEmpty()) {
         named(task, exact, names);
       }

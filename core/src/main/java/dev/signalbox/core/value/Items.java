@@ -9,7 +9,7 @@ import java.util.Optional;
 public final class Items {
   private Items() {}
 
-  /** The message completes "the value …". */
+  /** A value is not a valid list. The message continues the phrase "the value …". */
   public static final class InvalidListException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -44,7 +44,7 @@ public final class Items {
     return commaSeparated(value);
   }
 
-  /** Without the spaces around items, and without empty items. */
+  /** Splits at commas, strips whitespace, and drops empty items. */
   public static List<String> commaSeparated(String value) {
     return Arrays.stream(value.split(",", -1))
         .map(String::strip)

@@ -20,7 +20,9 @@ public final class Values {
 
   private static final String TYPE_PREFIX = "_sb_type_";
 
-  /** Stored as the type of a variable without a name. */
+  /**
+   * A flag that parameter defaults may use variables, stored as the type of an unnamed variable.
+   */
   private static final String DEFAULTS_HAVE_VARIABLES = "vars." + TYPE_PREFIX;
 
   private final Map<String, String> encoded;
@@ -96,7 +98,7 @@ public final class Values {
     return found.build();
   }
 
-  /** Whether these are the parameters of a run whose defaults get its variables. */
+  /** Whether variables are substituted in the defaults of these run parameters. */
   public boolean resolvesDefaults() {
     return encoded.containsKey(DEFAULTS_HAVE_VARIABLES);
   }
@@ -105,7 +107,7 @@ public final class Values {
     return edit().put(name, value).build();
   }
 
-  /** These values with others over them. */
+  /** Returns these values, overridden by {@code others}. */
   public Values with(Values others) {
     return others.isEmpty() ? this : isEmpty() ? others : edit().putAll("", others).build();
   }
@@ -180,7 +182,7 @@ public final class Values {
       return merge(prefix, values);
     }
 
-    /** Sets values. One without a type gets that of the value which it replaces. */
+    /** Sets values. An untyped value inherits the type of the value that it replaces. */
     public Builder merge(String prefix, Values values) {
       values.encoded.forEach((key, text) -> encoded.put(prefix + key, text));
       return this;

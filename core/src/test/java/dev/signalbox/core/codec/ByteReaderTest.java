@@ -17,7 +17,7 @@ class ByteReaderTest {
   }
 
   @Test
-  void whatWasWrittenIsRead() {
+  void roundTripsValues() {
     Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 2_000; i++) {
       long value = random.nextLong() >> random.nextInt(64);
@@ -35,7 +35,7 @@ class ByteReaderTest {
   }
 
   @Test
-  void stringsListsAndMapsComeBack() {
+  void roundTripsStringsListsAndMaps() {
     Map<String, String> map = new TreeMap<>(Map.of("b", "é", "a", ""));
     byte[] bytes =
         new ByteWriter(1)
@@ -52,14 +52,14 @@ class ByteReaderTest {
   }
 
   @Test
-  void aSliceEndsWhereItEnds() {
+  void doesNotReadPastTheEndOfASlice() {
     ByteReader slice = new ByteReader(new byte[] {1, 2, 3}).slice(2);
     assertThat(slice.u8() + slice.u8()).isEqualTo(3);
     assertThatThrownBy(slice::u8).isInstanceOf(MalformedException.class);
   }
 
   @Test
-  void whatDoesNotFitIsRefused() {
+  void rejectsMalformedInput() {
     byte[] endless = {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1};
     assertThatThrownBy(() -> new ByteReader(endless).varint())
         .isInstanceOf(MalformedException.class);

@@ -10,9 +10,9 @@ import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
 class ByNameTest {
-  /** Whatever is put and removed, in whatever amounts: it is as a usual map of the JDK. */
+  /** Compares random insertions and removals with a JDK map. */
   @Test
-  void holdsWhatAnOrdinaryMapHoldsAndOldOnesStayAsTheyWere() {
+  void matchesAJdkMapAndLeavesOldVersionsUnchanged() {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
     TreeMap<String, Integer> expected = new TreeMap<>();
     ByName<Integer> all = ByName.empty();

@@ -38,7 +38,7 @@ class ConditionTest {
           -1 < 0 ; true
           "    42" > 0 ; true
           """)
-  void comparisonsAreJoinedAsUsual(String text, boolean holds) throws Exception {
+  void combinesComparisonsWithBooleanOperators(String text, boolean holds) throws Exception {
     assertThat(holds(text)).isEqualTo(holds);
   }
 
@@ -59,21 +59,21 @@ class ConditionTest {
         "params.a.b == 1",
         "params.a & params.b"
       })
-  void whatCannotBeReadIsSaid(String text) {
+  void reportsSyntaxErrors(String text) {
     assertThatThrownBy(() -> Condition.parse(text, false))
         .isInstanceOf(ExpressionException.class)
         .hasMessageNotContainingAny("null", "Exception");
   }
 
   @Test
-  void manyBracketsDoNotEndTheProgram() {
+  void deepNestingDoesNotOverflowTheStack() {
     assertThatThrownBy(() -> Condition.parse("(".repeat(4_000), false))
         .isInstanceOf(ExpressionException.class)
         .hasMessageContaining("50 levels deep");
   }
 
   @Test
-  void whatHasNoValueIsNamedWithTheWayToGiveOne() {
+  void missingValueErrorExplainsHowToSetIt() {
     assertThatThrownBy(() -> holds("params.shop == 1")).hasMessageContaining("-p shop=");
     assertThatThrownBy(() -> holds("tasks.load.v2.bytes == 1"))
         .hasMessageContaining("task \"load.v2\" has no output \"bytes\"");

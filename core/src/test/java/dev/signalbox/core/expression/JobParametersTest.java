@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class JobParametersTest {
   @Test
-  void whatAScheduleGivesIsKnownToAJobThatHasOtherParameters() {
+  void acceptsScheduleParametersBesideDeclaredOnes() {
     JobSpec job =
         new JobSpec(
             "nightly",
@@ -22,7 +22,7 @@ class JobParametersTest {
             JobSpec.QUEUE_DEFAULT,
             0,
             List.of(TaskSpec.of("load", new Action.Script("./load.sh"))));
-    // So that it can be given by hand, and a run that a schedule began can be done again.
+    // Users can then pass them manually, and rerun a scheduled run.
     assertThat(
             JobParameters.problem(
                 job,
@@ -36,7 +36,7 @@ class JobParametersTest {
   }
 
   @Test
-  void aMissingOutputIsStoredInTheWordsOfItsLevel() {
+  void missingOutputMessageDependsOnFeatureLevel() {
     ExpressionException missing =
         catchThrowableOfType(
             ExpressionException.class,

@@ -21,7 +21,7 @@ class DatasourceTest {
         "maxcompute://id:key@service.example/api?curr_project=x",
         "snowflake://acc?private_key=x",
       })
-  void aPasswordIsSeen(String url) {
+  void detectsPasswords(String url) {
     assertThat(Datasource.holdsPassword(url)).isTrue();
     assertThat(Datasource.mayHoldPassword(url)).isTrue();
   }
@@ -38,13 +38,13 @@ class DatasourceTest {
         "jdbc:mariadb://h/db?user=a",
         "trino://h:8080/hive",
       })
-  void whereThereIsNoneNoneIsSuspected(String url) {
+  void detectsNoPasswordWhenThereIsNone(String url) {
     assertThat(Datasource.mayHoldPassword(url)).isFalse();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"jdbc:h2:mem:x;DB_CLOSE_DELAY=-1", "trino://app@h:8080/hive"})
-  void ofAKindThatIsNotKnownAnySettingIsSuspected(String url) {
+  void treatsAnySettingOfAnUnknownDatabaseAsAPassword(String url) {
     assertThat(Datasource.holdsPassword(url)).isFalse();
     assertThat(Datasource.mayHoldPassword(url)).isTrue();
   }

@@ -15,7 +15,7 @@ class FullNameTest {
       List.of("a", "team-a", "default", "9._-", "x".repeat(128));
 
   @Test
-  void hasANamespaceAtMostAndNeverTheDefaultOne() {
+  void hasAtMostOneNamespaceAndOmitsTheDefault() {
     String longest = "x".repeat(128);
     for (String good : List.of("a", "default", "t/a", "t/default", longest + "/" + longest)) {
       assertThat(FullName.is(good)).as(good).isTrue();
@@ -41,19 +41,19 @@ class FullNameTest {
     "t, '', ''",
     "t, default/t/a, default/t/a",
   })
-  void whatIsWrittenBelongsToTheNamespaceOrNamesAnother(
+  void resolvesUnqualifiedNamesInTheCurrentNamespace(
       String namespace, String text, String name) {
     assertThat(FullName.in(namespace, text)).isEqualTo(name);
   }
 
   @Test
-  void theDefaultQueueIsEverybodys() {
+  void allNamespacesShareTheDefaultQueue() {
     assertThat(FullName.ofQueue("t", "default")).isEqualTo("default");
     assertThat(FullName.ofQueue("t", "etl")).isEqualTo("t/etl");
   }
 
   @Test
-  void whatIsWrittenWithinANamespaceIsReadThereAsTheSame() {
+  void relativeNamesRoundTripWithinANamespace() {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
     for (int i = 0; i < 1_000; i++) {
       String namespace = PARTS.get(random.nextInt(PARTS.size()));

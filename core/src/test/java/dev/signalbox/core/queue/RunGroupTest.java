@@ -30,7 +30,10 @@ class RunGroupTest {
     return Run.submitted(new RunId(id), keyed(id % KEYS), 1, 1);
   }
 
-  /** How many runs can be chosen: all that a choice, or a change of a key, has to look at. */
+  /**
+   * The number of candidate runs per key, which bounds the cost of choosing a run or updating a
+   * key.
+   */
   private static Map<Integer, Integer> choices(ReadyQueues lines) {
     Map<Integer, Integer> choices = new TreeMap<>();
     for (int key = 0; key < KEYS; key++) {
@@ -40,7 +43,7 @@ class RunGroupTest {
   }
 
   @Test
-  void whatWaitsForItsKeyIsLookedAtByNobody() {
+  void runsBlockedByTheirConcurrencyKeyAreNotScanned() {
     ReadyQueues lines = new ReadyQueues(run -> run.spec().limits(), new StateBudget());
     for (int id = 1; id <= 10_000; id++) {
       lines.enlist(run(id));

@@ -9,13 +9,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 final class RequestRingTest {
-  /** Few bits, so that many ids belong to the same places of the table. */
+  /** A weak hash, to force collisions. */
   private static long hash(int id) {
     return id % 7;
   }
 
   @Test
-  void itFindsWhatAMapFinds() {
+  void lookupsMatchAMap() {
     for (int seed = 0; seed < 50; seed++) {
       Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
       RequestRing ring = new RequestRing(100);

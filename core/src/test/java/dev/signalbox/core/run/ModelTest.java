@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ModelTest {
   @Test
-  void aRunIdIsReadAsItIsShown() {
+  void runIdRoundTripsThroughText() {
     assertThat(RunId.parse(new RunId(42).toString())).hasValue(42);
     for (String bad :
         new String[] {"", "r", "r0", "r01", "42", "r-1", "r1x", "R1", "r" + "9".repeat(19)}) {
@@ -21,7 +21,7 @@ class ModelTest {
   }
 
   @Test
-  void namesAreLettersDigitsAndFewSigns() {
+  void namesAllowLettersDigitsAndSomePunctuation() {
     for (String good : new String[] {"a", "_a", "9.b-c_D", "x".repeat(128)}) {
       assertThat(Bounds.isName(good)).as(good).isTrue();
       assertThat(good).matches(Bounds.NAME_PATTERN);
@@ -37,7 +37,7 @@ class ModelTest {
   }
 
   @Test
-  void aDelayWithoutBoundIsBoundedAllTheSame() {
+  void retryDelayWithoutAMaximumIsStillCapped() {
     RetryPolicy policy = new RetryPolicy(100, 60_000, 10, 0, 0);
     assertThat(policy.delayMs(100, 1)).isEqualTo(Bounds.DURATION_MS_MAX);
   }
@@ -51,7 +51,7 @@ class ModelTest {
   }
 
   @Test
-  void aSubmissionsParametersGoOverTheSpecs() {
+  void submissionParametersOverrideTheSpec() {
     JobSpec spec =
         new JobSpec(
             "job",

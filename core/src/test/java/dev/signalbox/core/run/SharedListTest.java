@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class SharedListTest {
   @Test
-  void aChangedCopyIsAsAnyListWouldBeAndTheOthersStay() {
+  void updatesMatchAListAndLeaveOldVersionsUnchanged() {
     Random random = new Random(Long.getLong("signalbox.seed", 7));
     List<Integer> expected = new ArrayList<>();
     List<Integer> list = SharedList.copyOf(List.of());
     List<List<Integer>> before = new ArrayList<>();
     List<List<Integer>> expectedBefore = new ArrayList<>();
-    // Through three levels of the tree, and a little beyond the edge.
+    // Enough elements to slightly overflow three levels of the tree.
     for (int i = 0; i < 33 * 1_024; i++) {
       expected.add(i);
       list = SharedList.grown(list, i);
@@ -35,7 +35,7 @@ class SharedListTest {
   }
 
   @Test
-  void beyondItsEndThereIsNothing() {
+  void rejectsIndexOutOfBounds() {
     List<String> list = SharedList.copyOf(List.of("a", "b"));
     assertThatThrownBy(() -> list.get(2)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> SharedList.replaced(list, 2, "c"))

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A job that is due each minute, found by a source that is asked as a leader asks. */
+/** Tests a job that is due every minute. The test computes its ticks as the leader would. */
 class PlansTest {
   private static final long MINUTE = 60_000;
   private static final long BEGAN = 1_000 * MINUTE;
@@ -35,7 +35,7 @@ class PlansTest {
     plans.change("job", schedule(catchUp, withinMs, overlap), false, BEGAN);
   }
 
-  /** What a leader does at a moment, and the state with it. */
+  /** Simulates the leader and the state machine at the given time. */
   private void at(double minutes) {
     long nowMs = BEGAN + (long) (minutes * MINUTE);
     for (int round = 0; round < 100; round++) {
@@ -68,7 +68,7 @@ class PlansTest {
   }
 
   @Test
-  void eachTickRunsOnceHoweverOftenTimeIsTold() {
+  void eachTickRunsOnceWhenATimeIsProcessedRepeatedly() {
     begin(CatchUp.LATEST, 0, Overlap.ALLOW);
     at(0.5);
     assertThat(ran).isEmpty();
@@ -80,7 +80,7 @@ class PlansTest {
   }
 
   @Test
-  void ofMissedTicksTheNewestRunsUnlessItIsSaidOtherwise() {
+  void onlyTheLatestMissedTickRunsByDefault() {
     begin(CatchUp.LATEST, 0, Overlap.ALLOW);
     at(0);
     at(10.5);
@@ -88,7 +88,7 @@ class PlansTest {
   }
 
   @Test
-  void allMissedTicksRunOrNoneOrThoseOfASpan() {
+  void catchUpRunsAllNoneOrRecentMissedTicks() {
     begin(CatchUp.ALL, 0, Overlap.ALLOW);
     at(5.5);
     assertThat(ran).containsExactly(1L, 2L, 3L, 4L, 5L);
@@ -105,7 +105,7 @@ class PlansTest {
   }
 
   @Test
-  void jitterMakesAJobLateByAPartOfItThatIsAlwaysTheSame() {
+  void jitterDelaysAJobByAFixedAmount() {
     Schedule daily =
         new Schedule(
                 List.of("0 3 * * *"),
@@ -129,7 +129,7 @@ class PlansTest {
   }
 
   @Test
-  void whatIsLateOrLeftOutIsSaidUntilTheNextRun() {
+  void lateAndSkippedTicksAreReportedUntilTheNextRun() {
     begin(CatchUp.ALL, 0, Overlap.QUEUE);
     at(1);
     assertThat(delay(1)).isEqualTo(Delay.NONE);
@@ -156,7 +156,7 @@ class PlansTest {
   }
 
   @Test
-  void orItIsSkipped() {
+  void overlapSkipDropsATickWhileThePreviousRunIsLive() {
     begin(CatchUp.ALL, 0, Overlap.SKIP);
     at(3);
     endAll();
@@ -165,7 +165,7 @@ class PlansTest {
   }
 
   @Test
-  void aPausedJobRunsNothingAndThenWhatItWouldCatchUp() {
+  void pausedJobRunsNothingAndCatchesUpOnResume() {
     begin(CatchUp.LATEST, 0, Overlap.ALLOW);
     at(1);
     plans.change("job", schedule(CatchUp.LATEST, 0, Overlap.ALLOW), true, BEGAN + MINUTE);
@@ -177,7 +177,7 @@ class PlansTest {
   }
 
   @Test
-  void aClockThatWasWrongForAMomentNeitherSilencesAJobNorRunsATickTwice() {
+  void briefClockErrorNeitherStallsAJobNorRepeatsATick() {
     begin(CatchUp.LATEST, 0, Overlap.ALLOW);
     at(1);
     at(60);
@@ -193,7 +193,7 @@ class PlansTest {
   }
 
   @Test
-  void aClockThatWasWrongForManyTicksDoesNotSilenceAJob() {
+  void longClockErrorDoesNotStallAJob() {
     begin(CatchUp.LATEST, 0, Overlap.ALLOW);
     at(1);
     for (int i = 0; i < 100; i++) {
@@ -211,7 +211,7 @@ class PlansTest {
   }
 
   @Test
-  void anotherScheduleGoesOnFromWhereTheOldOneWas() {
+  void changedScheduleContinuesFromTheOldPosition() {
     begin(CatchUp.ALL, 0, Overlap.ALLOW);
     at(1);
     plans.change(

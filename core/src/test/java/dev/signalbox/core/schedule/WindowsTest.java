@@ -33,7 +33,7 @@ class WindowsTest {
     "CALENDAR, 2023-11-10T10:20:50Z, 3d 0 NONE, 2023-11-07T10:20:50 2023-11-10T10:20:50",
     "CALENDAR, 2023-03-31T00:00:00Z, 1M 0 DAY, 2023-02-28T00:00 2023-03-31T00:00",
   })
-  void anIntervalIsAsItsModelSays(
+  void computesTheIntervalForEachWindowModel(
       Window.Model model, String due, String sizeShiftAndUnit, String expected) {
     String[] words = sizeShiftAndUnit.split(" ", -1);
     Window window =
@@ -44,7 +44,7 @@ class WindowsTest {
   }
 
   @Test
-  void aDayIsOneOfTheSchedulesTimeZoneHoweverLongItIs() {
+  void dayLengthFollowsTheScheduleTimeZone() {
     ZonedDateTime due = ZonedDateTime.parse("2026-03-30T01:00:00Z");
     Window day = new Window(Window.Model.CALENDAR, span("1d"), CalendarSpan.NONE, Window.Unit.DAY);
     Windows.Interval interval =

@@ -40,7 +40,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Job "first" is due each minute, job "second" each third minute, and needs the data of three. */
+/**
+ * Job "first" runs every minute. Job "second" runs every three minutes, and depends on three runs
+ * of "first".
+ */
 class AfterTest {
   private static final long MINUTE = 60_000;
 
@@ -55,7 +58,7 @@ class AfterTest {
         job.spec(), 0, schedule.about(Window.OF_TICKS, after), job.text() + after, "");
   }
 
-  /** Keeps both, and finds their ticks. */
+  /** Registers both jobs, and computes their ticks. */
   private void keep(long timeoutMs) {
     story.keep(definition("first", After.NOTHING));
     story.keep(definition("second", new After(List.of("first"), timeoutMs)));
@@ -104,7 +107,7 @@ class AfterTest {
   }
 
   @Test
-  void afterAFailureAnotherRunForTheSameTimeHelpsHoweverLate() {
+  void lateRerunOfAFailedTickUnblocksDownstream() {
     keep(0);
     passMinutes(3);
     end(1, AttemptState.SUCCEEDED);
@@ -134,7 +137,7 @@ class AfterTest {
   }
 
   @Test
-  void aJobThatComesAfterItselfWaitsForItsRunBeforeToSucceed() {
+  void selfDependentJobWaitsForItsPreviousRunToSucceed() {
     story.keep(definition("first", new After(List.of("first"), 0)));
     ticks("first", 1, 3);
     passMinutes(2);
@@ -147,7 +150,7 @@ class AfterTest {
   }
 
   @Test
-  void itFailsWhenItHasWaitedForTooLong() {
+  void waitForUpstreamTimesOut() {
     keep(90_000);
     passMinutes(4);
     assertThat(story.state.runs()).doesNotContainKey(5L);
@@ -161,7 +164,7 @@ class AfterTest {
   }
 
   @Test
-  void aSnapshotKnowsWhatWaits() throws IOException {
+  void snapshotPreservesWaitingTicks() throws IOException {
     keep(0);
     passMinutes(3);
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
@@ -170,7 +173,7 @@ class AfterTest {
   }
 
   @Test
-  void jobsThatWaitForEachOtherOrForNoneAreRefused() {
+  void rejectsCyclicAndMissingDependencies() {
     keep(0);
     JobDefinition first = definition("first", new After(List.of("second"), 0));
     JobDefinition lost = definition("lost", new After(List.of("nobody"), 0));
@@ -193,7 +196,7 @@ class AfterTest {
   }
 
   @Test
-  void aWindowThatEndsEarlierWaitsForWhatIsDueSinceThenToo() {
+  void earlierWindowAlsoWaitsForRunsDueAfterItsEnd() {
     story.keep(definition("first", After.NOTHING));
     story.keep(definition("second", new After(List.of("first"), 0)));
     ticks("first", 2, 2);
@@ -205,7 +208,7 @@ class AfterTest {
   }
 
   @Test
-  void aTickThatWaitsBeyondItsDeadlineIsToldOfOnce() throws Exception {
+  void tickWaitingPastItsDeadlineAlertsOnce() throws Exception {
     story.accept(
         AlertsTest.channels(
             new AlertChannel(
@@ -235,7 +238,7 @@ class AfterTest {
   }
 
   @Test
-  void changedSchedulesForgetNeitherWhatHasFailedNorWhatWaits() {
+  void scheduleChangePreservesFailedAndWaitingTicks() {
     keep(0);
     passMinutes(3);
     end(2, AttemptState.FAILED);
@@ -272,7 +275,7 @@ class AfterTest {
   }
 
   @Test
-  void aBackfillDoesNotRunAfterOneThatHasFailedOrWasCancelled() {
+  void backfillDoesNotRunAfterAFailedOrCancelledBackfill() {
     keep(0);
     List<Tick> past = List.of(new Tick(10, 0, 0), new Tick(20, 10, 0));
     for (String job : List.of("first", "second")) {

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What people are told of kept jobs, and when. */
+/** Tests which alerts registered jobs send, and when. */
 class AlertsTest {
   static final AlertChannel OPS =
       new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 60_000);
@@ -66,7 +66,7 @@ class AlertsTest {
   }
 
   @Test
-  void aThousandFailuresInAMinuteAreOneMessageAndTheirEndIsAnother() {
+  void batchesAThousandFailuresIntoOneMessageAndRecoveryIntoAnother() {
     story.accept(channels(OPS));
     for (int job = 0; job < 1_000; job++) {
       keep("job" + job);
@@ -113,14 +113,14 @@ class AlertsTest {
     story.pass(600_000);
     assertThat(owed()).isEqualTo(first);
     assertThat(box("ops").error()).isEqualTo("connection refused");
-    // Nothing is due that cannot be done.
+    // No timer is due while the delivery is pending.
     assertThat(story.state.nextDueMs()).isEmpty();
 
     deliver();
     assertThat(box("ops").error()).isEmpty();
     story.pass(0);
     assertThat(owed().incidents()).extracting(Incident::job).containsExactly("b");
-    // Somebody who was slow tells of the first one again.
+    // A late duplicate report for the first message arrives.
     story.accept(new AlertCommand.AlertTried("ops", first.number(), ""));
     assertThat(owed().isEmpty()).isFalse();
   }
@@ -137,7 +137,7 @@ class AlertsTest {
   }
 
   @Test
-  void aDroppedMessageIsNeitherOwedNorDeliveredFromLevelThreeOn() {
+  void droppedMessageIsNeitherPendingNorDeliveredFromLevel3() {
     Outbox box = afterDrop(FeatureLevel.L3);
     assertThat(box.owed().isEmpty()).isTrue();
     assertThat(box.deliveredMs()).isZero();
@@ -146,7 +146,7 @@ class AlertsTest {
   }
 
   @Test
-  void aJobThatFailsOnceANightIsToldOfEachTime() {
+  void nightlyFailureAlertsEachTime() {
     story.accept(channels(OPS));
     keep("nightly");
     end("nightly", AttemptState.FAILED);
@@ -162,7 +162,7 @@ class AlertsTest {
   }
 
   @Test
-  void theJobSaysWhoIsToldWhat() {
+  void jobSelectsItsChannelsAndEvents() {
     AlertChannel silent = new AlertChannel("asked", List.of(), List.of(), false, 60_000);
     story.accept(channels(silent, OPS, TEAM));
     JobSpec spec = JobSpec.of("team-a/load", Story.task("a"));
@@ -184,20 +184,20 @@ class AlertsTest {
   }
 
   @Test
-  void runsOfNoKeptJobAreToldOfOnlyWhereThatIsWanted() {
+  void unregisteredRunsAlertOnlyChannelsThatOptIn() {
     AlertChannel all = new AlertChannel("all", AlertEvent.USUAL, List.of(), true, 60_000);
     story.accept(channels(OPS, all));
     RunId run = story.submit(Story.task("a"));
     story.attempt(run, 0, AttemptState.FAILED);
     assertThat(box("ops").gathering().isEmpty()).isTrue();
     assertThat(box("all").gathering().incidents()).hasSize(1);
-    // A cancelled run is no news.
+    // A cancelled run raises no alert.
     story.cancel(story.submit(Story.task("a")));
     assertThat(box("all").gathering().incidents()).hasSize(1);
     assertThat(story.state.alerts().failing()).isEmpty();
   }
 
-  /** It says nothing of how the job is now. */
+  /** An older run's success does not show that the job works now. */
   @Test
   void aRunThatHadBegunBeforeTheFailureIsNoRecovery() {
     story.accept(channels(OPS));
@@ -212,7 +212,7 @@ class AlertsTest {
   }
 
   @Test
-  void aJobThatIsDeletedWhileItRunsStillFailsAloud() {
+  void jobDeletedWhileRunningStillAlertsOnFailure() {
     story.accept(channels(OPS, TEAM));
     keep("job");
     RunId run = story.submit("job");
@@ -244,7 +244,7 @@ class AlertsTest {
   }
 
   @Test
-  void whatIsGoneIsForgotten() {
+  void deletionRemovesAlertState() {
     keep("job");
     end("job", AttemptState.FAILED);
     assertThat(story.state.alerts().failing()).isEmpty();

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The files that travel with jobs: where they are, and where they are not again. */
+/** Tests that a job's assets are stored without duplication. */
 class AssetsTest {
   private final Story story = Story.withSlots(8);
 
-  /** Nothing makes them shorter. */
+  /** Creates incompressible assets. */
   private static Assets files(int seed, int bytes) {
     byte[] content = new byte[bytes];
     new Random(seed).nextBytes(content);
@@ -54,7 +54,7 @@ class AssetsTest {
   }
 
   @Test
-  void aRunOfAKeptJobIsSubmittedWithoutThemAndHasThoseOfItsVersion() {
+  void registeredJobRunGetsAssetsFromItsVersion() {
     story.keep(job("j", files(1, 100_000)));
     Submission submission = run("j");
     assertThat(Entry.encode(new RunCommand.SubmitRun(submission))).hasSizeLessThan(200);
@@ -73,7 +73,7 @@ class AssetsTest {
   }
 
   @Test
-  void aSnapshotHasThemOnce() {
+  void snapshotStoresSharedAssetsOnce() {
     story.keep(job("j", files(1, 100_000)));
     story.keep(new JobDefinition(job("j", files(1, 100_000)).spec(), 0, "another text", ""));
     for (int i = 0; i < 10; i++) {
@@ -90,7 +90,7 @@ class AssetsTest {
   }
 
   @Test
-  void theTasksOfAJobWithinAnotherHaveTheirOwn() {
+  void nestedJobTasksUseTheirOwnAssets() {
     story.keep(job("load", files(1, 10)));
     TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("load", Map.of()));
     JobSpec outer = JobSpec.of("j", runs, Story.task("b")).withAssets(files(2, 10));

@@ -29,7 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A kept job whose days from 1 on are run again. */
+/** Backfills a registered job, starting from day 1. */
 class BackfillsTest {
   private static final long DAY = 86_400_000;
 
@@ -66,7 +66,7 @@ class BackfillsTest {
   }
 
   @Test
-  void eachTickRunsOnceAndSoManyAtATime() {
+  void runsEachTickOnceWithinTheConcurrencyLimit() {
     begin(order("x", 2, false, 3, 2, 1));
     assertThat(story.state.runs()).containsOnlyKeys(1L, 2L);
     assertThat(story.pass(0).events()).isEmpty();
@@ -87,7 +87,7 @@ class BackfillsTest {
   }
 
   @Test
-  void aFailureStopsItUntilSomebodyLetsItGoOn() {
+  void failurePausesTheBackfillUntilResumed() {
     begin(order("x", 1, false, 1, 2, 3));
     end(1, AttemptState.FAILED);
     assertThat(story.state.runs()).isEmpty();
@@ -101,7 +101,7 @@ class BackfillsTest {
   }
 
   @Test
-  void orItGoesOnAllTheSame() {
+  void continuesAfterFailureIfRequested() {
     begin(order("x", 1, true, 1, 2));
     end(1, AttemptState.FAILED);
     end(2, AttemptState.SUCCEEDED);
@@ -109,7 +109,7 @@ class BackfillsTest {
   }
 
   @Test
-  void aPausedOneBeginsNothingAndACancelledOneEndsWhatItBegan() {
+  void pauseStartsNoRunsAndCancelStopsLiveRuns() {
     begin(order("x", 1, false, 1, 2, 3));
     control(Action.PAUSE);
     end(1, AttemptState.SUCCEEDED);
@@ -127,7 +127,7 @@ class BackfillsTest {
   }
 
   @Test
-  void itWaitsWhileItsJobIsPausedAndEndsWhenTheJobIsDeleted() {
+  void waitsWhileTheJobIsPausedAndEndsWhenItIsDeleted() {
     story.accept(new RegistryCommand.PauseJob("job", true));
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.runs()).isEmpty();
@@ -145,7 +145,7 @@ class BackfillsTest {
   }
 
   @Test
-  void oneThatIsAskedForTwiceIsOneAndAnOverlapIsRefused() {
+  void repeatedRequestIsIdempotentAndOverlapIsRejected() {
     begin(order("x", 1, false, 1, 2));
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.backfills().all()).hasSize(1);
@@ -157,7 +157,7 @@ class BackfillsTest {
   }
 
   @Test
-  void aTickThatRunsIsNotBegunBesideThat() {
+  void doesNotStartATickThatAlreadyHasALiveRun() {
     var byHand =
         new dev.signalbox.core.run.Submission(
             story.state.jobs().get("job").orElseThrow().spec(),
@@ -172,7 +172,7 @@ class BackfillsTest {
   }
 
   @Test
-  void aSnapshotKnowsWhatHasRun() throws IOException {
+  void snapshotPreservesProgress() throws IOException {
     begin(order("x", 1, false, 1, 2));
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
@@ -180,7 +180,7 @@ class BackfillsTest {
     assertThat(restored.runs()).hasSize(1);
   }
 
-  /** A condition may say before anything runs that there is nothing to do. */
+  /** A false condition can end a run before any task starts. */
   @Test
   void runsThatEndAsTheyBeginAreCounted() {
     Trigger never = new Trigger(TriggerRule.ALL_SUCCEEDED, "params.tick == \"never\"");
@@ -192,7 +192,7 @@ class BackfillsTest {
   }
 
   @Test
-  void thePresentGoesFirst() {
+  void currentRunsHavePriorityOverBackfills() {
     story.accept(new QueueCommand.ConfigureQueue("default", 1));
     begin(order("x", 3, false, 1, 2, 3));
     RunId present = story.submit("job");
@@ -202,7 +202,7 @@ class BackfillsTest {
   }
 
   @Test
-  void aTimeThatHasSucceededSinceIsNoFailure() {
+  void laterSuccessClearsAFailedTick() {
     begin(order("x", 2, true, 1, 2));
     end(1, AttemptState.FAILED);
     end(

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 class CodecTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
 
-  /** Reads bytes; throws whatever it throws. */
   private interface Decoder {
     void read(byte[] bytes) throws IOException;
   }
@@ -40,7 +39,7 @@ class CodecTest {
   }
 
   @Test
-  void bytesGiveTheSameEntryBack() {
+  void entriesRoundTrip() {
     for (long seed = SEED; seed < SEED + 20; seed++) {
       for (Entry entry : new RandomHistory(seed).go(50).entries) {
         assertThat(Entry.decode(entry.encode())).isEqualTo(entry);
@@ -50,7 +49,7 @@ class CodecTest {
   }
 
   @Test
-  void bytesGiveTheSameRunBack() {
+  void runsRoundTrip() {
     assertThat(runs()).hasSizeGreaterThan(100);
     for (Run run : runs()) {
       assertThat(RunCodec.decode(RunCodec.encode(run))).isEqualTo(run);
@@ -58,7 +57,7 @@ class CodecTest {
   }
 
   @Test
-  void theRequestIdIsNoPartOfABodysHash() {
+  void bodyHashExcludesTheRequestId() {
     var submission = new RandomHistory(3).submission().withOrigin(Origin.NONE);
     long hash = RunCodec.bodyHash(submission);
     assertThat(RunCodec.bodyHash(submission.withRequestId("other"))).isEqualTo(hash);
@@ -67,7 +66,7 @@ class CodecTest {
   }
 
   @Test
-  void cutEntriesAndEntriesWithMoreBehindAreRefused() {
+  void rejectsTruncatedEntriesAndTrailingBytes() {
     byte[] bytes = new RandomHistory(1).go(1).entries.getFirst().encode();
     for (int length = 0; length < bytes.length; length++) {
       byte[] cut = Arrays.copyOf(bytes, length);
@@ -99,7 +98,7 @@ class CodecTest {
     spoil(all, bytes -> StateCodec.read(new ByteArrayInputStream(bytes)));
   }
 
-  /** Flips, cuts and mixes bytes: nothing but a clean refusal may come of it. */
+  /** Corrupts bytes at random, and checks that decoding either succeeds or fails cleanly. */
   private static void spoil(List<byte[]> all, Decoder decoder) {
     Random random = new Random(Long.getLong("signalbox.seed", 42));
     int refused = 0;
@@ -128,7 +127,7 @@ class CodecTest {
   }
 
   @Test
-  void countsThatLieCostNoMemory() {
+  void corruptCountsDoNotExhaustMemory() {
     byte[] entry = new ByteWriter(16).u8(1).varint(1).varint(1_000_000).toByteArray();
     assertThatThrownBy(() -> Entry.decode(entry)).isInstanceOf(MalformedException.class);
     byte[] negative = new ByteWriter(16).u8(1).varint(1).varint(-1).toByteArray();
@@ -138,7 +137,7 @@ class CodecTest {
   }
 
   @Test
-  void aRunWithAllTheRetriesThereMayBeCanBeReadAgain() {
+  void runWithMaximumRetriesRoundTrips() {
     Story story = Story.withSlots(1);
     var id =
         story.submit(
@@ -153,7 +152,7 @@ class CodecTest {
   }
 
   @Test
-  void ofManyAttemptsTheLaterOnesKeepTheBeginningOfTheirMessages() {
+  void truncatesMessagesAfterManyAttempts() {
     Story story = Story.withSlots(1);
     RetryPolicy retry = new RetryPolicy(Bounds.RETRIES_MAX, 0, 1, 0, 0);
     TaskSpec[] tasks = new TaskSpec[10];

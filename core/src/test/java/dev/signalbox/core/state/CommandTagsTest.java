@@ -37,7 +37,7 @@ final class CommandTagsTest {
     try {
       return reader.read(tag, new ByteReader(new byte[0])) != null;
     } catch (ByteReader.MalformedException e) {
-      // The reader has accepted the tag, and misses the fields.
+      // The reader recognized the tag, and then failed on the missing fields.
       return true;
     }
   }

@@ -63,7 +63,7 @@ class DiskFormatTest {
     assertThat(golden).hasSameSizeAs(samples());
   }
 
-  /** Their intervals ended when they were due. */
+  /** In the old format, each interval ends at its tick's scheduled time. */
   @Test
   void ticksWithoutTheEndOfTheirIntervalAreRead() {
     String entry = "0180d095ffbc310110076e696768746c7905090180d095ffbc318080babbc82ea038";
@@ -109,7 +109,9 @@ class DiskFormatTest {
         .isTrue();
   }
 
-  /** Its {@code 0101} are the two options. Request ids depend on these exact bytes. */
+  /**
+   * The bytes {@code 0101} encode the two options. Request deduplication needs these exact bytes.
+   */
   @Test
   void sqlOptionsKeepTheBytesOfTheFirstRelease() {
     String entry =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What outputs and parameters become in a run, and how large that may be, at each level. */
+/** Tests the expansion of outputs and parameters, and its size limits, at each feature level. */
 class ExpansionTest {
   private static final FanOut OVER_ITEMS = FanOut.over("params.items", 0);
 
@@ -74,7 +74,7 @@ class ExpansionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"L2", "L3"})
-  void gigabytesOfTasksFailTheRunWithoutBeingMade(FeatureLevel level) {
+  void oversizedLoopFailsTheRunBeforeExpansion(FeatureLevel level) {
     Story story = Story.withSlots(4, level);
     List<String> argv = Collections.nCopies(30, "${each}" + "0".repeat(60_000));
     RunId run = submit(story, 9_000, TaskSpec.of("t", new Action.Command(argv)));
@@ -103,7 +103,7 @@ class ExpansionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"L2", "L3"})
-  void anOutputThatIsNamedVeryOftenFailsItsReader(FeatureLevel level) {
+  void outputReferencedTooOftenFailsTheReadingTask(FeatureLevel level) {
     Story story = Story.withSlots(4, level);
     story.keep(Story.definition("other", Story.task("s")));
     Map<String, String> params = new TreeMap<>();

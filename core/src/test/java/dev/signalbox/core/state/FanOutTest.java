@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** One task for many: each item of a list has one of its own. */
+/** Tests loops, which expand a task into one task per list item. */
 class FanOutTest {
   private final Story story = Story.withSlots(4);
 
@@ -43,7 +43,7 @@ class FanOutTest {
   }
 
   @Test
-  void whatAnEarlierTaskHandsOnDecidesHowManyThereAre() {
+  void upstreamOutputDeterminesTheItems() {
     RunId run =
         submit(
             Map.of(),
@@ -64,7 +64,7 @@ class FanOutTest {
   }
 
   @Test
-  void atMostSoManyAreUnderWayAndEachEndLetsTheNextOneIn() {
+  void limitsConcurrentItemsAndStartsTheNextWhenOneEnds() {
     RunId run = submit(Map.of("shops", "a,b,c,d"), each("load", "params.shops", 2));
     assertThat(story.tasks(run))
         .isEqualTo("load=WAITING load.a=READY load.b=READY load.c=WAITING load.d=WAITING");
@@ -77,14 +77,14 @@ class FanOutTest {
     assertThat(story.run(run).task(0).message()).isEqualTo("needs load.b");
     assertThat(story.run(run).state()).isEqualTo(RunState.FAILED);
 
-    // Only the one that failed is left, and it does not wait for a turn that nobody gives.
+    // The retry has only the failed item, which must not wait for the omitted ones.
     JobSpec left = PartialRetry.unfinished(story.run(run)).orElseThrow();
     RunId again = story.submit(Submission.of(left));
     assertThat(story.tasks(again)).isEqualTo("load=WAITING load.b=READY");
   }
 
   @Test
-  void whatCleansUpWaitsForAllItemsOfARunThatIsStopped() {
+  void cleanupWaitsForAllItemsOfAStoppedRun() {
     RunId run =
         submit(
             Map.of("shops", "a,b"),
@@ -102,7 +102,7 @@ class FanOutTest {
   }
 
   @Test
-  void anItemsTaskReadsWhatEarlierTasksHaveHandedOn() {
+  void itemTaskReadsUpstreamOutputs() {
     TaskSpec load =
         each("load", "tasks.list.files", 0, "list")
             .withAction(new Action.Command(List.of("cat", "${tasks.list.dir}/${each}")));
@@ -112,7 +112,7 @@ class FanOutTest {
   }
 
   @Test
-  void markingAnItemThatWaitsForItsTurnLetsNoOtherIn() {
+  void markingAWaitingItemFreesNoSlot() {
     RunId run = submit(Map.of("shops", "a,b,c"), each("load", "params.shops", 1));
     story.accept(new RunCommand.MarkTask(run, "load.b", TaskState.SUCCEEDED, "by hand"));
     assertThat(story.tasks(run))
@@ -148,7 +148,7 @@ class FanOutTest {
   }
 
   @Test
-  void aRunKeepsWhatWasMadeAndWhatWasAskedFor() {
+  void runKeepsBothExpandedAndSubmittedSpecs() {
     RunId id = submit(Map.of("shops", "a,b"), each("load", "params.shops", 1));
     Run run = RunCodec.decode(RunCodec.encode(story.run(id)));
     assertThat(run).isEqualTo(story.run(id));

@@ -35,7 +35,7 @@ final class ForwardedOutcomesTest {
   }
 
   @Test
-  void copyChangesNothingAfterASnapshotEither() throws IOException {
+  void duplicateCommandHasNoEffectEvenAfterASnapshot() throws IOException {
     Command first = new Command.Forwarded(-7, 0, 0, set("1"));
     story.apply(first);
     story.apply(set("2"));

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Jobs of which only so many runs go on at a time. */
+/** Tests per-job concurrency limits. */
 class JobLimitsTest {
   private final Story story = Story.withSlots(100);
 
@@ -56,7 +56,7 @@ class JobLimitsTest {
   }
 
   @Test
-  void soManyOfEachKeyGoOnAndTheOthersHoldUpNobody() {
+  void limitsConcurrencyPerKeyWithoutBlockingOtherKeys() {
     for (String who : List.of("x", "x", "x", "x", "y")) {
       submit(2, who);
     }
@@ -115,9 +115,9 @@ class JobLimitsTest {
     assertThat(running()).containsExactly(4L);
   }
 
-  /** One asks for a worker that there is not, another one waits in a full queue. */
+  /** One run needs a worker that does not exist, and another waits in a full queue. */
   @Test
-  void whatCannotBeginNowHoldsUpNoOtherOfItsKey() {
+  void blockedRunDoesNotBlockOthersWithItsKey() {
     story.accept(new QueueCommand.SetQueue("etl", 1));
     JobSpec inQueue = job(1, WhenFull.WAIT).as("job", "etl", 0);
     story.submit(Submission.of(JobSpec.of("other", Story.task("a")).as("other", "etl", 0)));
@@ -143,7 +143,7 @@ class JobLimitsTest {
     story.ended(new RunId(1), 0, AttemptState.CANCELLED);
     fill();
     assertThat(running()).containsExactly(2L, 3L);
-    // What waits is replaced, too, and at once.
+    // A queued run is replaced too, and ends immediately.
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));
     story.submit(of(job, "x"));
@@ -151,7 +151,7 @@ class JobLimitsTest {
   }
 
   @Test
-  void oneTooManyIsRefusedIfTheJobWantsThat() {
+  void rejectsRunsOverTheLimitIfConfigured() {
     JobSpec job = job(1, WhenFull.REFUSE);
     story.submit(of(job, "x"));
     assertThat(story.refuse(new RunCommand.SubmitRun(of(job, "x")))).isEqualTo(Reason.JOB_FULL);
@@ -162,7 +162,7 @@ class JobLimitsTest {
   }
 
   @Test
-  void aTickThatIsRefusedIsLeftOut() {
+  void rejectedTickIsSkipped() {
     Schedule each =
         new Schedule(
             List.of(),
@@ -187,7 +187,7 @@ class JobLimitsTest {
   }
 
   @Test
-  void runsOfABackfillAreNotReplacedAndLetNoneBeRefused() {
+  void backfillRunsAreNotReplacedAndCauseNoRejections() {
     for (WhenFull whenFull : List.of(WhenFull.REFUSE, WhenFull.REPLACE)) {
       JobSpec job = job(1, whenFull);
       RunId past =

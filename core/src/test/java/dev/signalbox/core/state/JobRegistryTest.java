@@ -34,7 +34,7 @@ class JobRegistryTest {
   }
 
   @Test
-  void everyChangeIsAVersionWithWhoAndWhen() {
+  void everyChangeCreatesAVersionWithAuthorAndTime() {
     story.keep(definition(1));
     story.nowMs += 5_000;
     story.keep(definition(2));
@@ -47,7 +47,7 @@ class JobRegistryTest {
   }
 
   @Test
-  void whatIsSoAlreadyChangesNothingWhateverWasExpected() {
+  void unchangedJobIsANoOpRegardlessOfExpectedVersion() {
     story.keep(definition(1));
     assertThat(story.keep(definition(1)).events()).isEmpty();
     JobChange late = new JobChange("job", 0, definition(1));
@@ -56,7 +56,7 @@ class JobRegistryTest {
   }
 
   @Test
-  void allOfAChangeIsDoneOrNothing() {
+  void changesAreAtomic() {
     story.keep(definition(1));
     List<JobChange> changes =
         List.of(

@@ -15,7 +15,7 @@ import dev.signalbox.core.run.WorkerId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tasks go to workers that have what they ask for. */
+/** Tests that tasks are placed on workers with the required labels. */
 class LabelsTest {
   private static final WorkerId PLAIN = new WorkerId("w2");
   private static final WorkerId GPU = new WorkerId("w3");
@@ -74,7 +74,7 @@ class LabelsTest {
   }
 
   @Test
-  void whatNoWorkerCanTakeSaysWhyUntilOneCan() {
+  void unplaceableTaskReportsWhyUntilAWorkerMatches() {
     RunId run = story.submit(task("train", "tape", "gpu"));
     assertThat(new Shortages(story.state.lines()).noWorker(story.run(run)))
         .contains("task \"train\" waits for a worker with gpu, tape");
@@ -93,7 +93,7 @@ class LabelsTest {
   }
 
   @Test
-  void whatOnlyServersCanRunStaysWithThem() {
+  void serverOnlyTasksStayOnServers() {
     RunId named = story.submit(TaskSpec.of("a", new Action.Sql("select 1", "warehouse")));
     RunId home = story.submit(TaskSpec.of("a", new Action.Sql("select 1", "default")));
     place();
@@ -104,9 +104,9 @@ class LabelsTest {
     assertThat(workerOf(home, 0)).isEqualTo("n1");
   }
 
-  /** Each of them asks for something else, which nobody has. */
+  /** Each task requires a different label that no worker has. */
   @Test
-  void manyKindsOfWorkThatNobodyCanTakeAreNotLookedAt() {
+  void placementDoesNotScanUnmatchedLabelSets() {
     long alone = bytesAllocatedByRuns();
     for (int i = 0; i < 20_000; i++) {
       story.submit(Submission.of(JobSpec.of("job", task("a", "host=h" + i))));

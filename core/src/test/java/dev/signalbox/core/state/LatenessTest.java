@@ -63,7 +63,7 @@ class LatenessTest {
   }
 
   @Test
-  void whoIsInTimeIsNotLate() {
+  void runThatEndsInTimeIsNotLate() {
     story.submit(Submission.of(job(10_000, 10_000)));
     story.attempt(RUN, 0, AttemptState.SUCCEEDED);
     story.pass(60_000);
@@ -71,7 +71,7 @@ class LatenessTest {
   }
 
   @Test
-  void aRestoredStateStillTellsIt() {
+  void restoredStateStillReportsLateness() {
     story.submit(Submission.of(job(0, 10_000)));
     State restored = StateBytes.read(StateBytes.of(story.state));
     restored.apply(99, story.nowMs + 10_000, new ClusterCommand.PassTime());
@@ -80,7 +80,7 @@ class LatenessTest {
   }
 
   @Test
-  void peopleAreToldWhoWantToKnow() {
+  void latenessAlertsSubscribedChannels() {
     List<AlertEvent> late = List.of(AlertEvent.LATE);
     story.accept(
         new AlertCommand.ConfigureAlerts(

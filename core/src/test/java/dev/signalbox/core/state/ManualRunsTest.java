@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What people do to a job that is due every second: run it, call it, pause it. */
+/** Tests manual runs, nested calls and pauses of a job that is due every second. */
 class ManualRunsTest {
   private static final Tick FIRST = tick(1);
 
@@ -114,7 +114,7 @@ class ManualRunsTest {
     story.accept(new RegistryCommand.PauseJob("job", false, true));
     story.pass(0);
     assertThat(story.state.runs()).isEmpty();
-    // The leader continues from here if the known times have run out.
+    // If the computed ticks have run out, the leader continues from the current time.
     Tick next = tick(seconds + 1L);
     story.accept(
         new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));

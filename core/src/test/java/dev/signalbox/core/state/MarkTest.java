@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Somebody decides for a task instead of letting it run. */
+/** Tests manually marking a task as succeeded or skipped. */
 class MarkTest {
   private final Story story = Story.withSlots(2);
   private final RunId run =
@@ -29,7 +29,7 @@ class MarkTest {
   }
 
   @Test
-  void whatNeedsADoneTaskGoesOn() {
+  void dependentsOfATaskMarkedDoneStart() {
     story.accept(mark("a", TaskState.SUCCEEDED));
     assertThat(story.tasks(run)).isEqualTo("a=SUCCEEDED b=READY c=WAITING");
     assertThat(story.run(run).task(0).message()).isEqualTo("marked by ann: by hand");
@@ -39,20 +39,20 @@ class MarkTest {
   }
 
   @Test
-  void aQueuedRunThatAsksForSeveralKindsOfWorkersIsNotDecidedYet() {
+  void cannotMarkAQueuedRunThatNeedsDifferentWorkers() {
     RunId other = story.submit(Story.task("a").withRunsOn("gpu"), Story.task("b", "a"));
     assertThat(story.refuse(new RunCommand.MarkTask(other, "a", TaskState.SUCCEEDED, "by hand")))
         .isEqualTo(Decision.Reason.RUN_QUEUED);
   }
 
   @Test
-  void whatNeedsASkippedTaskIsSkippedWithIt() {
+  void dependentsOfASkippedTaskAreSkipped() {
     story.accept(mark("b", TaskState.SKIPPED));
     assertThat(story.tasks(run)).isEqualTo("a=READY b=SKIPPED c=SKIPPED");
   }
 
   @Test
-  void whatRunsOrHasEndedIsNotDecidedAnyMore() {
+  void cannotMarkARunningOrEndedTask() {
     story.assign(run, 0);
     assertThat(story.refuse(mark("a", TaskState.SKIPPED))).isEqualTo(Decision.Reason.TASK_BEGUN);
     story.ended(run, 0, AttemptState.FAILED);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Namespaces that want the same: none starves another. */
+/** Tests fair share between namespaces that compete for slots. */
 class NamespaceTurnsTest {
   private Story story = Story.withSlots(1);
 
@@ -31,7 +31,7 @@ class NamespaceTurnsTest {
     submit(runs, job, JobSpec.QUEUE_DEFAULT, 0);
   }
 
-  /** Lets one after another run to its end; the first letters of their jobs in this order. */
+  /** Completes runs one at a time, and returns the initials of their jobs in start order. */
   private String order(int count) {
     StringBuilder order = new StringBuilder();
     for (int i = 0; i < count; i++) {
@@ -50,14 +50,14 @@ class NamespaceTurnsTest {
   }
 
   @Test
-  void theyTakeTurnsWhoeverCameFirstAndHoweverUrgentItIs() {
+  void namespacesAlternateRegardlessOfArrivalAndPriority() {
     submit(20, "a/job", JobSpec.QUEUE_DEFAULT, 100);
     submit(3, "b/job");
     assertThat(order(8)).isEqualTo("abababaa");
   }
 
   @Test
-  void oneThatWeighsMoreHasMoreTurns() {
+  void higherWeightGetsALargerShare() {
     story.accept(new QueueCommand.WeighNamespace("b", 3));
     submit(20, "a/job");
     submit(20, "b/job");
@@ -65,7 +65,7 @@ class NamespaceTurnsTest {
   }
 
   @Test
-  void nobodySavesUpTurns() {
+  void idleNamespaceAccumulatesNoCredit() {
     submit(20, "a/job");
     submit(1, "b/job");
     assertThat(order(10)).isEqualTo("abaaaaaaaa");
@@ -87,9 +87,9 @@ class NamespaceTurnsTest {
     assertThat(story.run(new RunId(2)).state()).isEqualTo(RunState.RUNNING);
   }
 
-  /** Who has many turns elsewhere still has its turn in this queue. */
+  /** A namespace's use of other queues does not reduce its share of this one. */
   @Test
-  void theyTakeTurnsAtEachQueue() {
+  void fairShareAppliesPerQueue() {
     story = Story.withSlots(50);
     story.accept(new QueueCommand.SetQueue("small", 1));
     submit(5, "a/job", "small", 0);
@@ -110,7 +110,7 @@ class NamespaceTurnsTest {
   }
 
   @Test
-  void aRestoredStateKnowsWhoseTurnItIs() {
+  void snapshotPreservesFairShareOrder() {
     submit(4, "a/job");
     submit(4, "b/job");
     assertThat(order(1)).isEqualTo("a");

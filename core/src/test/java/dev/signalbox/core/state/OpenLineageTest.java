@@ -36,7 +36,7 @@ final class OpenLineageTest {
   }
 
   @Test
-  void theEndHasWhatRanAndWhatWasReportedAlsoAfterASnapshot() {
+  void endEventHasExecutedAndReportedLineageEvenAfterASnapshot() {
     story.accept(new LineageCommand.EnableLineage(true));
     RunId run =
         story.submit(

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Pods say what they wait for, and outlive their workers. */
+/** Tests that pods report why they are pending, and outlive their workers. */
 class PodsTest {
   private static final TaskSpec DOCKER =
       TaskSpec.of("a", new Action.Script("true")).withContainer(Container.of("busybox"));
@@ -52,7 +52,7 @@ class PodsTest {
   }
 
   @Test
-  void whyHasTheEnginesWordsUntilItRuns() {
+  void waitReasonShowsTheEngineMessageUntilThePodRuns() {
     RunId run = placed(POD);
     Command waiting = new AttemptCommand.ReportWaiting(story.key(run, 0), "no node");
     story.accept(waiting);
@@ -64,7 +64,7 @@ class PodsTest {
   }
 
   @Test
-  void handingOverCostsNoRetryAndGivesNoNewTimeout() {
+  void podAdoptionUsesNoRetryAndKeepsTheTimeout() {
     RunId run = placed(POD.withTimeoutMs(10_000).withRetry(new RetryPolicy(1, 0, 1, 0, 0)));
     story.started(run, 0);
     long startedMs = story.attempt(run, 0).startedMs();
@@ -101,7 +101,7 @@ class PodsTest {
   }
 
   @Test
-  void tasksThatSayNothingRunOnTheDefaultEngineOfTheirQueue() {
+  void tasksWithoutRunsOnUseTheQueueDefaultEngine() {
     TaskSpec script = TaskSpec.of("b", new Action.Script("true"));
     JobSpec job = JobSpec.of("job", DOCKER, script, script.withName("c").withRunsOn("gpu"));
     story.accept(new QueueCommand.ConfigureQueue("pods", 1));

@@ -35,7 +35,7 @@ class QueueTest {
     return story.submit(submission(queue, priority, 1));
   }
 
-  /** Lets these workers fill their slots; the runs whose tasks were assigned. */
+  /** Fills these workers' slots, and returns the runs whose tasks were assigned. */
   private List<Long> place(WorkerId... workers) {
     return story.accept(new AttemptCommand.FillSlots(List.of(workers))).events().stream()
         .map(
@@ -50,7 +50,7 @@ class QueueTest {
   }
 
   @Test
-  void aQueueRunsAsManyAsItMay() {
+  void queueRunsUpToItsConcurrencyLimit() {
     story.accept(new QueueCommand.ConfigureQueue("etl", 2));
     for (int i = 0; i < 5; i++) {
       submit("etl", 0);
@@ -62,7 +62,7 @@ class QueueTest {
   }
 
   @Test
-  void runsWeighWhatTheyCarryAsLongAsTheyAreLive() {
+  void runSizeIsCountedWhileTheRunIsLive() {
     RunId small = submit(JobSpec.QUEUE_DEFAULT, 0);
     long one = story.state.budget().clusterBytes(StateKind.RUNS);
     assertThat(one).isBetween(500L, 2_000L);
@@ -77,7 +77,7 @@ class QueueTest {
   }
 
   @Test
-  void higherPriorityGoesFirstThenWhoeverCameFirst() {
+  void ordersByPriorityThenSubmission() {
     story.accept(new QueueCommand.ConfigureQueue("etl", 3));
     submit("etl", 0);
     submit("etl", 5);
@@ -117,14 +117,14 @@ class QueueTest {
   }
 
   @Test
-  void tasksThatNeedNothingOfOneRunStartTogether() {
+  void independentTasksOfARunStartTogether() {
     story.submit(submission(JobSpec.QUEUE_DEFAULT, 0, 3));
     submit(JobSpec.QUEUE_DEFAULT, 0);
     assertThat(place()).containsExactly(1L, 1L, 1L, 2L);
   }
 
   @Test
-  void onlyTheWorkersThatAreNamedTakeSomething() {
+  void onlyListedWorkersGetTasks() {
     story.accept(new QueueCommand.RegisterWorker(new WorkerId("w2"), 2));
     submit(JobSpec.QUEUE_DEFAULT, 0);
     assertThat(place(new WorkerId("w2"), new WorkerId("w9"))).containsExactly(1L);
@@ -158,7 +158,7 @@ class QueueTest {
   }
 
   @Test
-  void aQueueTakenAwayTakesNoMoreAndGoesWithItsLastRun() {
+  void removedQueueRejectsNewRunsAndDisappearsAfterItsLastRun() {
     story.accept(new QueueCommand.ConfigureQueue("etl", 5));
     RunId id = submit("etl", 0);
     story.assign(id, 0);
@@ -185,7 +185,7 @@ class QueueTest {
   }
 
   @Test
-  void whatSomebodyHasSetCountsMoreThanTheConfiguration() {
+  void userSettingOverridesTheConfiguration() {
     story.accept(new QueueCommand.ConfigureQueue("etl", 5));
     story.accept(new QueueCommand.SetQueue("etl", 2));
     story.accept(new QueueCommand.SetQueue("more", 1));
@@ -205,13 +205,13 @@ class QueueTest {
     story.attempt(run, 0, AttemptState.SUCCEEDED);
     story.accept(new QueueCommand.SetQueue("etl", 0));
     assertThat(story.state.queue("etl")).isEmpty();
-    // The configuration may make it again.
+    // The configuration can recreate the queue.
     story.accept(new QueueCommand.ConfigureQueue("etl", 4));
     assertThat(story.state.queue("etl").orElseThrow().concurrency()).isEqualTo(4);
   }
 
   @Test
-  void thereAreOnlySoManyQueues() {
+  void limitsTheNumberOfQueues() {
     for (int n = 0; n < QueueDecisions.QUEUES_MAX; n++) {
       story.accept(new QueueCommand.SetQueue("q" + n, 1));
     }

@@ -48,8 +48,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Commands as chance has it, most of them sensible in the state at hand, some stale, repeated or
- * plain wrong.
+ * Generates random commands. Most are valid in the current state; some are stale, repeated or
+ * invalid.
  */
 final class RandomHistory {
   private static final String[] QUEUES = {JobSpec.QUEUE_DEFAULT, "etl", "ml"};
@@ -61,7 +61,7 @@ final class RandomHistory {
   final State state = new State();
   final List<Entry> entries = new ArrayList<>();
 
-  /** Of each entry, in the log: they have gaps. */
+  /** The log index of each entry. The indexes have gaps. */
   final List<Long> indexes = new ArrayList<>();
 
   private long index;
@@ -180,7 +180,7 @@ final class RandomHistory {
         : new After(List.of(job()), random.nextInt(2) * 2_000L);
   }
 
-  /** Of a schedule that runs short of them, or of none. */
+  /** Plans ticks for a schedule that needs more, or for "job0" if none does. */
   private Command ticks() {
     List<Plan> wanting = state.plans().wanting(1);
     String job = wanting.isEmpty() ? "job0" : wanting.getFirst().job();
@@ -262,7 +262,7 @@ final class RandomHistory {
         .withWhen(new Trigger(rule, random.nextInt(5) == 0 ? condition() : ""));
   }
 
-  /** Some cannot be decided. */
+  /** A random condition. One of the choices fails to evaluate. */
   private String condition() {
     return pick(new String[] {"true", "1 > 2", "params.unknown == 1", "true"});
   }

@@ -39,7 +39,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A seeded job with conditions, trigger rules, loops and a nested job, and a world to run it in.
+ * Generates a seeded random job with conditions, trigger rules, loops and a nested job, and
+ * simulates its runs.
  */
 final class RandomPipeline {
   private static final List<TriggerRule> RULES =
@@ -50,7 +51,7 @@ final class RandomPipeline {
           TriggerRule.ALL_DONE,
           TriggerRule.ANY_FAILED);
 
-  /** Two of them are not valid in names, so their tasks are numbered. */
+  /** Two items are not valid in task names, so their tasks are numbered. */
   private static final List<String> ITEMS = List.of("north", "a/1", "south", "a/2");
 
   final Story story = Story.withSlots(1);
@@ -85,7 +86,7 @@ final class RandomPipeline {
         .withFiles(FileSpec.NONE.withArtifacts(List.of("out")));
   }
 
-  /** Adds a task at the end. Some are named like a part of an earlier one. */
+  /** Appends a task. Some names look like a loop item or nested task of an earlier task. */
   void addTask() {
     List<TaskSpec> needs = tasks.stream().filter(_ -> random.nextInt(3) == 0).toList();
     String name =
@@ -147,7 +148,7 @@ final class RandomPipeline {
     return new RunContext(story.state.jobs(), story.state.values()::variable, story.state.level());
   }
 
-  /** The success of a task on a day: the same for the same inputs, and else probably different. */
+  /** A pseudo-random successful outcome, determined by the task, its inputs and the day. */
   static Outcome success(String task, Seen seen, int day) {
     Random of = new Random(Objects.hash(task, seen, day));
     String items = ITEMS.stream().filter(_ -> of.nextInt(3) > 0).collect(Collectors.joining(","));

@@ -19,7 +19,7 @@ class ReasonsTest {
   }
 
   @Test
-  void aRunOfAPausedJobSaysHowItGoesOn() {
+  void pausedJobReasonExplainsHowToResume() {
     story.keep(Story.definition("job", Story.task("a")));
     story.accept(new RegistryCommand.PauseJob("job", true));
     assertThat(why(story.submit("job")))
@@ -27,7 +27,7 @@ class ReasonsTest {
   }
 
   @Test
-  void aFullQueueNamesWhoIsInIt() {
+  void fullQueueReasonListsItsRuns() {
     story.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1));
     story.assign(story.submit(Story.task("a")), 0);
     assertThat(why(story.submit(Story.task("b"))))
@@ -35,7 +35,7 @@ class ReasonsTest {
   }
 
   @Test
-  void takenSlotsAreSaid() {
+  void reportsOccupiedSlots() {
     story.assign(story.submit(Story.task("a")), 0);
     assertThat(why(story.submit(Story.task("b"))))
         .containsExactly(": waits for a worker: all 1 slots are in use");

@@ -47,7 +47,7 @@ class ReleaseReplayTest {
   }
 
   @Test
-  void soDoesASampleOfTheLatestRelease() throws IOException {
+  void sampleOfTheLatestReleaseGivesTheRecordedBytes() throws IOException {
     replay(releases().getLast(), scenario -> scenario % 10 == 0);
   }
 

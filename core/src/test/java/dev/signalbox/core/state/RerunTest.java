@@ -26,7 +26,7 @@ class RerunTest {
   }
 
   @Test
-  void whatSucceededIsLeftOutAndNothingWaitsForIt() {
+  void omitsSucceededTasksAndDependenciesOnThem() {
     RunId run = story.submit(Story.task("a"), Story.task("b", "a"), Story.task("c", "b", "a"));
     story.attempt(run, 0, AttemptState.SUCCEEDED);
     story.attempt(run, 1, AttemptState.FAILED);
@@ -34,7 +34,7 @@ class RerunTest {
   }
 
   @Test
-  void whatFollowsOnUnfinishedWorkRunsAgainThoughItSucceeded() {
+  void rerunsSucceededTasksDownstreamOfUnfinishedOnes() {
     RunId run =
         story.submit(
             Story.task("a"),
@@ -48,7 +48,7 @@ class RerunTest {
   }
 
   @Test
-  void whatHadNoReasonToRunHasNoneNow() {
+  void deliberatelySkippedTasksAreNotRerun() {
     RunId run =
         story.submit(
             Story.task("a"),
@@ -82,7 +82,7 @@ class RerunTest {
   }
 
   @Test
-  void ofARunThatSucceededNothingIsLeft() {
+  void succeededRunHasNothingToRerun() {
     RunId run = story.submit(Story.task("a"));
     story.attempt(run, 0, AttemptState.SUCCEEDED);
     assertThat(PartialRetry.unfinished(story.run(run))).isEmpty();
@@ -98,7 +98,7 @@ class RerunTest {
   }
 
   @Test
-  void aFollowerWhoseOtherNeedHasFailedIsLeftOut() {
+  void omitsADependentWhoseOtherDependencyFailed() {
     RunId id =
         story.submit(
             Story.task("a"),
@@ -114,7 +114,7 @@ class RerunTest {
   }
 
   @Test
-  void whatRunsAfterAFailureIsNotOwedOnceThatIsRepaired() {
+  void failureHandlerIsNotRequiredAfterRepair() {
     RunId id =
         story.submit(Story.task("a"), Story.task("undo", "a").withWhen(TriggerRule.ANY_FAILED));
     story.attempt(id, 0, AttemptState.FAILED);

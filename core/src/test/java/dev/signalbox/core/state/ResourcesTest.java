@@ -207,7 +207,7 @@ class ResourcesTest {
   }
 
   @Test
-  void level4StoresNoneOfIt() {
+  void level4StoresNoResources() {
     var worker =
         new QueueCommand.RegisterWorker(
             Story.WORKER, 1, List.of(), new Capacity(resources("cpus=1")));

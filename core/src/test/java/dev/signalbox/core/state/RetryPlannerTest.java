@@ -40,7 +40,7 @@ class RetryPlannerTest {
 
   private final Story story = Story.withSlots(4);
 
-  /** The rule of retries: a fresh run in which the reused tasks give their recorded results. */
+  /** A retry must equal a fresh run in which the reused tasks return their recorded results. */
   @Test
   @Tag("slow")
   @Tag("exhaustive")
@@ -129,7 +129,7 @@ class RetryPlannerTest {
       Map<String, Seen> recordedWith,
       Map<String, Outcome> before) {
     for (String task : plan.reused()) {
-      // So nothing upstream has produced anything new, and a numbered item is the same item.
+      // A reused task must have the same loop item and artifacts as when its result was recorded.
       Seen now = Objects.requireNonNull(inFresh.remove(task), task);
       assertThat(now.item())
           .as(task)

@@ -64,7 +64,7 @@ class RunMachineTest {
   }
 
   @Test
-  void aFailureSkipsAllThatNeedsItHoweverFarAndNothingElse() {
+  void failureSkipsExactlyItsTransitiveDependents() {
     RunId id =
         story.submit(
             Story.task("far", "near"),
@@ -84,7 +84,7 @@ class RunMachineTest {
   }
 
   @Test
-  void theStoryOfARunTellsEveryStepInOrder() {
+  void runRecordsEveryChangeInOrder() {
     RunId id = story.submit(Story.task("a"));
     story.attempt(id, 0, AttemptState.SUCCEEDED);
     assertThat(story.run(id).changes().stream().map(Change::word).collect(Collectors.joining(" ")))
@@ -190,7 +190,7 @@ class RunMachineTest {
   }
 
   @Test
-  void oneEntryDoesABoundedNumberOfWhatIsDueAndTheNextTheRest() {
+  void oneEntryFiresALimitedNumberOfTimersAndTheNextFiresTheRest() {
     Story many = Story.withSlots(1_500);
     many.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 1_500));
     for (int i = 0; i < 1_500; i++) {
@@ -230,7 +230,7 @@ class RunMachineTest {
   }
 
   @Test
-  void whoeverCancelsTooLateGetsWhatHasBecomeOfIt() {
+  void lateCancellationKeepsTheActualOutcome() {
     RunId id = story.submit(Story.task("a"));
     story.assign(id, 0);
     story.cancel(id);
@@ -278,7 +278,7 @@ class RunMachineTest {
   }
 
   @Test
-  void whatALostWorkerHeldIsLostAndTriedAgainSpreadOut() {
+  void attemptsOfALostWorkerAreRetriedWithJitter() {
     RetryPolicy policy = new RetryPolicy(1, 1_000, 1, 0, 1);
     RunId first = submitWithRetry(policy);
     RunId second = submitWithRetry(policy);
@@ -291,7 +291,7 @@ class RunMachineTest {
   }
 
   @Test
-  void anEndBringsTheStartThatWasNotReported() {
+  void endReportImpliesAMissingStartReport() {
     RunId id = story.submit(Story.task("a"));
     story.assign(id, 0);
     story.nowMs += 50;
@@ -322,7 +322,7 @@ class RunMachineTest {
   }
 
   @Test
-  void aNewLeaderLearnsWhatTheWorldMustBeTold() {
+  void newLeaderRecoversPendingEffects() {
     RunId assigned = story.submit(Story.task("a"));
     story.assign(assigned, 0);
     RunId running = story.submit(Story.task("a"));

@@ -25,7 +25,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A kept job that is due each minute. */
+/** Tests a registered job that is due every minute. */
 class ScheduledRunsTest {
   private static final long MINUTE = 60_000;
 
@@ -71,7 +71,7 @@ class ScheduledRunsTest {
   }
 
   @Test
-  void aSnapshotKnowsWhatHasRun() throws IOException {
+  void snapshotPreservesScheduleProgress() throws IOException {
     keep(Overlap.QUEUE);
     story.accept(ticks(3));
     story.pass(MINUTE);

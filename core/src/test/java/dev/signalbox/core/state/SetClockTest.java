@@ -10,7 +10,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import org.junit.jupiter.api.Test;
 
-/** The wall clock is set while things wait for a time. */
+/** Tests wall clock changes while timers are pending. */
 final class SetClockTest {
   private static final long YEAR_MS = 365L * 24 * 3600 * 1000;
 

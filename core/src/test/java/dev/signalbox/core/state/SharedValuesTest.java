@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Secrets of namespaces: who has which. */
+/** Tests which namespace's secrets a task receives. */
 class SharedValuesTest {
   private final Story story = Story.withSlots(8);
 
@@ -41,7 +41,7 @@ class SharedValuesTest {
   }
 
   @Test
-  void aTaskHasTheSecretsOfItsJobsNamespaceThatItNames() {
+  void taskGetsReferencedSecretsFromItsJobsNamespace() {
     set("db", "of default");
     set("team-a/db", "of team-a");
     set("team-a/other", "not named");
@@ -52,7 +52,7 @@ class SharedValuesTest {
   }
 
   @Test
-  void aTaskOfAJobWithinAnotherHasThoseOfThatJob() {
+  void nestedJobTaskGetsTheNestedJobsSecrets() {
     set("team-b/db", "of team-b");
     JobSpec spec = JobSpec.of("team-b/load", names("db"));
     story.keep(new JobDefinition(spec, 0, "name: load", ""));
@@ -63,7 +63,7 @@ class SharedValuesTest {
   }
 
   @Test
-  void aSecretThatIsNotThereIsToldWithTheWayToSetIt() {
+  void missingSecretErrorExplainsHowToSetIt() {
     RunId run = story.submit(Submission.of(JobSpec.of("team-a/j", names("db"))));
     assertThat(secrets(run, 0).problem(names("db")).orElseThrow())
         .startsWith("SB-SECRET-404")
@@ -73,7 +73,7 @@ class SharedValuesTest {
   }
 
   @Test
-  void whatIsPutIntoAVariableIsNotLookedAtAgain() throws Exception {
+  void substitutedValuesAreNotExpandedAgain() throws Exception {
     Map<String, String> params = Map.of("user", "${secrets.other}");
     Map<String, String> secrets = Map.of("db", "${params.user}", "other", "x");
     assertThat(Resolver.plain(Scope.of(Values.of(params))).environment(names("db"), secrets))
@@ -91,7 +91,7 @@ class SharedValuesTest {
   }
 
   @Test
-  void thereAreBounds() {
+  void enforcesLimits() {
     for (int i = 0; i < SharedValues.COUNT_MAX; i++) {
       set("s" + i, "x");
     }

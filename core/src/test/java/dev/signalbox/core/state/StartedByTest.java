@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs record their caller, whose request ids count per namespace. */
+/** Tests that runs record their caller, and that request ids are scoped by namespace. */
 class StartedByTest {
   private final Story story = Story.withSlots(1);
 

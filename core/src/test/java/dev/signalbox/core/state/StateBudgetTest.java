@@ -98,14 +98,14 @@ class StateBudgetTest {
     story.accept(new AttemptCommand.ReportEnded(story.key(run, task), outcome, 0, 0));
   }
 
-  /** As if the other namespaces had grown, or a smaller server had joined. */
+  /** Shrinks the budget, as if other namespaces had grown or a smaller server had joined. */
   private void shrinkUntilAlphaIsAt(int percent) {
     register(Story.WORKER, story.state.budget().bytes("alpha") * 125 / percent);
   }
 
   @ParameterizedTest
   @EnumSource
-  void aFullNamespaceIsRefusedAndTheOthersGoOn(StateKind kind) {
+  void fullNamespaceIsRejectedWithoutAffectingOthers(StateKind kind) {
     fill(kind);
     assertThat(story.state.budget().isNearlyFull("alpha")).isTrue();
     assertThat(story.state.budget().clusterBytes()).isLessThan(BUDGET_BYTES);

@@ -16,7 +16,7 @@ class StateCodecTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int SEEDS = 60;
 
-  /** All that is looked up but not kept: it must be a function of the runs. */
+  /** Describes the derived indexes, which a restored state must rebuild from its runs. */
   private static String indexes(State state) {
     StringBuilder text = new StringBuilder();
     text.append(state.lines().ready()).append(state.liveRuns()).append(state.nextDueMs());
@@ -34,12 +34,12 @@ class StateCodecTest {
   @Test
   @Tag("slow")
   @Tag("exhaustive")
-  void whatIsLookedUpIsTheSameInARestoredState() {
+  void restoredStateHasTheSameIndexes() {
     compareIndexes(SEEDS);
   }
 
   @Test
-  void whatIsLookedUpIsTheSameInARestoredStateInASample() {
+  void restoredStateHasTheSameIndexesInASample() {
     compareIndexes(8);
   }
 
@@ -101,7 +101,7 @@ class StateCodecTest {
     }
   }
 
-  /** Through the bytes of the entries, as another replica would. */
+  /** Encodes and decodes each entry before applying it, as replication does. */
   private static void replay(State state, RandomHistory history, int from) {
     for (int i = from; i < history.entries.size(); i++) {
       Entry read = Entry.decode(history.entries.get(i).encode());
@@ -112,7 +112,7 @@ class StateCodecTest {
   }
 
   @Test
-  void aCopyIsOfItsMomentWhateverComesAfter() throws Exception {
+  void copyIsUnaffectedByLaterChanges() throws Exception {
     RandomHistory history = new RandomHistory(7).go(100);
     byte[] then = StateBytes.of(history.state);
     StateCodec.Copy copy = StateCodec.copy(history.state);
@@ -123,7 +123,7 @@ class StateCodecTest {
   }
 
   @Test
-  void aDefaultQueueThatWasTakenAwayStaysAway() {
+  void removedDefaultQueueIsNotRestored() {
     State state = new State();
     state.apply(1, 1, new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
     assertThat(StateBytes.read(StateBytes.of(state)).queues()).isEmpty();

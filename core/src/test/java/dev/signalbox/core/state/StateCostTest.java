@@ -33,7 +33,9 @@ class StateCostTest {
     return ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getCurrentThreadAllocatedBytes();
   }
 
-  /** Bytes for one run, from submission to its end, with so many others waiting. */
+  /**
+   * The bytes allocated per run, from submission to end, with {@code waiting} other runs queued.
+   */
   private static double bytesPerRun(int waiting) {
     Story story = Story.withSlots(4);
     story.accept(new QueueCommand.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 4));
@@ -56,7 +58,7 @@ class StateCostTest {
     return best;
   }
 
-  /** Bytes for one of so many tasks of a run, with one more that waits for them all. */
+  /** The bytes allocated per task, in a run whose last task depends on all the others. */
   private static double bytesPerTask(int tasks) {
     List<TaskSpec> specs = new ArrayList<>();
     for (int i = 0; i < tasks; i++) {
@@ -82,7 +84,7 @@ class StateCostTest {
     return best;
   }
 
-  /** Bytes for one of so many tasks of a run that all run for each item, and are due. */
+  /** The bytes allocated per loop, in a run whose loops are all ready at once. */
   private static double bytesPerForEach(int tasks) {
     TaskSpec[] specs = new TaskSpec[tasks];
     for (int i = 0; i < tasks; i++) {
@@ -102,7 +104,7 @@ class StateCostTest {
   }
 
   @Test
-  void tasksForEachItemThatAreDueTogetherAreMadeTogether() {
+  void loopsThatAreReadyTogetherExpandTogether() {
     double few = bytesPerForEach(200);
     double many = bytesPerForEach(5_000);
     assertThat(many / few)

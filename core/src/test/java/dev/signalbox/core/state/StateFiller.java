@@ -45,14 +45,14 @@ final class StateFiller {
   private final String namespace;
   private final String text;
 
-  /** Items contain the text, where their kind has room for one. */
+  /** {@code text} is the payload of every item whose kind can hold one. */
   StateFiller(Story story, String namespace, String text) {
     this.story = story;
     this.namespace = namespace;
     this.text = text;
   }
 
-  /** The decision that has refused an item. */
+  /** Adds items until one is rejected, and returns the rejection. */
   Decision.Rejected fill(StateKind kind) {
     for (int n = 0; ; n++) {
       if (add(kind, n) instanceof Decision.Rejected rejected) {

@@ -27,7 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Decisions and runs in one short line each, for golden files. Times count from the story's. */
+/**
+ * Formats decisions and runs as short lines for golden files. Times are relative to the test's
+ * start.
+ */
 final class StateText {
   private StateText() {}
 

@@ -34,7 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells a state what happens, one command an entry, and keeps the runs that have ended. */
+/** A test driver that applies one command per log entry to a state, and retains ended runs. */
 final class Story {
   static final long START_MS = 1_000_000;
   static final WorkerId WORKER = new WorkerId("w1");
@@ -52,7 +52,7 @@ final class Story {
     state = new State(level);
   }
 
-  /** With one worker of so many slots. */
+  /** Creates a state with one worker that has the given number of slots. */
   static Story withSlots(int slots) {
     return withSlots(slots, FeatureLevel.CURRENT);
   }
@@ -110,7 +110,7 @@ final class Story {
     return new JobDefinition(spec, 0, "name: " + name + " # " + tasks.length, "");
   }
 
-  /** Keeps a job, whatever was there. */
+  /** Registers a job, replacing any current version. */
   Decision.Accepted keep(JobDefinition definition) {
     String name = definition.spec().name();
     int version = state.jobs().get(name).map(job -> job.latest().number()).orElse(0);
@@ -118,7 +118,7 @@ final class Story {
     return accept(new RegistryCommand.ChangeJobs(List.of(change), "ann"));
   }
 
-  /** Submits a run of a job that is kept. */
+  /** Submits a run of a registered job. */
   RunId submit(String job) {
     RegisteredJob kept = state.jobs().get(job).orElseThrow();
     Origin origin = Origin.ofVersion(kept.latest().number());
@@ -182,7 +182,7 @@ final class Story {
     return accept(new RunCommand.CancelRun(id, StopCause.CANCEL, "enough"));
   }
 
-  /** Time passes, and the leader says so. */
+  /** Advances the clock, and applies the leader's {@code PassTime} command. */
   Decision.Accepted pass(long ms) {
     nowMs += ms;
     return accept(new ClusterCommand.PassTime());

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that run other jobs: these become a part of the run. */
+/** Tests nested jobs, whose tasks become part of the calling run. */
 class SubJobsTest {
   private final Story story = Story.withSlots(8);
 
@@ -119,7 +119,7 @@ class SubJobsTest {
   }
 
   @Test
-  void aWorkerElsewhereSeesATaskWithTheParametersOfItsJob() {
+  void remoteWorkerGetsTheNestedJobsParameters() {
     keepLoad();
     Submission submission =
         Submission.of(
@@ -137,7 +137,7 @@ class SubJobsTest {
   }
 
   @Test
-  void theJobIsTheOneThatIsKeptWhenTheTaskIsDue() {
+  void usesTheVersionRegisteredWhenTheTaskIsDue() {
     keepLoad();
     RunId run = story.submit(Story.task("a"), runs("b", "load-region", Map.of()).withNeeds("a"));
     keep("load-region", Map.of(), Story.task("other"));
@@ -148,7 +148,7 @@ class SubJobsTest {
   }
 
   @Test
-  void whatFailsInItFailsTheTask() {
+  void nestedFailureFailsTheCallingTask() {
     keepLoad();
     RunId run =
         story.submit(
@@ -163,7 +163,7 @@ class SubJobsTest {
   }
 
   @Test
-  void aConditionInItIsAboutItsOwnParametersAndTasks() {
+  void nestedConditionUsesItsOwnParametersAndTasks() {
     keep(
         "some",
         Map.of("mode", "full"),
@@ -214,7 +214,7 @@ class SubJobsTest {
   }
 
   @Test
-  void whatCannotBeRunFailsTheTaskAndSaysWhy() {
+  void unrunnableNestedJobFailsTheTaskWithAReason() {
     JobSpec strict =
         new JobSpec(
             "strict",
@@ -243,7 +243,7 @@ class SubJobsTest {
   }
 
   @Test
-  void tooManyWithinEachOtherFail() {
+  void excessiveNestingFails() {
     keep("j0", Map.of(), Story.task("t"));
     for (int i = 1; i <= 8; i++) {
       keep("j" + i, Map.of(), runs("r", "j" + (i - 1), Map.of()));
@@ -257,7 +257,7 @@ class SubJobsTest {
   }
 
   @Test
-  void tooManyTasksFailAndNothingElse() {
+  void oversizedNestedJobFailsOnlyItsCallingTask() {
     keep("many", Map.of(), many(6_000));
     RunId run =
         story.submit(runs("a", "many", Map.of()), runs("b", "many", Map.of()), Story.task("c"));
@@ -275,7 +275,7 @@ class SubJobsTest {
   }
 
   @Test
-  void aCancelledRunEndsThemAllAndWhatCleansUpInThem() {
+  void cancellationStopsNestedTasksAndRunsTheirCleanup() {
     keep(
         "clean",
         Map.of(),
@@ -292,7 +292,7 @@ class SubJobsTest {
   }
 
   @Test
-  void whatWasLeftUndoneInItIsDoneAgain() {
+  void retryRerunsUnfinishedNestedTasks() {
     keepLoad();
     RunId id =
         story.submit(
@@ -315,7 +315,7 @@ class SubJobsTest {
   }
 
   @Test
-  void aRunKeepsItsJobsWithinIt() {
+  void runStoresItsNestedJobs() {
     keepLoad();
     RunId id = story.submit(runs("a", "load-region", Map.of("region", "n")));
     Run run = RunCodec.decode(RunCodec.encode(story.run(id)));
@@ -326,7 +326,7 @@ class SubJobsTest {
   }
 
   @Test
-  void aJobThatOthersRunStays() {
+  void cannotDeleteAJobThatOthersCall() {
     keepLoad();
     keep("nightly", Map.of(), runs("a", "load-region", Map.of()));
     Command remove =
@@ -347,7 +347,7 @@ class SubJobsTest {
   }
 
   @Test
-  void markingDecidesForAJobThatHasNotBegun() {
+  void canMarkANestedJobBeforeItStarts() {
     keepLoad();
     RunId run =
         story.submit(
@@ -360,7 +360,7 @@ class SubJobsTest {
   }
 
   @Test
-  void itHasNothingThatItsJobsTasksHaveThemselves() {
+  void callingTaskRejectsSettingsThatBelongToNestedTasks() {
     TaskSpec task = runs("a", "x", Map.of());
     assertThat(problems(task.withTimeoutMs(5)))
         .containsExactly(

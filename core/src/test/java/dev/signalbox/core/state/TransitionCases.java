@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The states and the commands that {@link TransitionTableTest} crosses. */
+/** The states and commands whose combinations {@link TransitionTableTest} checks. */
 final class TransitionCases {
   static final RunId RUN = new RunId(1);
   static final RunId OTHER = new RunId(2);
@@ -257,7 +257,7 @@ final class TransitionCases {
             }));
   }
 
-  /** What follows on a, by each of the rules; the second of each pair follows on c, too. */
+  /** Two tasks per trigger rule: one depends on "a", and the other on both "a" and "c". */
   private static Supplier<Story> ruled(Consumer<Story> then) {
     return () -> {
       List<TaskSpec> tasks = new ArrayList<>(List.of(Story.task("a"), Story.task("c")));
@@ -294,7 +294,7 @@ final class TransitionCases {
     return new QueueCommand.RegisterWorker(Story.WORKER, slots);
   }
 
-  /** Of the first task's last attempt, or of one that might have been. */
+  /** The key of the first task's last attempt, or a made-up key if there is none. */
   private static AttemptKey key(Story story, long fenceOff) {
     boolean any =
         (story.state.run(RUN).isPresent() || story.ended.containsKey(RUN))

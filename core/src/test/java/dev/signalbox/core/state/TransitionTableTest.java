@@ -98,7 +98,8 @@ class TransitionTableTest {
                         (name, command) -> {
                           Story story = made.get();
                           Command told = command.apply(story);
-                          // The entry itself counts, whatever is in it.
+                          // Every entry advances the log index, so advance it before taking the
+                          // baseline.
                           story.state.apply(story.index + 1, story.nowMs, register(2));
                           byte[] before = StateBytes.of(story.state);
                           if (!(story.apply(told) instanceof Decision.Accepted)) {

@@ -20,7 +20,7 @@ class TriggersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whatRunsDoesNotDependOnWhatEndsFirst(boolean failsFirst) {
+  void triggerRulesDoNotDependOnCompletionOrder(boolean failsFirst) {
     RunId run =
         story.submit(
             Story.task("look"),
@@ -40,7 +40,7 @@ class TriggersTest {
   }
 
   @Test
-  void whoIsToldOfFailuresIsToldOfARunThatTookTooLong() {
+  void failureHandlerRunsAfterARunTimeout() {
     RunId run =
         story.submit(
             Submission.of(

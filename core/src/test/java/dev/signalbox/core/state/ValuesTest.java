@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What tasks hand on to later ones, and the conditions that read it. */
+/** Tests task outputs, and the conditions that read them. */
 class ValuesTest {
   private final Story story = Story.withSlots(4);
 
@@ -33,7 +33,7 @@ class ValuesTest {
   }
 
   @Test
-  void aTaskReadsWhatThoseItNeedsHaveHandedOn() {
+  void taskReadsTheOutputsOfItsDependencies() {
     RunId run =
         story.submit(
             Story.task("a"),
@@ -44,12 +44,12 @@ class ValuesTest {
     assertThat(story.run(run).inputs(1).texts()).isEqualTo(read);
     assertThat(story.run(run).inputs(2).texts()).isEmpty();
     story.assign(run, 1);
-    // A worker elsewhere sees one task, with all that it may read.
+    // A remote worker receives only one task, with all of its inputs.
     assertThat(story.run(run).only(1).inputs(0).texts()).isEqualTo(read);
   }
 
   @Test
-  void whatWasSkippedBeforeItsRunBeganStaysSkipped() {
+  void taskSkippedBeforeTheRunStartsStaysSkipped() {
     RunId run = story.submit(only(Story.task("a"), "1 > 2"), Story.task("b"));
     story.accept(new AttemptCommand.FillSlots(List.of(Story.WORKER)));
     assertThat(story.tasks(run)).isEqualTo("a=SKIPPED b=RUNNING");
@@ -99,7 +99,7 @@ class ValuesTest {
   }
 
   @Test
-  void valuesOfARunHaveALimitTogether() {
+  void limitsTheTotalOutputSizeOfARun() {
     TaskSpec[] tasks = new TaskSpec[70];
     for (int i = 0; i < tasks.length; i++) {
       tasks[i] = Story.task("t" + i);
@@ -113,7 +113,7 @@ class ValuesTest {
   }
 
   @Test
-  void whatIsDoneAgainGetsTheValuesOfWhatIsNot() {
+  void retriedTasksGetTheOutputsOfReusedTasks() {
     RunId run =
         story.submit(
             Story.task("a"), only(Story.task("b", "a"), "tasks.a.rows > 1"), Story.task("c", "b"));
@@ -138,7 +138,7 @@ class ValuesTest {
   }
 
   @Test
-  void whatIsReadMustBeNeeded() {
+  void referencedTaskMustBeADependency() {
     JobSpec job =
         JobSpec.of("job", Story.task("a"), Story.task("b").withEnv(Map.of("N", "${tasks.a.rows}")));
     assertThat(SubmissionCheck.check(Submission.of(job)))

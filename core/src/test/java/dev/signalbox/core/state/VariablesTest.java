@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Variables of namespaces: a run has those that its job names, as they were when it was made. */
+/** Tests that a run captures its job's variables when it is created. */
 class VariablesTest {
   private final Story story = Story.withSlots(8);
 
@@ -43,7 +43,7 @@ class VariablesTest {
   }
 
   @Test
-  void aRunKeepsThoseOfItsNamespaceThatItNames() {
+  void runCapturesReferencedVariablesOfItsNamespace() {
     set("bucket", "of default");
     set("team-a/bucket", "of team-a");
     set("team-a/other", "not named");
@@ -53,7 +53,7 @@ class VariablesTest {
   }
 
   @Test
-  void scriptsConditionsAndSqlNameThemTheirWay() {
+  void scriptsConditionsAndSqlHaveTheirOwnVariableSyntax() {
     TaskSpec script = TaskSpec.of("a", new Action.Script("echo $SIGNALBOX_VAR_one"));
     String text = "SELECT getvariable('vars.two'), current_setting('signalbox.vars.three'), vars.x";
     TaskSpec sql = TaskSpec.of("b", new Action.Sql(text, "default", "SET a = @`vars.four`"));
@@ -64,7 +64,7 @@ class VariablesTest {
   }
 
   @Test
-  void aSubmissionThatLacksOneIsRefusedWithTheWayToSetIt() {
+  void missingVariableRejectsTheSubmissionWithAHint() {
     Submission submission = Submission.of(JobSpec.of("team-a/j", names("bucket")));
     assertThat(apply(submission))
         .isEqualTo(
@@ -85,7 +85,7 @@ class VariablesTest {
   }
 
   @Test
-  void theRunOfATickThatLacksOneFails() {
+  void missingVariableFailsAScheduledRun() {
     Schedule schedule =
         new Schedule(
             List.of("* * * * *"), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, Overlap.ALLOW);
@@ -100,7 +100,7 @@ class VariablesTest {
   }
 
   @Test
-  void aJobWithinAnotherHasThoseOfItsOwnNamespace() {
+  void nestedJobUsesVariablesOfItsOwnNamespace() {
     story.keep(new JobDefinition(JobSpec.of("team-b/load", names("bucket")), 0, "name: load", ""));
     TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("team-b/load", Map.of()));
     RunId lacking = story.submit(runs);
@@ -112,7 +112,7 @@ class VariablesTest {
   }
 
   @Test
-  void whatIsLongIsRefusedBeyondItsBounds() {
+  void rejectsOversizedVariables() {
     String most = "x".repeat(64 * 1024);
     String all = "";
     for (int i = 0; i <= Variables.BYTES_MAX / most.length(); i++) {

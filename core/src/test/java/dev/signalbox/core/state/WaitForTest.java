@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tasks that only wait take no slots, and lose nothing with their worker. */
+/** Tests wait-for tasks, which use no slots and survive the loss of their worker. */
 class WaitForTest {
   private static final WorkerId OTHER = new WorkerId("w2");
 
@@ -35,7 +35,7 @@ class WaitForTest {
   }
 
   @Test
-  void theyBeginThoughAllSlotsAreTakenAndTakeNone() {
+  void waitTasksNeedNoSlots() {
     RunId busy = story.submit(Story.task("a").withRunsOn("worker=w1"));
     RunId waits = story.submit(wait("w"), Story.task("b", "w"));
     place();
@@ -48,7 +48,7 @@ class WaitForTest {
   }
 
   @Test
-  void thousandsHoldUpNobodyAndAreSpread() {
+  void thousandsOfWaitsSpreadOverWorkersAndBlockNoTasks() {
     story.accept(new QueueCommand.RegisterWorker(OTHER, 0));
     TaskSpec[] many =
         IntStream.range(0, 5_000).mapToObj(i -> wait("w" + i)).toArray(TaskSpec[]::new);
@@ -67,7 +67,7 @@ class WaitForTest {
   }
 
   @Test
-  void aLostWorkerIsNoFailureAndNoNewTimeout() {
+  void lostWorkerNeitherFailsAWaitNorResetsItsTimeout() {
     RunId run = story.submit(wait("w").withTimeoutMs(10_000));
     place();
     story.started(run, 0);
@@ -87,7 +87,7 @@ class WaitForTest {
   }
 
   @Test
-  void whyNamesWhatItWaitsForButNoSecret() {
+  void waitReasonNamesTheTargetWithoutSecrets() {
     Action.Probe url = new Action.Probe("", "https://${params.host}/ready?key=secret", "", 60_000);
     RunId run =
         story.submit(
@@ -102,7 +102,7 @@ class WaitForTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void rejectsInvalidWaitSettings() {
     assertThat(problems(wait("w"))).isEmpty();
     assertThat(problems(wait("w").withRetry(new RetryPolicy(1, 0, 1, 0, 0))))
         .contains("accepts only needs");

@@ -40,7 +40,7 @@ class WindowDependenciesTest {
             JobSpec.of(name, Story.task("a")), 0, schedule, List.of(after).toString(), ""));
   }
 
-  /** At this hour of a day, for the day before. */
+  /** A tick at this day and hour, whose window is the previous day. */
   private static Tick tick(int day, int hour) {
     return new Tick(day * DAY + hour * HOUR, (day - 1) * DAY, day * DAY, 0);
   }

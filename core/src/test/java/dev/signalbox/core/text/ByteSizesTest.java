@@ -15,7 +15,7 @@ class ByteSizesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "MiB", "1.5GiB", "-1", "1XB", "999999999999999TiB"})
-  void whatIsNoSizeIsRefused(String text) {
+  void rejectsInvalidSizes(String text) {
     assertThat(ByteSizes.parse(text)).isEmpty();
   }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class LineDifferenceTest {
   @Test
-  void whatChangedIsShownWithAFewLinesAround() {
+  void showsChangesWithContext() {
     assertThat(LineDifference.of("a\nb\nc\nd\ne\nf", "a\nb\nc\nD\ne\nx\nf"))
         .containsExactly("  b", "  c", "- d", "+ D", "  e", "+ x", "  f");
   }

@@ -20,7 +20,7 @@ class SpansTest {
     "86400000, 24h",
     "31536000000, 8760h"
   })
-  void theLargestUnitWithoutAFraction(long ms, String text) {
+  void formatsInTheLargestWholeUnit(long ms, String text) {
     assertThat(Spans.text(ms)).isEqualTo(text);
   }
 
@@ -33,7 +33,7 @@ class SpansTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "30", "s", "-1s", "1.5h", "5m1h", "1h1h", "1 h", "366d", "99999999999999999s"})
-  void whatIsNoDurationIsRefused(String text) {
+  void rejectsInvalidDurations(String text) {
     assertThat(Spans.parse(text)).isEmpty();
   }
 }

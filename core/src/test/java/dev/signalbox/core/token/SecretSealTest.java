@@ -10,7 +10,7 @@ class SecretSealTest {
   private final SecretSeal seal = new SecretSeal(new byte[32]);
 
   @Test
-  void whatIsSealedComesBackAndCannotBeRead() {
+  void encryptionRoundTripsAndHidesThePlaintext() {
     String sealed = seal.seal("mysql", SECRET);
 
     assertThat(sealed).startsWith("sealed:mysql:").doesNotContain("geheim", "root");
@@ -26,7 +26,7 @@ class SecretSealTest {
   }
 
   @Test
-  void anotherKeyOrAnyChangeOpensNothing() {
+  void wrongKeyOrTamperingFailsDecryption() {
     String sealed = seal.seal("mysql", SECRET);
 
     assertThat(new SecretSeal(new byte[] {1}).open(sealed)).isEmpty();

@@ -16,7 +16,7 @@ final class TokenCodecTest {
   private final TokenCodec codec = new TokenCodec(KEY);
 
   @Test
-  void whatIsEncodedIsDecoded() {
+  void tokensRoundTrip() {
     Random random = new Random(Long.getLong("signalbox.seed", 1));
     for (int i = 0; i < 5_000; i++) {
       Token token = anyToken(random, random.nextInt(5));
@@ -36,7 +36,7 @@ final class TokenCodecTest {
   }
 
   @Test
-  void everyCutAndEveryAdditionIsRefused() {
+  void rejectsTruncatedAndExtendedTokens() {
     for (int positions = 0; positions < 4; positions++) {
       String text = codec.encode(anyToken(new Random(positions), positions));
       for (int length = 0; length < text.length(); length++) {
@@ -88,7 +88,7 @@ final class TokenCodecTest {
 
   @Test
   void aProgramsTokenIsSmallAndEvenTheLargestFits() {
-    // A program is one attempt however many statements it has; only numbers grow.
+    // A SQL program is one attempt, so more statements only make the cursor's numbers larger.
     Cursor cursor =
         new Cursor(
             1_000,

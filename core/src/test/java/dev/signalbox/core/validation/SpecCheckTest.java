@@ -35,7 +35,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void aNeedThatIsNotThereIsNamedWithTheOneThatWasMeant() {
+  void unknownDependencyGetsASuggestion() {
     JobSpec spec =
         JobSpec.of(
             "etl", TaskSpec.of("extract", TRUE), TaskSpec.of("load", TRUE).withNeeds("extrcat"));
@@ -71,7 +71,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void aSelfNeedAndADoubleNeedAndADoubleNameAreFound() {
+  void detectsSelfDependenciesAndDuplicates() {
     JobSpec spec =
         JobSpec.of(
             "j",
@@ -86,7 +86,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void anInputIsForTheOneTaskOfARunAndForOneAttempt() {
+  void inputRequiresASingleTaskWithoutRetries() {
     TaskSpec reads = TaskSpec.of("a", TRUE).withInput();
     assertThat(problems(JobSpec.of("j", reads))).isEmpty();
     assertThat(problems(JobSpec.of("j", reads, TaskSpec.of("b", TRUE))))
@@ -96,7 +96,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void whatAProgramMayBeIsBounded() {
+  void enforcesProgramLimits() {
     assertThat(problem(new Action.Command(List.of()))).contains("name a program");
     assertThat(problem(new Action.Command(List.of("")))).contains("name a program");
     assertThat(problem(new Action.Command(List.of("a\0b")))).contains("NUL");
@@ -111,7 +111,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void aTaskIsBoundedWithItsParametersInIt() {
+  void limitsTaskSizeAfterParameterSubstitution() {
     Action often = new Action.Command(Collections.nCopies(40, "${params.LONG}"));
     JobSpec spec = JobSpec.of("j", TaskSpec.of("t", often));
     assertThat(filled(spec, "é".repeat(25_000))).isEmpty();
@@ -127,7 +127,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void whatSurroundsATaskIsBounded() {
+  void enforcesLimitsOnTaskSettings() {
     TaskSpec task =
         new TaskSpec(
             "t",
@@ -197,7 +197,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void allTogetherIsBounded() {
+  void limitsTotalJobSize() {
     Map<String, String> env = new TreeMap<>();
     for (int i = 0; i < 40; i++) {
       env.put("V" + i, "x".repeat(Bounds.VALUE_BYTES_MAX));
@@ -207,7 +207,7 @@ final class SpecCheckTest {
   }
 
   @Test
-  void noMoreProblemsAreToldThanAnybodyReads() {
+  void limitsTheNumberOfReportedProblems() {
     String[] needs = new String[1_000];
     for (int i = 0; i < needs.length; i++) {
       needs[i] = "n" + i;

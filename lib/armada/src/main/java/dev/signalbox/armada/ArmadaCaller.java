@@ -3,9 +3,9 @@ package dev.signalbox.armada;
 import io.grpc.Metadata;
 import io.grpc.Status;
 
-/** What the client of one call may do. The server decides that; this module asks. */
+/** The permissions of one call's client. The server implements this. */
 public interface ArmadaCaller {
-  /** No queue has this name. Only a caller that is allowed in all queues is allowed in it. */
+  /** A pseudo queue name that only callers with access to all queues may use. */
   String EVERY_QUEUE = "";
 
   /** Whether the caller may make this call for a queue. */
@@ -14,7 +14,7 @@ public interface ArmadaCaller {
   /** The error for a queue that the caller has named and is not allowed in. */
   Status denied(String queue);
 
-  /** The error for a job in such a queue. It does not name the queue. */
+  /** The error for a job in a forbidden queue. It does not reveal the queue. */
   Status deniedJob(String id);
 
   /** The headers that may go to Armada. */

@@ -7,15 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How Armada is reached, and what is kept of it.
- *
- * @param target host:port of its gRPC API
- * @param tls whether it is reached by TLS
- * @param ca certificates to trust instead of the JDK's, as PEM
- * @param login how our own calls say who we are
- * @param retention how long a job set is kept after its last live job has ended
- * @param streams open at a time
- * @param jobs kept in memory; while there are so many no further job set is taken in
+ * Settings for the Armada connection and the job cache.
+ * @param target host:port of Armada's gRPC API
+ * @param ca PEM certificates to trust instead of the JDK's
+ * @param login the credentials for the server's own calls
+ * @param retention how long a job set is cached after its last live job has ended
+ * @param streams the maximum number of open event streams
+ * @param jobs the number of cached jobs at which new job sets are rejected
  */
 public record ArmadaConfig(
     String target,
@@ -26,9 +24,9 @@ public record ArmadaConfig(
     int streams,
     int jobs) {
 
-  /** Who we are. */
+  /** How the server authenticates to Armada. */
   public sealed interface Login {
-    /** Nobody asks. */
+    /** No authentication. */
     record None() implements Login {}
 
     /** A name and a password. */
@@ -40,9 +38,8 @@ public record ArmadaConfig(
     }
 
     /**
-     * A client of OpenID Connect, which gets bearer tokens for its secret.
-     *
-     * @param service where they are given
+     * OpenID Connect client credentials, which are exchanged for bearer tokens.
+     * @param service the token endpoint
      */
     record Client(URI service, String id, String secret, Optional<String> scope) implements Login {
       @Override

@@ -26,12 +26,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** The whole of it: what it takes to answer for Armada, and the services that do. */
+/** The module's entry point: wires the Armada job cache and the services that use it. */
 public final class ArmadaJobs implements AutoCloseable {
   /** Some jobs have large pods. */
   private static final int MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 
-  /** Each call tells its caller what is wrong with the connection; this one adds stack traces. */
+  /**
+   * Silenced: each call already reports connection errors, and this logger only adds stack traces.
+   */
   private final Logger quiet = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
   private final Connections connections;
@@ -66,10 +68,9 @@ public final class ArmadaJobs implements AutoCloseable {
   }
 
   /**
-   * Begins. What was known before a restart is read meanwhile.
-   *
-   * @param file where states are kept; made if there is none
-   * @param peers who may follow job sets for this server
+   * Starts the cache, and loads the saved states in the background.
+   * @param file the database of job states; created if missing
+   * @param peers the servers that may stream job sets to this one
    * @throws IOException if the file or the certificates cannot be used
    */
   public static ArmadaJobs open(ArmadaConfig config, Path file, Peers peers) throws IOException {
@@ -88,7 +89,7 @@ public final class ArmadaJobs implements AutoCloseable {
   }
 
   /**
-   * The bytes of a file that has at least one; gRPC looks at them too late to say what is wrong.
+   * Reads the file and checks that it has a certificate. gRPC checks too late for a useful error.
    */
   private static byte[] certificates(Path file) throws IOException {
     try {
@@ -113,7 +114,7 @@ public final class ArmadaJobs implements AutoCloseable {
 
   static ManagedChannel channel(String target, ChannelCredentials security) {
     return NettyChannelBuilder.forTarget(target, security)
-        // What is done with a message takes microseconds.
+        // Handling a message takes only microseconds.
         .directExecutor()
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
         // Armada allows a ping every ten seconds.
@@ -127,7 +128,7 @@ public final class ArmadaJobs implements AutoCloseable {
     return new JobServiceCalls(sets, caller);
   }
 
-  /** For other servers of the cluster, and nobody else. */
+  /** An internal service, only for other servers of the cluster. */
   public ServerServiceDefinition follow() {
     return follow.bindService();
   }
@@ -138,39 +139,36 @@ public final class ArmadaJobs implements AutoCloseable {
   }
 
   /**
-   * As the call of this name.
-   *
-   * @throws IllegalArgumentException if it cannot be answered; the text is for the caller
+   * Handles the RPC that queries job states.
+   * @throws IllegalArgumentException with a message for the caller, if the request is invalid
    */
   public ArmadaJobsResponse getJobs(ArmadaJobsRequest request) throws InterruptedException {
     return queries.jobs(request);
   }
 
-  /** What there is in all, and what has been done. */
+  /** The cache's sizes and activity counters. */
   public ArmadaFigures figures() {
     return list.figures();
   }
 
-  /** As the call of this name. */
   public ListArmadaJobSetsResponse listJobSets() {
     return list.all();
   }
 
   /**
-   * As the call of this name.
-   *
-   * @throws IllegalArgumentException if it cannot be done; the text is for the caller
+   * Removes a job set from the cache.
+   * @throws IllegalArgumentException with a message for the caller, if that is not possible
    */
   public ForgetArmadaJobSetResponse forgetJobSet(ForgetArmadaJobSetRequest request) {
     return list.forget(request);
   }
 
-  /** Answers all who wait for a change. */
+  /** Completes all pending long polls. */
   public void wake() {
     queries.close();
   }
 
-  /** Writes what is not written yet. */
+  /** Closes the connections, and saves pending changes. */
   @Override
   public void close() throws IOException {
     streams.close();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Every method of Armada's own API, also of versions to come: each goes to Armada, unless the cache
- * has the answer.
+ * Serves every method of Armada's API, including future ones. A call is forwarded to Armada unless
+ * the cache can answer it.
  */
 public final class ArmadaMethods {
   /** The methods that pollers call. */
@@ -70,7 +70,7 @@ public final class ArmadaMethods {
     return new Relay.Forward(armada.newCall(method, options), forwarded);
   }
 
-  /** Messages that nobody looks into. */
+  /** Passes messages through without parsing them. */
   private enum Bytes implements MethodDescriptor.Marshaller<byte[]> {
     AS_THEY_ARE;
 

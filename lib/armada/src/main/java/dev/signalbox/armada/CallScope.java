@@ -29,7 +29,7 @@ record CallScope(List<String> queues, List<String> jobs) {
   /** A method that is not listed here may affect any queue. */
   static CallScope of(String method, byte[] request) throws InvalidProtocolBufferException {
     if (method.equals(JobsApi.STATUS) || method.equals(JobsApi.ERRORS) || method.equals(DETAILS)) {
-      // All three have the ids in field 1.
+      // All three request types have the job ids in field 1.
       return new CallScope(List.of(), JobStatusRequest.parseFrom(request).getJobIdsList());
     }
     return switch (method) {

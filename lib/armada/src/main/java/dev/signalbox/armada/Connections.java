@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * As many connections to Armada as its calls need. Proxies bound how many calls share a connection,
- * mostly at 100 or more, and a stream beyond that would wait without a word.
+ * A pool of connections to Armada that grows on demand. Proxies limit the calls per connection,
+ * usually to 100 or more, and further streams would stall silently.
  */
 final class Connections extends Channel implements AutoCloseable {
   private static final int CALLS_MAX = 100;
@@ -24,14 +24,15 @@ final class Connections extends Channel implements AutoCloseable {
   private final List<Connection> connections = new ArrayList<>();
 
   /**
-   * @param opener gives a channel that has not connected yet
+   * Creates the pool.
+   * @param opener supplies a channel that has not connected yet
    */
   Connections(Supplier<ManagedChannel> opener) {
     this.opener = opener;
     connections.add(new Connection(opener.get()));
   }
 
-  /** One of them. Its calls are counted under the lock of all. */
+  /** A pooled channel. The pool's lock guards its call count. */
   private static final class Connection {
     private final ManagedChannel channel;
     private int calls;

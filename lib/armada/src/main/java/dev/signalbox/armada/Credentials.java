@@ -19,9 +19,7 @@ final class Credentials extends CallCredentials {
 
   private final Callable<String> authorization;
 
-  /**
-   * @param authorization gives the header's value, or an empty one for none; it may take its time
-   */
+  /** The callable returns the header's value, or an empty string for no header. It may block. */
   private Credentials(Callable<String> authorization) {
     this.authorization = authorization;
   }
@@ -51,7 +49,7 @@ final class Credentials extends CallCredentials {
             Metadata headers = new Metadata();
             String value = authorization.call();
             if (!value.chars().allMatch(c -> c >= ' ' && c <= '~')) {
-              // gRPC would leave it out, and log it.
+              // gRPC would drop the invalid header, and log the token.
               throw new IOException(
                   "the token for Armada contains characters that are not allowed in a header; the"
                       + " command must print only the token, on one line");
@@ -103,7 +101,7 @@ final class Credentials extends CallCredentials {
         }
         return printed;
       } finally {
-        // One that hangs mostly waits for a program of its own, which would go on.
+        // A hung command usually waits for a child process, which would otherwise survive.
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
       }

@@ -6,9 +6,8 @@ import dev.signalbox.api.armada.JobEvent;
 import java.util.Optional;
 
 /**
- * What every event begins with.
- *
- * @param seconds when it happened, since 1970
+ * The fields that all job events share.
+ * @param seconds the event's time, in epoch seconds
  */
 record EventHead(JobId job, long seconds) {
   /** Empty if the event is of a kind that says nothing about a job's state. */

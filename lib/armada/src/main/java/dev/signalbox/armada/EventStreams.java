@@ -25,16 +25,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The streams of events: one for each job set that somebody asks about, from Armada or from another
- * server that has it from there.
- */
+/** Maintains one event stream per queried job set, either from Armada or through another server. */
 final class EventStreams implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
   private static final String ENDED = "the stream of events has ended: ";
   private static final long ROUND_NS = 50_000_000;
 
-  /** When Armada goes all streams end, and one line says so. */
+  /** The interval between warnings, so that an outage does not log one line per stream. */
   private static final long WARNING_MS = 60_000;
 
   private static final MethodDescriptor<JobSetRequest, EventStreamMessage> EVENTS =
@@ -54,12 +51,10 @@ final class EventStreams implements AutoCloseable {
   private volatile long eventAgeSeconds;
   private volatile boolean closed;
 
-  /** Whom to ask. */
+  /** The sources of events: Armada, and the other servers. */
   record Source(Channel armada, CallCredentials credentials, Peers peers) {}
 
-  /**
-   * @param streamsMax open at a time
-   */
+  /** At most {@code streamsMax} streams are open at a time. */
   EventStreams(JobCache cache, Source source, int streamsMax, InstantSource clock) {
     this.cache = cache;
     this.source = source;
@@ -68,7 +63,7 @@ final class EventStreams implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("signalbox-armada").daemon().unstarted(this::rounds);
   }
 
-  /** Begins, when the cursors are known. What lives is followed as if somebody had asked. */
+  /** Starts streaming, including all job sets with live jobs. Call after the cursors are loaded. */
   void begin() {
     cache.sets().stream()
         .filter(set -> set.live() > 0)
@@ -76,7 +71,7 @@ final class EventStreams implements AutoCloseable {
     thread.start();
   }
 
-  /** Somebody wants to know about a job set: it has a stream from now on. */
+  /** Records a query for the job set, which opens its stream if necessary. */
   void asked(JobSet set) {
     if (set.subscription().asked(clock.millis())) {
       LockSupport.unpark(thread);
@@ -87,7 +82,7 @@ final class EventStreams implements AutoCloseable {
     return streams.size();
   }
 
-  /** How many messages have come. */
+  /** The number of messages received. */
   long events() {
     return events.sum();
   }
@@ -97,7 +92,7 @@ final class EventStreams implements AutoCloseable {
     return eventAgeSeconds;
   }
 
-  /** How many streams have ended by themselves. */
+  /** The number of streams that ended unexpectedly. */
   long failures() {
     return failures.sum();
   }
@@ -108,7 +103,7 @@ final class EventStreams implements AutoCloseable {
         try {
           look(set);
         } catch (RuntimeException e) {
-          // The other job sets need this thread.
+          // Keep going, because this thread also serves the other job sets.
           LOG.error("event=armada-stream-failed set={}", set.key(), e);
         }
       }
@@ -170,11 +165,11 @@ final class EventStreams implements AutoCloseable {
     }
   }
 
-  /** One of them. */
+  /** The event stream of one job set. */
   private abstract class Stream<Q, A> extends ClientCall.Listener<A> {
     final JobSet set;
 
-    // Guarded by this, so that nothing is taken in once another stream goes on from there.
+    // Guarded by this, so that no message is applied after another stream takes over.
     private @Nullable ClientCall<Q, A> call;
     private boolean cancelled;
 
@@ -222,7 +217,7 @@ final class EventStreams implements AutoCloseable {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      // Otherwise it was closed by us, and another may be in its place.
+      // A stream that is not in the map was closed on purpose, and may have been replaced.
       if (streams.remove(set, this)) {
         failed(Problem.text(status));
       }
@@ -231,7 +226,7 @@ final class EventStreams implements AutoCloseable {
     void failed(String why) {
       long nowMs = clock.millis();
       failures.increment();
-      // Another server's reason begins so already.
+      // An error from another server already has this prefix.
       int told = why.indexOf(ENDED);
       set.subscription().failed(nowMs, told < 0 ? ENDED + why : why.substring(told), chance());
       set.answer();
@@ -239,7 +234,7 @@ final class EventStreams implements AutoCloseable {
     }
   }
 
-  /** Reads what there is and ends, or goes on from there and watches. */
+  /** Reads the existing events and ends, or with {@code watch} follows new events. */
   private final class FromArmada extends Stream<JobSetRequest, EventStreamMessage> {
     private final boolean watch;
     private final long beganMs = clock.millis();
@@ -280,7 +275,7 @@ final class EventStreams implements AutoCloseable {
         super.onClose(status, trailers);
         return;
       }
-      // It ends with the last event that there was when it began.
+      // The catch-up stream delivered all events up to its start time. Now watch for new ones.
       FromArmada next = new FromArmada(set, true);
       if (streams.replace(set, this, next)) {
         set.caughtUp(beganMs, clock.millis(), chance());

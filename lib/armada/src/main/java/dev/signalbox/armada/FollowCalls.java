@@ -20,25 +20,23 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Tells other servers of the cluster what this one hears of a job set. */
+/** Streams a job set's changes to other servers of the cluster. */
 final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
   private static final int PAGE_JOBS_MAX = 5_000;
 
-  /** Changes come in crowds. */
+  /** The delay for batching changes, which arrive in bursts. */
   private static final long GATHER_MS = 20;
 
-  /** A page without jobs says that the stream lives. */
+  /** The interval of empty pages, which show that the stream is alive. */
   private static final long HEARTBEAT_MS = 5_000;
 
-  /** Whoever hears nothing of Armada for so long lets another server try. */
+  /** After this long without Armada, the stream ends so that the caller can try another server. */
   private static final long STALE_MS_MAX = 3_000;
 
   private final JobSets sets;
   private final Predicate<JobSet.Key> forget;
 
-  /**
-   * @param forget forgets a job set on this server, if it was known
-   */
+  /** {@code forget} evicts a job set on this server, and returns whether it was cached. */
   FollowCalls(JobSets sets, Predicate<JobSet.Key> forget) {
     this.sets = sets;
     this.forget = forget;
@@ -54,7 +52,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
   @Override
   public void follow(FollowRequest request, StreamObserver<FollowPage> observer) {
     ServerCallStreamObserver<FollowPage> caller = (ServerCallStreamObserver<FollowPage>) observer;
-    // From now on nothing is thrown when the caller has left.
+    // With a cancel handler, onNext does not throw after the caller disconnects.
     caller.setOnCancelHandler(() -> {});
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());
     sets.loaded()
@@ -85,7 +83,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     private final ServerCallStreamObserver<FollowPage> caller;
     private final Semaphore changes = new Semaphore(0);
 
-    /** Which jobs have changed since the last page; guarded by the set, which tells of them. */
+    /** The jobs changed since the last page. Guarded by the job set's lock. */
     private Set<JobId> changed = new HashSet<>();
 
     private boolean begun;
@@ -102,7 +100,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     }
 
     private void run() throws InterruptedException {
-      // Half a history would be taken for all there is.
+      // Wait for the catch-up, or the caller would treat a partial history as complete.
       set.read().join();
       while (!caller.isCancelled()) {
         if (!sets.askAgain(set)) {
@@ -131,13 +129,13 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
       }
     }
 
-    /** All that has changed since the last time; at first all there is. */
+    /** Sends the jobs that changed since the last call. The first call sends all jobs. */
     private void page() {
       String cursor;
       Collection<JobId> due;
       long asOfMs = set.subscription().knownMs();
       synchronized (set) {
-        // Every change up to here can be read.
+        // Under the lock, all changes up to this cursor are visible.
         cursor = set.cursor();
         due = begun ? changed : List.copyOf(set.jobs().keySet());
         changed = new HashSet<>();
@@ -166,7 +164,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
         .build();
   }
 
-  /** As another server has told it. */
+  /** Converts a job received from another server. */
   static Job job(FollowedJob job) {
     return new Job(
         Optional.ofNullable(JobState.forNumber(job.getState())).orElse(JobState.UNKNOWN),

@@ -8,22 +8,21 @@ import dev.signalbox.api.jobservice.JobServiceResponse.State;
 import java.util.List;
 
 /**
- * What is known of one job, and what events make of it.
- *
- * @param state in the words of Armada's API
- * @param coarse in the fewer words of the Job Service, which know no way back: once it ran, a job
- *     is RUNNING until it has ended
- * @param changedSeconds when Armada says it got there, since 1970, unsigned
- * @param key the submitter's own name for it, as {@link JobKey} makes it; 0 if it has none
- * @param reason why it ended so; empty if nobody said
- * @param version grows with each change of any job
+ * The cached state of one Armada job, and its transitions.
+ * @param state the state in Armada's API
+ * @param coarse the Job Service's simpler state, which stays RUNNING from the first start until the
+ * end
+ * @param changedSeconds Armada's time of the state change, in unsigned epoch seconds
+ * @param key the {@link JobKey} of the submitter's name for the job, or 0
+ * @param reason why the job ended; empty if unknown
+ * @param version increases with each change of any job
  */
 record Job(
     JobState state, State coarse, int changedSeconds, long key, String reason, long version) {
-  /** Of which nothing is known but that it was named. */
+  /** A job of which only the id is known. */
   static final Job UNKNOWN = new Job(JobState.UNKNOWN, State.SUBMITTED, 0, 0, "", 0);
 
-  /** The way of a job that nothing holds up. */
+  /** The states in the order in which a job normally passes through them. */
   private static final List<JobState> WAY =
       List.of(
           JobState.UNKNOWN,
@@ -36,15 +35,15 @@ record Job(
 
   private static final int REASON_CHARS_MAX = 8 * 1024;
 
-  /** Whether it will never change again. */
+  /** Whether the job is in a terminal state. */
   boolean ended() {
     return coarse == State.SUCCEEDED || coarse == State.FAILED || coarse == State.CANCELLED;
   }
 
   /**
-   * The job after an event, without its time and version: the same object if the event says nothing
-   * new. Events may be repeated, so none but a returned lease or a failure that will be tried again
-   * leads back, and nothing changes a job that has ended.
+   * Applies an event without updating the time and version. Returns this object if nothing changes.
+   * Events may be repeated, so only a returned lease or a retryable failure moves the state back,
+   * and a terminal state never changes.
    */
   Job after(EventMessage event) {
     if (ended()) {
@@ -65,7 +64,7 @@ record Job(
     };
   }
 
-  /** Its end may have been known without the reason, which the event has. */
+  /** Adds the event's reason to a job that ended without one. */
   private Job explained(EventMessage event) {
     String why =
         coarse == State.FAILED
@@ -76,7 +75,7 @@ record Job(
         : new Job(state, coarse, changedSeconds, key, bounded(why), version);
   }
 
-  /** As Armada has answered somebody who asked, if it has ended. */
+  /** Applies a state from one of Armada's status responses, if it is terminal. */
   Job answered(JobState end) {
     if (ended()) {
       return this;
@@ -89,7 +88,7 @@ record Job(
     };
   }
 
-  /** Whoever submitted it through here has told its name already, and better. */
+  /** Keeps a key that was set by a relayed submission, which is more accurate than the event's. */
   private Job submitted(long name) {
     Job reached = reached(JobState.SUBMITTED);
     return key == 0 ? reached.named(name) : reached;
@@ -103,23 +102,26 @@ record Job(
         state == JobState.PREEMPTED
             ? JobState.PREEMPTED
             : event.getCause() == Cause.Rejected ? JobState.REJECTED : JobState.FAILED;
-    // Of a preemption the event before this one knows more.
+    // After a preemption, the preceding event has the more detailed reason.
     return in(how, State.FAILED, reason.isEmpty() ? event.getReason() : reason);
   }
 
-  /** Whether nothing of the reason was cut off. */
+  /** Whether the reason was not truncated. */
   boolean isReasonWhole() {
     return reason.length() <= REASON_CHARS_MAX;
   }
 
-  /** On its way, unless it is further already, or over: that may be known before its submission. */
+  /**
+   * Advances to this state, unless the job is further along. Its end may be known before its
+   * submission.
+   */
   Job reached(JobState next) {
     return !ended() && WAY.indexOf(next) > WAY.indexOf(state)
         ? in(next, next == JobState.RUNNING ? State.RUNNING : coarse, "")
         : this;
   }
 
-  /** With the submitter's own name, if there is one. */
+  /** Sets the submitter's key, unless it is 0. */
   Job named(long newKey) {
     return newKey == 0 || newKey == key
         ? this
@@ -132,7 +134,7 @@ record Job(
         : new Job(next, nextCoarse, changedSeconds, key, bounded(why), version);
   }
 
-  /** As it is kept. */
+  /** Returns a copy with this change time and version. */
   Job at(long seconds, long newVersion) {
     return new Job(state, coarse, (int) seconds, key, reason, newVersion);
   }

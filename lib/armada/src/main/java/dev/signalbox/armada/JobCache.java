@@ -10,25 +10,23 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** All job sets in memory, and where each job is. */
+/** The cached job sets, with an index from job id to job set. */
 final class JobCache {
   private final Subscription.Patience patience;
   private final int jobsMax;
   private final AtomicLong versions = new AtomicLong();
   private final Map<JobSet.Key, JobSet> sets = new ConcurrentHashMap<>();
 
-  /** Armada's ids are unique, and some of its calls name nothing else. */
+  /** The job set of each job. Job ids are globally unique, and some calls pass only the id. */
   private final Map<JobId, JobSet> homes = new ConcurrentHashMap<>();
 
-  /**
-   * @param jobsMax while there are so many no further job set is taken in
-   */
+  /** New job sets are rejected while the cache holds {@code jobsMax} jobs. */
   JobCache(Subscription.Patience patience, int jobsMax) {
     this.patience = patience;
     this.jobsMax = jobsMax;
   }
 
-  /** A job set that somebody asks about; empty if it is new and there is no room. */
+  /** Gets or creates a job set. Empty if it is new and the cache is full. */
   Optional<JobSet> set(JobSet.Key key, long nowMs) {
     JobSet known = sets.get(key);
     if (known != null || homes.size() >= jobsMax || sets.size() >= jobsMax) {
@@ -39,7 +37,6 @@ final class JobCache {
             key, each -> new JobSet(each, new Subscription(patience, 0), versions, nowMs)));
   }
 
-  /** One that is known. */
   Optional<JobSet> find(JobSet.Key key) {
     return Optional.ofNullable(sets.get(key));
   }
@@ -62,12 +59,12 @@ final class JobCache {
     return versions.get();
   }
 
-  /** A message of a job set's stream. */
+  /** Applies a message from the job set's event stream. */
   void heard(JobSet set, EventStreamMessage message, long nowMs) {
     set.heard(message, nowMs).ifPresent(job -> homes.put(job, set));
   }
 
-  /** A page of what another server hears. */
+  /** Applies a page of changes from another server. */
   void told(JobSet set, FollowPage page, long nowMs) {
     for (FollowedJob job : page.getJobsList()) {
       set.told(JobId.of(job.getId()), FollowCalls.job(job), nowMs)
@@ -76,12 +73,12 @@ final class JobCache {
     set.told(page.getCursor());
   }
 
-  /** Armada has just taken a job in. */
+  /** Records a job that Armada has just accepted. */
   void submitted(JobSet set, JobId id, long key, long nowMs) {
     set.submitted(id, key, nowMs).ifPresent(job -> homes.put(job, set));
   }
 
-  /** A job set as it was written; its jobs follow. */
+  /** Restores a saved job set. Its jobs are restored afterwards. */
   JobSet restore(JobSet.Key key, String cursor, long quietSinceMs, long knownMs) {
     JobSet set = new JobSet(key, new Subscription(patience, knownMs), versions, quietSinceMs);
     set.restore(cursor, quietSinceMs);
@@ -89,7 +86,7 @@ final class JobCache {
     return set;
   }
 
-  /** A job as it was written. */
+  /** Restores a saved job. */
   void restore(JobSet set, JobId id, Job job) {
     set.restore(id, job);
     homes.put(id, set);

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Asks Armada which job sets unknown jobs belong to, so that the next question about them is
- * answered from memory. One question at a time: whoever is left out is asked about again.
+ * Looks up the job sets of unknown jobs in Armada, so that later queries hit the cache. Only one
+ * lookup runs at a time; the next poll retries any skipped jobs.
  */
 final class JobFinder implements Consumer<List<String>> {
-  /** As many as Armada answers at once. */
+  /** Armada's limit per request. */
   static final int JOBS_MAX = 500;
 
   private static final long PATIENCE_SECONDS = 10;
@@ -29,9 +29,7 @@ final class JobFinder implements Consumer<List<String>> {
   private final Consumer<JobSet.Key> found;
   private final AtomicBoolean asking = new AtomicBoolean();
 
-  /**
-   * @param found takes each job set, once or more
-   */
+  /** {@code found} receives each job set at least once. */
   JobFinder(Channel armada, CallCredentials credentials, Consumer<JobSet.Key> found) {
     this.armada = armada;
     this.options = CallOptions.DEFAULT.withCallCredentials(credentials);

@@ -4,12 +4,12 @@ import java.util.Arrays;
 
 /** A job's id. Armada's are ULIDs, which take a third of the memory of their text. */
 sealed interface JobId {
-  /** The id that is written so. */
+  /** Parses an id. */
   static JobId of(String text) {
     return text.length() == Ulid.CHARS ? Ulid.parse(text) : new Text(text);
   }
 
-  /** As Armada writes it. */
+  /** The id in Armada's text form. */
   String text();
 
   /** 128 bits, written as 26 digits of 5 bits. */
@@ -33,7 +33,7 @@ sealed interface JobId {
       for (int i = 0; i < CHARS; i++) {
         char c = text.charAt(i);
         int value = c < VALUES.length ? VALUES[c] : -1;
-        // 26 digits have two bits more than an id.
+        // 26 digits hold 130 bits, so the first digit may use only three.
         if (value < 0 || (i == 0 && value > 7)) {
           return new Text(text);
         }
@@ -57,6 +57,6 @@ sealed interface JobId {
     }
   }
 
-  /** Any other. */
+  /** An id that is not a ULID. */
   record Text(String text) implements JobId {}
 }

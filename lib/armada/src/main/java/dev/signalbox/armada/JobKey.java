@@ -7,21 +7,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What submitters call their jobs by themselves: an external job URI, or else a client id. Of these
- * texts, which may be long, 64 bits of a hash are kept: among the jobs of a set that is enough to
- * find one by.
+ * Hashes the submitter's name for a job: its external job URI, or else its client id. The names may
+ * be long, and 64 bits are enough to identify a job within its set.
  */
 final class JobKey {
   private static final String URI_ANNOTATION = "armadaproject.io/externalJobUri";
 
   private JobKey() {}
 
-  /** Of a job that was submitted; 0 if it has none. */
+  /** The key of a submitted job, or 0 if it has none. */
   static long of(Job job) {
     return of(job.getAnnotationsOrDefault(URI_ANNOTATION, ""), job.getClientId());
   }
 
-  /** Of a job that is being submitted; 0 if it has none. */
+  /** The key of a job in a submit request, or 0 if it has none. */
   static long of(JobSubmitRequestItem item) {
     String annotated = item.getAnnotationsOrDefault(URI_ANNOTATION, "");
     String uri = item.getExternalJobUri().isEmpty() ? annotated : item.getExternalJobUri();
@@ -32,7 +31,7 @@ final class JobKey {
     return of(uri.isEmpty() ? clientId : uri);
   }
 
-  /** Of its text. */
+  /** The key for a name, or 0 if the name is empty. */
   static long of(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return text.isEmpty() ? 0 : ByteBuffer.wrap(Hashes.sha256().digest(bytes)).getLong() | 1;

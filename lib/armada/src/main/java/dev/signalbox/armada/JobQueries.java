@@ -20,15 +20,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Answers who asks about many jobs, at once or when one of them changes. A token holds the version
- * up to which its owner knows all; another server, or this one after a restart, tells all again.
+ * Answers queries for many jobs, immediately or by long polling. A token holds the last version
+ * that the client has seen. A different or restarted server returns all jobs again.
  */
 final class JobQueries {
   private static final int QUERIES_MAX = 1_000;
   private static final int JOBS_MAX = 10_000;
   private static final long WAIT_SECONDS_MAX = 60;
 
-  /** Changes come in crowds, and an answer costs more than a change. */
+  /** The delay for batching changes, which arrive in bursts and are cheaper than responses. */
   private static final long GATHER_MS = 20;
 
   /** How soon a waiting caller sees that the server is stopping. */
@@ -42,16 +42,15 @@ final class JobQueries {
     this.sets = sets;
   }
 
-  /** Nobody waits any more. */
+  /** Ends all long polls. */
   void close() {
     closed = true;
     sets.wake();
   }
 
   /**
-   * Answers, or waits for something to tell.
-   *
-   * @throws IllegalArgumentException if it asks for too much; the text is for the caller
+   * Returns the changed jobs, or waits for a change.
+   * @throws IllegalArgumentException with a message for the caller, if the request exceeds a limit
    */
   ArmadaJobsResponse jobs(ArmadaJobsRequest request) throws InterruptedException {
     check(request);
@@ -73,7 +72,7 @@ final class JobQueries {
     Semaphore changes = new Semaphore(0);
     List<Watch> watches = asked.stream().flatMap(each -> each.watch(changes).stream()).toList();
     try {
-      // Something may have come in between.
+      // A job may have changed before the watchers were registered.
       page = new Page(asked, since);
       while (page.found.isEmpty() && System.nanoTime() < endNs && !closed) {
         long waitNs =
@@ -108,7 +107,7 @@ final class JobQueries {
     return Math.clamp(ns, 0, TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX));
   }
 
-  /** Up to which version the caller knows all; -1 if it knows nothing. */
+  /** The last version that the caller has seen, or -1 if the token is not from this process. */
   private long since(String token) {
     String ours = server + ".";
     try {
@@ -123,7 +122,7 @@ final class JobQueries {
     return new ResolvedQuery(JobQuery.of(query), sets.ask(key));
   }
 
-  /** A query, and its job set if there is room for it. */
+  /** A query and its job set, which is empty if the cache is full. */
   private record ResolvedQuery(JobQuery query, Optional<JobSet> set) {
     private Optional<Watch> watch(Semaphore changes) {
       return set.map(
@@ -148,7 +147,7 @@ final class JobQueries {
 
   private record Found(int query, JobId id, Job job) {}
 
-  /** What there is to tell now, the oldest changes first. */
+  /** The changes for one response, oldest first. */
   private final class Page {
     private final List<ResolvedQuery> asked;
     private final boolean all;
@@ -161,7 +160,7 @@ final class JobQueries {
     private Page(List<ResolvedQuery> asked, long since) {
       this.asked = asked;
       this.all = since < 0;
-      // Before the jobs: what changes meanwhile is told next time, and only then.
+      // Read the version first, so that concurrent changes appear only in the next response.
       this.version = sets.version();
       for (int i = 0; i < asked.size(); i++) {
         int query = i;
@@ -239,7 +238,7 @@ final class JobQueries {
     }
   }
 
-  /** When it was known to be right, if it ever was. */
+  /** When the cached state was last current; empty if it never was. */
   static Optional<Timestamp> asOf(Subscription.Stale stale) {
     return Optional.of(Timestamps.fromMillis(stale.asOfMs())).filter(time -> stale.asOfMs() > 0);
   }

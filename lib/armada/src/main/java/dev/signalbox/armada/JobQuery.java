@@ -8,11 +8,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Which jobs of a job set somebody asks about.
- *
- * @param ids of jobs
- * @param keys the submitters' own, by what is kept of them; with neither ids nor keys all jobs are
- *     meant
+ * Selects jobs of a job set. With neither ids nor keys, it matches all jobs.
+ * @param keys the submitters' job names, by their hash
  */
 record JobQuery(Set<JobId> ids, Map<Long, String> keys) {
   static JobQuery of(ArmadaJobsQuery query) {
@@ -29,7 +26,7 @@ record JobQuery(Set<JobId> ids, Map<Long, String> keys) {
         || (job.key() != 0 && keys.containsKey(job.key()));
   }
 
-  /** Gives every job that it matches. */
+  /** Passes each matching job to the consumer. */
   void find(JobSet set, BiConsumer<JobId, Job> found) {
     if (!ids.isEmpty() && keys.isEmpty()) {
       ids.forEach(id -> set.job(id).ifPresent(job -> found.accept(id, job)));

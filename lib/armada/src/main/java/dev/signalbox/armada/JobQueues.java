@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** Finds the queues of jobs, because several of Armada's calls name only job ids. */
 record JobQueues(JobSets sets, JobFinder finder) {
-  /** By job id, for those that are in the cache. */
+  /** The queues of the cached jobs, by job id. */
   Map<String, String> cached(List<String> jobs) {
     Map<String, String> queues = new HashMap<>();
     for (String job : jobs) {
@@ -16,8 +16,7 @@ record JobQueues(JobSets sets, JobFinder finder) {
   }
 
   /**
-   * By job id, for those that Armada knows. Blocks.
-   *
+   * Fetches the queues of the jobs that Armada knows, by job id. Blocks.
    * @throws io.grpc.StatusRuntimeException if Armada does not answer
    */
   Map<String, String> ask(List<String> jobs) {

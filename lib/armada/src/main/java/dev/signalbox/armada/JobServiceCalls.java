@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers the pollers of Armada's old Job Service. They take any error of a call for the end of
- * their task, so a denial is the only one: any other problem is a state.
+ * Implements Armada's old Job Service. Its clients fail their task on any RPC error, so every
+ * problem except denied access is reported as a job state.
  */
 final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
   private final JobSets sets;
@@ -52,7 +52,7 @@ final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
         .thenAccept(response -> answer(observer, response));
   }
 
-  /** What has ended is told at once; all else when it is known what became of it meanwhile. */
+  /** Returns a terminal state immediately. Otherwise waits for the job set to catch up. */
   private CompletableFuture<JobServiceResponse> status(JobSet set, JobId id) {
     return set.job(id)
         .filter(Job::ended)
@@ -60,7 +60,7 @@ final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
         .orElseGet(() -> sets.read(set).thenApply(read -> known(set, id)));
   }
 
-  /** What is known goes before what is wrong: a broken stream hides no state. */
+  /** Prefers a cached state to an error, so that a broken stream hides no state. */
   private static JobServiceResponse known(JobSet set, JobId id) {
     Optional<Subscription.Stale> stale = set.subscription().stale();
     Optional<Job> known = set.job(id);

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * What is known of one job set. It is read without a lock. Its monitor orders the changes, so that
- * what is written holds every event up to the cursor.
+ * The cached state of one job set. Reads need no lock. Changes hold its monitor, so that the saved
+ * jobs include every event up to the saved cursor.
  */
 final class JobSet {
   private static final Set<JobState> LIVE =
@@ -26,23 +26,21 @@ final class JobSet {
           JobState.SUBMITTED, JobState.QUEUED, JobState.LEASED, JobState.PENDING, JobState.RUNNING);
 
   /**
-   * What a job set is known by: the same name in two queues is two sets.
-   *
-   * @param name Armada calls it the job set's id
+   * Identifies a job set. Names are unique only within a queue.
+   * @param name Armada's job set id
    */
   record Key(String queue, String name) {}
 
-  /** Is told of each change while the set is locked, so it must be quick. */
+  /** Receives each change under the set's lock, so it must be fast. */
   interface Watcher {
     void changed(JobId id, Job job);
   }
 
   /**
-   * What belongs into one transaction.
-   *
-   * @param cursor the last message that these jobs know of; empty if there was none
+   * The changes to save in one transaction.
+   * @param cursor the id of the last applied message; empty if there was none
    * @param quietSinceMs since when no job has been live
-   * @param knownMs when all was known to be right; 0: never
+   * @param knownMs when the set was last known to be current; 0 if never
    */
   record Unwritten(Key key, String cursor, long quietSinceMs, long knownMs, Map<JobId, Job> jobs) {}
 
@@ -52,7 +50,7 @@ final class JobSet {
   private final Map<JobId, Job> jobs = new ConcurrentHashMap<>();
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
-  /** Whether all of its history was read, now or earlier. */
+  /** Whether the set's event history has been read completely at least once. */
   private volatile boolean whole;
 
   private volatile CompletableFuture<Void> read = new CompletableFuture<>();
@@ -64,9 +62,7 @@ final class JobSet {
   private int live;
   private long quietSinceMs;
 
-  /**
-   * @param versions the last one that any job has got
-   */
+  /** {@code versions} is the version counter that all job sets share. */
   JobSet(Key key, Subscription subscription, AtomicLong versions, long nowMs) {
     this.key = key;
     this.subscription = subscription;
@@ -82,17 +78,17 @@ final class JobSet {
     return subscription;
   }
 
-  /** What can be told of a job. */
+  /** The job, if it is visible to clients. */
   Optional<Job> job(JobId id) {
     return Optional.ofNullable(jobs.get(id)).filter(this::isTold);
   }
 
-  /** Half a history shows jobs as they were long ago, but for those that have ended in it. */
+  /** A partly read history has outdated states, so only its ended jobs are visible. */
   private boolean isTold(Job job) {
     return whole || job.ended();
   }
 
-  /** Gives every job that can be told of. */
+  /** Passes each visible job to the consumer. */
   void each(BiConsumer<JobId, Job> taker) {
     jobs.forEach(
         (id, job) -> {
@@ -102,17 +98,17 @@ final class JobSet {
         });
   }
 
-  /** A view of all, also while they change. */
+  /** A live view of all jobs, including hidden ones. */
   Map<JobId, Job> jobs() {
     return Collections.unmodifiableMap(jobs);
   }
 
-  /** Complete unless it may soon be known better: its history is being read, or is about to be. */
+  /** Completes when the current or upcoming catch-up ends. */
   CompletableFuture<Void> read() {
     return read;
   }
 
-  /** All is known that there was at a time. */
+  /** Records that all events up to {@code asOfMs} have been applied. */
   void caughtUp(long asOfMs, long nowMs, double chance) {
     long before = subscription.knownMs();
     subscription.caughtUp(asOfMs, nowMs, chance);
@@ -120,14 +116,14 @@ final class JobSet {
       changed |= subscription.knownMs() != before;
       if (!whole) {
         whole = true;
-        // Those that were held back are news.
+        // Jobs that were hidden during the catch-up now count as changed.
         jobs.replaceAll((id, job) -> job.ended() ? job : renewed(id, job));
       }
     }
     answer();
   }
 
-  /** Whoever waits for what was missed is answered, as well as it can be. */
+  /** Releases the queries that wait for the catch-up, even if it is incomplete. */
   void answer() {
     read.complete(null);
   }
@@ -138,12 +134,12 @@ final class JobSet {
     return news;
   }
 
-  /** Nobody asks. Whoever does again waits until what was missed is read. */
+  /** Records that the idle stream was closed. The next query waits for a catch-up. */
   void parked(long nowMs) {
     CompletableFuture<Void> earlier = read;
     read = new CompletableFuture<>();
     subscription.parked(nowMs);
-    // No later stream would complete it.
+    // No later stream would complete the old future.
     earlier.complete(null);
   }
 
@@ -155,12 +151,12 @@ final class JobSet {
     watchers.remove(watcher);
   }
 
-  /** Comes back when the change that has its version already can be read, too. */
+  /** Waits for a change in progress, so that every assigned version is visible. */
   synchronized void awaitChange() {
-    // Whoever changes a job has the lock meanwhile.
+    // Acquiring the lock is enough, because writers hold it.
   }
 
-  /** Where the next stream goes on; empty: at the beginning. */
+  /** Where the next stream resumes; empty for the beginning. */
   synchronized String cursor() {
     return cursor;
   }
@@ -171,8 +167,7 @@ final class JobSet {
   }
 
   /**
-   * Takes in a message; one that came before changes nothing.
-   *
+   * Applies a message. Duplicates have no effect.
    * @return the job, if it is new
    */
   synchronized Optional<JobId> heard(EventStreamMessage message, long nowMs) {
@@ -191,8 +186,7 @@ final class JobSet {
   }
 
   /**
-   * Armada has just taken a job in, and its first event is on its way.
-   *
+   * Records a job that Armada has accepted, before its first event arrives.
    * @return the job, if it is new
    */
   synchronized Optional<JobId> submitted(JobId id, long jobKey, long nowMs) {
@@ -200,16 +194,15 @@ final class JobSet {
     return put(id, before, before.reached(JobState.SUBMITTED).named(jobKey), nowMs / 1000, nowMs);
   }
 
-  /** Armada has answered somebody who asked about a job: if it has ended, that stays so. */
+  /** Records a state from one of Armada's status responses, if it is terminal. */
   synchronized void answered(JobId id, JobState state, long nowMs) {
     Job before = jobs.getOrDefault(id, Job.UNKNOWN);
     put(id, before, before.answered(state), nowMs / 1000, nowMs);
   }
 
   /**
-   * Another server has told what it knows of a job. What it tells later is newer, whatever the
-   * times say: Armada's events come from several clocks.
-   *
+   * Applies a job's state from another server. Arrival order overrides timestamps, because Armada's
+   * events come from several clocks.
    * @return the job, if it is new
    */
   synchronized Optional<JobId> told(JobId id, Job job, long nowMs) {
@@ -224,7 +217,7 @@ final class JobSet {
             nowMs);
   }
 
-  /** Another server has told all up to here. */
+  /** Advances the cursor to the one received from another server. */
   synchronized void told(String newCursor) {
     if (!newCursor.isEmpty() && !newCursor.equals(cursor)) {
       cursor = newCursor;
@@ -254,13 +247,13 @@ final class JobSet {
     }
   }
 
-  /** As it was written. */
+  /** Restores a saved job. */
   synchronized void restore(JobId id, Job job) {
     jobs.put(id, job.at(job.changedSeconds(), versions.incrementAndGet()));
     live += LIVE.contains(job.state()) ? 1 : 0;
   }
 
-  /** As it was written. */
+  /** Restores the saved cursor and idle time. */
   synchronized void restore(String oldCursor, long oldQuietSinceMs) {
     cursor = oldCursor;
     quietSinceMs = oldQuietSinceMs;
@@ -268,7 +261,7 @@ final class JobSet {
     changed = false;
   }
 
-  /** Whether it may be forgotten: for so long no job has been live, and nobody asks. */
+  /** Whether the set can be evicted: no live job for the retention period, and no recent query. */
   synchronized boolean expired(long nowMs, long retentionMs) {
     return live == 0 && nowMs - quietSinceMs > retentionMs && !subscription.wanted(nowMs);
   }
@@ -285,7 +278,7 @@ final class JobSet {
     return Optional.of(new Unwritten(key, cursor, quietSinceMs, subscription.knownMs(), taken));
   }
 
-  /** It could not be written after all, and belongs to what is taken next. */
+  /** Requeues changes after a failed write. */
   synchronized void putBack(Unwritten taken) {
     unwritten.addAll(taken.jobs().keySet());
     changed = true;

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** For whoever looks after the cache: what is in it, and how it fares. */
+/** Administrative operations on the cache: listing, statistics and eviction. */
 final class JobSetList {
   private static final Logger LOG = LoggerFactory.getLogger(JobSetList.class);
   private static final long PEER_SECONDS_MAX = 5;
@@ -35,7 +35,7 @@ final class JobSetList {
     this.peers = peers;
   }
 
-  /** Every job set, by queue and name; nobody counts as having asked about them. */
+  /** All job sets, sorted by queue and name. Listing does not subscribe to them. */
   ListArmadaJobSetsResponse all() {
     ListArmadaJobSetsResponse.Builder response = ListArmadaJobSetsResponse.newBuilder();
     cache.sets().stream()
@@ -63,7 +63,7 @@ final class JobSetList {
     return described.build();
   }
 
-  /** What there is in all, and what has been done. */
+  /** The cache's sizes and activity counters. */
   ArmadaFigures figures() {
     return ArmadaFigures.newBuilder()
         .setJobs(cache.jobs())
@@ -106,7 +106,7 @@ final class JobSetList {
     return ForgetArmadaJobSetResponse.getDefaultInstance();
   }
 
-  /** Whether it was known on this server. */
+  /** Evicts the job set on this server only. Returns whether it was cached. */
   boolean forgetHere(JobSet.Key key) {
     Optional<JobSet> known = cache.find(key);
     known.ifPresent(keeper::forget);

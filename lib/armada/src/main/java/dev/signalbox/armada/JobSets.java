@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Where every question about a job set comes by: who asks about one subscribes to it. */
+/** The entry point for all queries. Querying a job set subscribes to its events. */
 final class JobSets {
   private final JobCache cache;
   private final EventStreams streams;
@@ -32,19 +32,19 @@ final class JobSets {
     this.clock = clock;
   }
 
-  /** Complete when all that was known before the restart is known again. */
+  /** Completes when the saved states have been loaded. */
   CompletionStage<Void> loaded() {
     return keeper.loaded();
   }
 
-  /** A job set, with a stream from now on; empty if there is no room for another. */
+  /** Gets or creates a job set, and subscribes to it. Empty if the cache is full. */
   Optional<JobSet> ask(JobSet.Key key) {
     Optional<JobSet> set = cache.set(key, clock.millis());
     set.ifPresent(streams::asked);
     return set;
   }
 
-  /** Somebody goes on asking about a job set; false if it has been forgotten meanwhile. */
+  /** Renews the subscription. Returns false if the job set has been evicted. */
   boolean askAgain(JobSet set) {
     boolean known = cache.find(set.key()).filter(set::equals).isPresent();
     if (known) {
@@ -53,12 +53,12 @@ final class JobSets {
     return known;
   }
 
-  /** Whether what is known of a job set is as good as Armada's own answer. */
+  /** Whether the cached job set is recent enough to answer in place of Armada. */
   boolean fresh(JobSet set) {
     return set.subscription().fresh(clock.millis());
   }
 
-  /** Complete when what was missed of a job set is read, or nobody should wait for it longer. */
+  /** Completes when the job set has caught up, or the wait times out. */
   CompletableFuture<Void> read(JobSet set) {
     CompletableFuture<Void> read = set.read();
     return read.isDone()
@@ -66,24 +66,24 @@ final class JobSets {
         : read.copy().completeOnTimeout(null, patience.holdMs(), TimeUnit.MILLISECONDS);
   }
 
-  /** Answers all who wait for what was missed. */
+  /** Releases all queries that wait for a catch-up. */
   void wake() {
     cache.sets().forEach(JobSet::answer);
   }
 
-  /** The job set of a job, with a stream from now on. */
+  /** Finds a job's job set, and subscribes to it. */
   Optional<JobSet> home(JobId job) {
     Optional<JobSet> set = cache.home(job);
     set.ifPresent(streams::asked);
     return set;
   }
 
-  /** Armada has just taken a job in. */
+  /** Records a job that Armada has just accepted. */
   void submitted(JobSet set, JobId id, long key) {
     cache.submitted(set, id, key, clock.millis());
   }
 
-  /** Armada has answered somebody who asked about a job. */
+  /** Records a job's state from one of Armada's status responses. */
   void answered(JobId id, JobState state) {
     cache.home(id).ifPresent(set -> set.answered(id, state, clock.millis()));
   }
@@ -93,17 +93,17 @@ final class JobSets {
     return cache.version();
   }
 
-  /** Counts the questions of Armada's clients that were answered from memory. */
+  /** Counts the requests that were answered from the cache. */
   LongAdder answered() {
     return answered;
   }
 
-  /** Counts those that only Armada could answer. */
+  /** Counts the requests that were forwarded to Armada. */
   LongAdder passedOn() {
     return passedOn;
   }
 
-  /** Why there is no room for another job set. */
+  /** The error message for a full cache. */
   String noRoom() {
     return ErrorCode.ARMADA_CACHE_FULL.message(
         "%,d jobs are cached, which is the limit of armada.jobs; raise it, or shorten armada.retention"

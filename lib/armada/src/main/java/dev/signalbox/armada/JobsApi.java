@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What of Armada's own API the cache can answer, and what it learns from the rest. Requests are
- * bytes: what cannot be read is Armada's to refuse.
+ * Answers Armada API calls from the cache where possible, and updates the cache from forwarded
+ * calls. Malformed requests are left for Armada to reject.
  */
 final class JobsApi {
   static final String STATUS = JobsGrpc.getGetJobStatusMethod().getFullMethodName();
@@ -39,22 +39,19 @@ final class JobsApi {
   private final JobSets sets;
   private final Consumer<List<String>> finder;
 
-  /**
-   * @param finder finds out which job sets these jobs belong to
-   */
+  /** {@code finder} looks up the job sets of unknown job ids. */
   JobsApi(JobSets sets, Consumer<List<String>> finder) {
     this.sets = sets;
     this.finder = finder;
   }
 
   /**
-   * An answer while Armada cannot be reached.
-   *
+   * A stale response, used while Armada is unreachable.
    * @param age trailers that say how old it is
    */
   record OldAnswer(byte[] answer, Metadata age) {}
 
-  /** The answer, if all that it takes is known and fresh. */
+  /** The response, if all the required data is cached and fresh. */
   Optional<byte[]> answer(String method, byte[] request) {
     if (!method.equals(STATUS) && !method.equals(ERRORS)) {
       return Optional.empty();
@@ -79,7 +76,7 @@ final class JobsApi {
     }
   }
 
-  /** The answer, if all that it takes was known at some time. */
+  /** The response, if all the required data is cached, however stale. */
   Optional<OldAnswer> oldAnswer(String method, byte[] request) {
     try {
       if (method.equals(ERRORS)) {
@@ -103,13 +100,13 @@ final class JobsApi {
   private static final class Statuses {
     private final JobStatusResponse.Builder answer = JobStatusResponse.newBuilder();
 
-    /** Jobs of which nobody knows the job set. */
+    /** Jobs whose job set is unknown. */
     private final List<String> homeless = new ArrayList<>();
 
     private boolean complete = true;
     private boolean fresh = true;
 
-    /** When all of it was known to be right. */
+    /** When all these states were last known to be current. */
     private long asOfMs = Long.MAX_VALUE;
   }
 
@@ -156,7 +153,7 @@ final class JobsApi {
     return Optional.of(answer.build().toByteArray());
   }
 
-  /** Armada has answered: what it took in, or tells others about, is known from now on. */
+  /** Caches the jobs and job sets that appear in a forwarded call. */
   void learn(String method, byte[] request, byte[] answer) {
     try {
       if (method.equals(SUBMIT)) {
@@ -173,7 +170,7 @@ final class JobsApi {
         learn(new JobSet.Key(set.getQueue(), set.getJobSetId()));
       }
     } catch (InvalidProtocolBufferException e) {
-      // Both sides understand it, and so it is theirs.
+      // Skip caching. The client and Armada may still understand the message.
     }
   }
 

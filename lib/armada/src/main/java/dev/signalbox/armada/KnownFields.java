@@ -8,10 +8,7 @@ import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
 import java.io.InputStream;
 
-/**
- * Reads messages without what they hold beyond the fields of our .proto: of a submitted job that is
- * its whole pod.
- */
+/** Parses messages and discards fields that our .proto lacks, such as a submitted job's pod. */
 record KnownFields<T extends Message>(Parser<T> parser) implements Marshaller<T> {
   static <T extends Message> KnownFields<T> of(Parser<T> all) {
     return new KnownFields<>(DiscardUnknownFieldsParser.wrap(all));

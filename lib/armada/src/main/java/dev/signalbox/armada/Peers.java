@@ -4,17 +4,19 @@ import io.grpc.Channel;
 import java.util.List;
 import java.util.Optional;
 
-/** The other servers of a cluster. One of them follows a job set, and tells the rest. */
+/**
+ * The other servers of a cluster. One server streams each job set from Armada, and relays it to the
+ * rest.
+ */
 public interface Peers {
 
   /**
-   * A server that can be asked.
-   *
-   * @param gone is run when it could not: for a while another one is asked
+   * Another server.
+   * @param gone called if the server is unreachable, so that a different one is used for a while
    */
   record Peer(Channel channel, Runnable gone) {}
 
-  /** Who follows a job set; empty if it is this server itself. */
+  /** The server that streams the job set from Armada; empty if it is this server. */
   Optional<Peer> follower(String queue, String jobSet);
 
   /** All other servers. */

@@ -2,7 +2,7 @@ package dev.signalbox.armada;
 
 import io.grpc.Status;
 
-/** What went wrong between here and Armada, in one line. */
+/** Describes a failed call to Armada in one line. */
 final class Problem {
   private static final String CLOSED = "Network closed for unknown reason";
   private static final String NOT_HTTP_2 = "First received frame was not SETTINGS";
@@ -10,12 +10,12 @@ final class Problem {
 
   private Problem() {}
 
-  /** Whether it was the connection, and not Armada that refused what it was asked. */
+  /** Whether the connection failed, as opposed to Armada rejecting the request. */
   static boolean isConnection(Status status) {
     return status.getCause() != null || CLOSED.equals(status.getDescription());
   }
 
-  /** Of a network's trouble the innermost cause says most. */
+  /** Uses the innermost cause, which describes a network error best. */
   static String text(Status status) {
     String text = status.getDescription();
     for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
@@ -24,7 +24,7 @@ final class Problem {
     return status.getCode() + (text == null ? "" : ", " + withHint(text));
   }
 
-  /** When one side speaks TLS and the other does not, neither says so. */
+  /** Adds a hint to errors that suggest a TLS mismatch. */
   private static String withHint(String text) {
     if (text.startsWith(NOT_TLS)) {
       return "the server does not use TLS, but armada.tls is true";

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a call of a caller that is limited to some queues, and relays it if it stays in them. */
+/** Relays a restricted caller's call only after checking that it uses only permitted queues. */
 final class QueueGuard extends ServerCall.Listener<byte[]> {
   private final ServerCall<byte[], byte[]> call;
   private final ArmadaCaller caller;

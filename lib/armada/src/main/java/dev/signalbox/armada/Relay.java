@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of Armada's API on its way: the cache answers it, or Armada does. Then messages and
- * errors go through as they are, and nothing of them is kept.
+ * Handles one Armada API call from the cache, or proxies it. Proxied messages and errors pass
+ * through unchanged and are not retained.
  */
 final class Relay extends ServerCall.Listener<byte[]> {
   /** A call to Armada that has not started, and its headers. */
@@ -26,12 +26,10 @@ final class Relay extends ServerCall.Listener<byte[]> {
   private boolean answered;
   private volatile @Nullable ClientCall<byte[], byte[]> call;
 
-  /** An answer was taken from Armada that the caller has no room for; guarded by this. */
+  /** Whether reading from Armada is paused until the caller is ready. Guarded by this. */
   private boolean paused;
 
-  /**
-   * @param armada begins a call of the same method
-   */
+  /** {@code armada} creates a call of the same method to Armada. */
   Relay(ServerCall<byte[], byte[]> caller, Supplier<Forward> armada, JobsApi jobs) {
     this.caller = caller;
     this.armada = armada;
@@ -51,7 +49,7 @@ final class Relay extends ServerCall.Listener<byte[]> {
       }
     }
     begun().sendMessage(message);
-    // None of Armada's methods takes more than one, so nothing heaps up.
+    // No Armada method takes more than one request, so messages cannot accumulate.
     caller.request(1);
   }
 
@@ -106,14 +104,14 @@ final class Relay extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /** It does not come from Armada. */
+  /** Marks a connection error, so that callers do not mistake it for Armada's response. */
   private static Status unreachable(Status status) {
     return status.withDescription(
         ErrorCode.ARMADA_UNAVAILABLE.message(
             "Armada cannot be reached: " + Problem.text(status) + "; try again"));
   }
 
-  /** What comes back. */
+  /** Relays Armada's responses to the caller. */
   private final class Answers extends ClientCall.Listener<byte[]> {
     private final ClientCall<byte[], byte[]> from;
     private boolean begun;
@@ -133,7 +131,7 @@ final class Relay extends ServerCall.Listener<byte[]> {
     public void onMessage(byte[] message) {
       if (!learned) {
         learned = true;
-        // Before the caller can ask about it.
+        // Update the cache first, because the caller may query the job immediately.
         jobs.learn(method, request, message);
       }
       caller.sendMessage(message);

@@ -20,8 +20,8 @@ import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
 /**
- * What outlives a restart, in SQLite. Only one thread uses it. Armada has it all, too: a file that
- * cannot be read is made anew.
+ * Saves the cache in SQLite. Not thread-safe. An unreadable file is recreated, because Armada has
+ * all the data.
  */
 final class StateFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
@@ -75,11 +75,7 @@ final class StateFile implements AutoCloseable {
     this.connection = connect(path);
   }
 
-  /**
-   * Opens the file, or makes it.
-   *
-   * @throws SQLException if it can be neither
-   */
+  /** Opens or creates the file. */
   static StateFile open(Path file) throws SQLException, IOException {
     try {
       return new StateFile(file);
@@ -92,14 +88,14 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Rather than, say, out of reach because the disk is full. */
+  /** Whether the file's content is unusable, as opposed to an I/O error such as a full disk. */
   private static boolean isUseless(SQLException e) {
     return !(e instanceof SQLiteException sqlite)
         || sqlite.getResultCode() == SQLiteErrorCode.SQLITE_CORRUPT
         || sqlite.getResultCode() == SQLiteErrorCode.SQLITE_NOTADB;
   }
 
-  /** It turned out later that it cannot be read: from now on it is empty. */
+  /** Replaces a file that proved unreadable with an empty one. */
   void beginAnew(SQLException why) throws SQLException, IOException {
     connection.close();
     delete(path, why);
@@ -116,10 +112,10 @@ final class StateFile implements AutoCloseable {
   private static Connection connect(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-    // A power loss may take the last transactions back; Armada then repeats what was in them.
+    // A power loss may drop the last transactions. Armada then resends their events.
     config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
     config.setBusyTimeout(2_000);
-    // A URI, since a plain path with a question mark in it would be taken apart.
+    // Use a URI, because the driver would split a plain path at a question mark.
     String uri = file.toAbsolutePath().toUri().toASCIIString().replace("?", "%3f");
     Connection connection = config.createConnection("jdbc:sqlite:" + uri);
     try (Statement statement = connection.createStatement()) {
@@ -175,7 +171,7 @@ final class StateFile implements AutoCloseable {
         0);
   }
 
-  /** Writes all of it, or nothing. */
+  /** Writes the changes atomically. */
   void write(Collection<JobSet.Unwritten> sets) throws SQLException {
     transaction(
         () -> {

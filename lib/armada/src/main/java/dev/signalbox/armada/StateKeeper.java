@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the file into the cache, then writes what changes, and deletes what nobody needs. */
+/** Loads the cache from its file, then saves changes and evicts expired job sets. */
 final class StateKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateKeeper.class);
   private static final long ROUND_MS = 100;
@@ -35,8 +35,9 @@ final class StateKeeper implements AutoCloseable {
   private boolean failing;
 
   /**
+   * Opens the state file.
    * @param retentionMs how long a job set stays after its last live job has ended
-   * @param closeStream ends the stream of a job set that is forgotten
+   * @param closeStream closes the stream of an evicted job set
    */
   StateKeeper(
       Path file,
@@ -57,12 +58,12 @@ final class StateKeeper implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("signalbox-armada-states").start(this::run);
   }
 
-  /** Complete when the cache knows all that it knew before the restart. */
+  /** Completes when the saved states have been loaded. */
   CompletionStage<Void> loaded() {
     return loaded;
   }
 
-  /** Forgets a job set, in memory at once. */
+  /** Evicts a job set from memory now, and from the file later. */
   void forget(JobSet set) {
     closeStream.accept(set);
     cache.forget(set);
@@ -91,7 +92,7 @@ final class StateKeeper implements AutoCloseable {
     try {
       file.read(cache);
     } catch (SQLException e) {
-      // A cursor without all the jobs before it would hide the others for good.
+      // Discard the partial load. Resuming from its cursors would permanently skip jobs.
       List.copyOf(cache.sets()).forEach(cache::forget);
       file.beginAnew(e);
     }
@@ -100,7 +101,7 @@ final class StateKeeper implements AutoCloseable {
   private void round() {
     long nowMs = clock.millis();
     cache.sets().stream().filter(set -> set.expired(nowMs, retentionMs)).forEach(this::forget);
-    // Before what is written: a job set may have come back.
+    // Delete before writing, because an evicted job set may have been recreated.
     List<JobSet> sets = List.copyOf(cache.sets());
     try {
       for (JobSet.Key key = forgotten.peek(); key != null; key = forgotten.peek()) {
@@ -117,7 +118,7 @@ final class StateKeeper implements AutoCloseable {
     }
   }
 
-  /** In groups, so that a flood of changes is not in memory twice. */
+  /** Writes in batches, to avoid a second in-memory copy of all changes. */
   private void write(List<JobSet> sets) throws SQLException {
     List<Taken> group = new ArrayList<>();
     int jobs = 0;
@@ -149,7 +150,7 @@ final class StateKeeper implements AutoCloseable {
 
   private record Taken(JobSet set, JobSet.Unwritten unwritten) {}
 
-  /** Writes what is left. */
+  /** Saves pending changes, and closes the file. */
   @Override
   public void close() throws IOException {
     closing.countDown();

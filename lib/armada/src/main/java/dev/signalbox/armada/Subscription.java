@@ -4,34 +4,31 @@ import dev.signalbox.core.backoff.Backoff;
 import java.util.Optional;
 
 /**
- * What is due about the stream of one job set, and since when what is known may be old. Each time
- * all that was missed is read first; then it is watched. It has neither clock nor network: times
- * are given, in milliseconds, and so is chance, from 0 to 1.
+ * The state machine of one job set's event stream, which also tracks staleness. Each stream first
+ * catches up on missed events, and then watches. Callers supply the time in milliseconds, and
+ * random numbers from 0 to 1.
  */
 final class Subscription {
   /** What is to be done about the stream. */
   enum Step {
     NOTHING,
-    /**
-     * Read what was missed, from the cursor, and then watch: in place of a stream that is there.
-     */
+    /** Open or replace the stream: catch up from the cursor, then watch. */
     OPEN,
-    /** Let it fail: it does not answer. */
+    /** Fail the unresponsive stream. */
     GIVE_UP,
-    /** Close it; the cursor stays. */
+    /** Close the idle stream, but keep the cursor. */
     PARK
   }
 
   /**
-   * How patient it is.
-   *
-   * @param idleMs a stream is parked when nobody has asked for so long
-   * @param silenceMs a stream that says nothing for so long, up to twice as long, is renewed: it
-   *     has no heartbeat, and may be dead
-   * @param retryMinMs the wait after the first failure; it doubles with each
-   * @param holdMs how long a question waits while a history is read
-   * @param freshMs what is missed for so short a time is as good as Armada's own view, which is
-   *     late at times
+   * The timeouts of a subscription.
+   * @param idleMs the stream is closed after this long without a query
+   * @param silenceMs a silent stream is reopened after one to two times this, because it has no
+   * heartbeat and may be dead
+   * @param retryMinMs the delay after the first failure; doubles with each failure
+   * @param holdMs how long a query waits for a catch-up
+   * @param freshMs how long the cache stays fresh after its stream breaks; Armada's own view can
+   * lag too
    */
   record Patience(
       long idleMs, long silenceMs, long retryMinMs, long retryMaxMs, long holdMs, long freshMs) {
@@ -39,10 +36,9 @@ final class Subscription {
   }
 
   /**
-   * Why what is known may be old.
-   *
-   * @param asOfMs when it was known to be right; 0 if the whole history was never known
-   * @param brokenMs since when nothing comes in
+   * Why the cached state may be outdated.
+   * @param asOfMs when it was last known to be current; 0 if it never caught up
+   * @param brokenMs when events stopped arriving
    */
   record Stale(long asOfMs, long brokenMs, String why) {}
 
@@ -66,9 +62,7 @@ final class Subscription {
   private long retryMs;
   private int failures;
 
-  /**
-   * @param knownMs when all was known to be right; 0 for a new job set
-   */
+  /** {@code knownMs} is when the job set was last known to be current, or 0 if it is new. */
   Subscription(Patience patience, long knownMs) {
     this.patience = patience;
     this.askedMs = -patience.idleMs;
@@ -76,41 +70,37 @@ final class Subscription {
     this.stale = Optional.of(new Stale(knownMs, knownMs, NOT_ASKED));
   }
 
-  /**
-   * Somebody wants to know.
-   *
-   * @return whether nobody did before
-   */
+  /** Records a query, and returns whether the subscription was idle. */
   boolean asked(long nowMs) {
     boolean idle = !wanted(nowMs);
     askedMs = nowMs;
     return idle;
   }
 
-  /** Whether somebody has asked lately. */
+  /** Whether the job set was queried recently. */
   boolean wanted(long nowMs) {
     return nowMs - askedMs < patience.idleMs;
   }
 
-  /** Empty while all that Armada says comes in. */
+  /** Empty while the stream is healthy and caught up. */
   Optional<Stale> stale() {
     return stale;
   }
 
-  /** When all was known to be right last; 0: never. */
+  /** When the job set was last known to be current; 0 if never. */
   long knownMs() {
     return knownMs;
   }
 
-  /** Whether what is known is as good as Armada's own answer. */
+  /** Whether the cache is recent enough to answer in place of Armada. */
   boolean fresh(long nowMs) {
-    // A clock that was set back proves nothing.
+    // Use abs, so that setting the clock back does not make old data fresh.
     return stale.isEmpty() || Math.abs(nowMs - stale.get().brokenMs) < patience.freshMs;
   }
 
-  /** What is due now. */
+  /** The next action for the stream. */
   synchronized Step next(long nowMs) {
-    // What was planned by a clock that has been set back since must not wait for that time.
+    // Clamp the deadlines, in case the clock was set back.
     if (askedMs > nowMs) {
       askedMs = nowMs;
     }
@@ -128,7 +118,7 @@ final class Subscription {
     return nowMs < dueMs ? Step.NOTHING : reading ? Step.GIVE_UP : Step.OPEN;
   }
 
-  /** What was missed is being read. What was fresh is called so for a moment longer. */
+  /** Records that a catch-up has started. Fresh data briefly stays fresh. */
   synchronized void opened(long nowMs) {
     open = true;
     reading = true;
@@ -139,7 +129,7 @@ final class Subscription {
     }
   }
 
-  /** All is known that there was at a time, and what comes is watched. */
+  /** Records that all events up to {@code asOfMs} were read, and watching begins. */
   synchronized void caughtUp(long asOfMs, long nowMs, double chance) {
     reading = false;
     knownMs = Math.min(nowMs, Math.max(knownMs, asOfMs));
@@ -147,7 +137,7 @@ final class Subscription {
     stale = Optional.empty();
   }
 
-  /** Something came. */
+  /** Records that a message arrived. */
   synchronized void heard(long nowMs) {
     dueMs = Math.max(dueMs, nowMs + patience.silenceMs);
     if (reading) {
@@ -163,24 +153,24 @@ final class Subscription {
     failures = 0;
   }
 
-  /** It is closed because nobody asks. */
+  /** Records that the stream was closed for lack of queries. */
   synchronized void parked(long nowMs) {
     open = false;
     failures = 0;
     outdated(nowMs, NOT_ASKED);
   }
 
-  /** It has ended by itself. */
+  /** Records that the stream ended unexpectedly, and schedules a retry. */
   synchronized void failed(long nowMs, String why, double chance) {
     open = false;
-    // It was a good one, so this is a new trouble.
+    // A long-lived stream resets the backoff.
     failures = nowMs - openedMs > patience.retryMaxMs ? 1 : failures + 1;
     retryMs =
         nowMs + Backoff.delayMs(patience.retryMinMs, patience.retryMaxMs, failures - 1, chance);
     outdated(nowMs, why);
   }
 
-  /** It is not opened, or not yet through. */
+  /** Updates the reason for staleness while the stream is closed or catching up. */
   synchronized void because(String why) {
     if (stale.isPresent() && !stale.get().why.equals(why)) {
       outdated(0, why);

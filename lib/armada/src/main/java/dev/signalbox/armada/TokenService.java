@@ -18,12 +18,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Gets bearer tokens for a client and its secret, as OpenID Connect's services give them. */
+/** Gets bearer tokens with the OpenID Connect client credentials flow. */
 final class TokenService {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int ANSWER_CHARS_SHOWN = 200;
 
-  /** A token is not used to its last moment. */
+  /** A token is renewed this long before it expires. */
   private static final long SPARE_SECONDS = 30;
 
   private static final long GOOD_FOR_SECONDS = 60;
@@ -50,7 +50,7 @@ final class TokenService {
     if (client.scope().isPresent()) {
       form += "&scope=" + encoded(client.scope().get());
     }
-    // Both are encoded before they are joined: RFC 6749, 2.3.1.
+    // The id and secret are URL-encoded before they are joined (RFC 6749, 2.3.1).
     String both = encoded(client.id()) + ":" + encoded(client.secret());
     HttpRequest request =
         HttpRequest.newBuilder(client.service())
@@ -85,7 +85,7 @@ final class TokenService {
     endNs = askedNs + goodFor(seconds).toNanos();
   }
 
-  /** The request's own timeout ends with the first bytes of the answer. */
+  /** Limits the whole exchange. The request's own timeout does not cover the response body. */
   private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<String>> answer =
         http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
@@ -98,9 +98,8 @@ final class TokenService {
   }
 
   /**
-   * How long a token is used.
-   *
-   * @param seconds as the service says; 0 if it does not
+   * How long to reuse a token.
+   * @param seconds the lifetime that the service reported, or 0
    */
   static Duration goodFor(long seconds) {
     return Duration.ofSeconds(

@@ -1,7 +1,7 @@
 /**
- * The states of Armada's jobs, kept near those who ask: a subscription for each job set, the jobs
- * in memory and in SQLite, and the services that answer from there. It must not know runs, the log
- * or who else is served; only the wiring of the server knows it.
+ * A cache of Armada's job states: a subscription for each job set, the jobs in memory and in
+ * SQLite, and the services that read them. Must not know runs, the log or other services. Only the
+ * server's wiring uses it.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.armada;

@@ -42,7 +42,7 @@ class ArmadaConfigTest {
   }
 
   @Test
-  void aTokenCommandThatIsEndedLeavesNothingBehind() throws Exception {
+  void terminatedTokenCommandLeavesNoProcesses() throws Exception {
     Path pid = dir.resolve("pid");
     String line = "sleep 1000 & echo $! > \"$0.new\" && mv \"$0.new\" \"$0\" && wait";
     Credentials.TokenCommand command =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Armada's clients of today speak with what stands in front of it as with Armada itself. */
+/** Tests that current Armada clients can use the proxy in place of Armada. */
 final class ArmadaMethodsTest {
   private static final String Q = "etl";
   private static final String SET = "nightly";
@@ -79,12 +79,12 @@ final class ArmadaMethodsTest {
   }
 
   @Test
-  void aSubmittedJobIsKnownBeforeAnybodyAsks() throws Exception {
+  void submittedJobIsCachedBeforeAnyQuery() throws Exception {
     fixture.end();
     // A slow machine may take its time to open the stream.
     fixture.begin(new Subscription.Patience(600_000, 60_000, 20, 200, 60_000, 60_000));
     String job = submit();
-    // Told when what was before is read.
+    // This query returns once the job set has caught up.
     assertThat(fixture.state(Q, SET, job)).isEqualTo(State.SUBMITTED);
     assertThat(state(job)).isIn(JobState.SUBMITTED, JobState.QUEUED);
     fixture.armada.say(Q, SET, Events.running(job));
@@ -106,7 +106,7 @@ final class ArmadaMethodsTest {
 
     JobsGrpc.JobsBlockingStub jobs = JobsGrpc.newBlockingStub(fixture.channel());
 
-    // That of the tests does not know the call.
+    // The fake Armada does not implement this call, so the error shows that it was forwarded.
     assertThatThrownBy(() -> jobs.getJobErrors(errors)).hasMessageContaining("UNIMPLEMENTED");
 
     fixture.armada.stop();
@@ -140,7 +140,7 @@ final class ArmadaMethodsTest {
               assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
               assertThat(e.getStatus().getDescription()).isEqualTo("no queue is given");
             });
-    // Of a version to come, perhaps.
+    // An unknown method, such as one from a future Armada version.
     assertThatThrownBy(
             () ->
                 ClientCalls.blockingUnaryCall(
@@ -159,7 +159,7 @@ final class ArmadaMethodsTest {
     mine.put(AUTHORIZATION, "Bearer mine");
     submit(MetadataUtils.newAttachHeadersInterceptor(mine));
     assertThat(fixture.armada.authorizations().getFirst()).isEqualTo("Bearer mine");
-    // Our own calls do not borrow them.
+    // The server's own calls do not use the caller's credentials.
     Fixture.until(() -> fixture.armada.streams() == 1);
     assertThat(fixture.armada.authorizations().getLast()).isEmpty();
   }
@@ -175,7 +175,7 @@ final class ArmadaMethodsTest {
                   .getJobSetEvents(
                       JobSetRequest.newBuilder().setQueue(Q).setId(SET).setWatch(true).build());
           assertThat(events.next().getMessage().getRunning().getJobId()).isEqualTo("a");
-          // It taught the cache that there is such a job set.
+          // The relayed call made the cache open its own stream for the job set.
           Fixture.until(() -> fixture.armada.streams() == 2);
           fixture.armada.say(Q, SET, Events.succeeded("a"));
           assertThat(events.next().getMessage().getSucceeded().getJobId()).isEqualTo("a");
@@ -207,7 +207,7 @@ final class ArmadaMethodsTest {
   }
 
   @Test
-  void ourOwnCallsSayWhoWeAre() throws Exception {
+  void serverCallsUseTheConfiguredLogin() throws Exception {
     fixture.end();
     fixture.begin(Fixture.PATIENCE, new ArmadaConfig.Login.Basic("me", "secret"));
     fixture.state(Q, SET, "a");

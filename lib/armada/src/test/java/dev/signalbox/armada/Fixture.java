@@ -41,7 +41,7 @@ final class Fixture implements AutoCloseable {
         }
       };
 
-  /** A caller of an open cluster. */
+  /** A caller with full access, as in an unsecured cluster. */
   private static final ArmadaCaller ANYONE =
       new ArmadaCaller() {
         @Override
@@ -70,7 +70,7 @@ final class Fixture implements AutoCloseable {
         }
       };
 
-  /** Quick to try again, and slow to give up. */
+  /** Short retry delays and long timeouts. */
   static final Subscription.Patience PATIENCE =
       new Subscription.Patience(600_000, 60_000, 20, 200, 60_000, 200);
 
@@ -94,7 +94,7 @@ final class Fixture implements AutoCloseable {
     begin();
   }
 
-  /** Another server of the same cluster, which has everything from the first. */
+  /** A second server, which receives all job sets through the first. */
   static Fixture following(Fixture first, Path dir) throws IOException {
     Peers.Peer peer = new Peers.Peer(first.channel(), () -> {});
     return new Fixture(
@@ -113,7 +113,7 @@ final class Fixture implements AutoCloseable {
         });
   }
 
-  /** Starts what is tested, or starts it again. */
+  /** Starts or restarts the cache. */
   void begin() throws IOException {
     begin(PATIENCE);
   }
@@ -159,7 +159,7 @@ final class Fixture implements AutoCloseable {
     };
   }
 
-  /** Ends what is tested; Armada goes on. */
+  /** Stops the cache, but leaves the fake Armada running. */
   void end() throws IOException {
     if (channel != null && server != null && jobs != null) {
       channel.shutdownNow();
@@ -183,7 +183,7 @@ final class Fixture implements AutoCloseable {
     return ask(queue, set, job).getState();
   }
 
-  /** Waits until something is so; it fails if that takes very long. */
+  /** Waits for the condition, and fails after a timeout. */
   static void until(BooleanSupplier so) {
     long endNs = System.nanoTime() + PATIENCE_NS;
     while (!so.getAsBoolean()) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nobody is told a state as that of now which is older than what Armada knows. */
+/** Tests that a stale state is never reported as current. */
 final class FreshnessTest {
   private static final String Q = "etl";
   private static final String SET = "nightly";
@@ -45,7 +45,7 @@ final class FreshnessTest {
     fixture.close();
   }
 
-  /** Its event, and what Armada answers whoever asks there. */
+  /** Sets the job to RUNNING in the fake Armada, and emits the event. */
   private void runs() {
     fixture.armada.jobs().set(Q, SET, job, JobState.RUNNING);
     fixture.armada.say(Q, SET, Events.running(job));
@@ -82,7 +82,7 @@ final class FreshnessTest {
     while (fixture.armada.cursors().size() < tries + 10) {
       assertThat(fixture.ask(Q, SET, job).getError()).isEqualTo(old);
     }
-    // Armada itself is asked, and its answer is not forgotten.
+    // The query is forwarded to Armada, and the response is cached.
     Fixture.until(() -> state() == JobState.SUCCEEDED);
     assertThat(fixture.state(Q, SET, job)).isEqualTo(State.SUCCEEDED);
   }
@@ -103,14 +103,14 @@ final class FreshnessTest {
   }
 
   @Test
-  void halfAHistoryIsNotTold() {
+  void partialHistoryIsNotServed() {
     runs();
     fixture.armada.hold();
     succeeds();
     CompletableFuture<JobServiceResponse> old =
         CompletableFuture.supplyAsync(() -> fixture.ask(Q, SET, job));
     Fixture.until(() -> fixture.armada.cursors().size() == 1);
-    // These questions go on to Armada.
+    // These queries are forwarded to Armada.
     for (int i = 0; i < 100; i++) {
       assertThat(state()).isEqualTo(JobState.SUCCEEDED);
     }
@@ -120,7 +120,7 @@ final class FreshnessTest {
   }
 
   @Test
-  void anotherServerIsToldNoHalfHistoryEither(@TempDir Path other) throws Exception {
+  void partialHistoryIsNotSentToPeers(@TempDir Path other) throws Exception {
     runs();
     fixture.armada.hold();
     succeeds();
@@ -128,7 +128,7 @@ final class FreshnessTest {
       CompletableFuture<JobServiceResponse> old =
           CompletableFuture.supplyAsync(() -> second.ask(Q, SET, job));
       Fixture.until(() -> fixture.armada.cursors().size() == 1);
-      // By now the first server has what there is of it.
+      // Wait until the first server has the partial history.
       Fixture.until(() -> events() == 1);
       assertThat(old).isNotDone();
       fixture.armada.release();
@@ -146,7 +146,7 @@ final class FreshnessTest {
   }
 
   @Test
-  void whoWaitsTooLongForAHistoryIsToldSo() throws Exception {
+  void queryReportsACatchUpTimeout() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(600_000, 60_000, 20, 200, 100, 200));
     String ended = fixture.armada.jobs().newId();
@@ -170,7 +170,7 @@ final class FreshnessTest {
 
   @Test
   @Tag("slow")
-  void whatNobodyAnswersIsAsOldAsTheLastWord() throws Exception {
+  void unresponsiveStreamIsDatedByItsLastMessage() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(600_000, 300, 20, 200, 100, 200));
     runs();
@@ -180,7 +180,7 @@ final class FreshnessTest {
     Fixture.until(() -> !answer().getProblem().isEmpty());
     Instant asOf = Instant.ofEpochSecond(answer().getAsOf().getSeconds());
     assertThat(asOf).isBeforeOrEqualTo(silent).isAfter(silent.minusSeconds(20));
-    // It is tried again and again, and nothing comes.
+    // Wait for several reconnections that deliver nothing.
     int tries = fixture.armada.cursors().size();
     Fixture.until(() -> fixture.armada.cursors().size() > tries + 3);
     assertThat(Instant.ofEpochSecond(answer().getAsOf().getSeconds())).isEqualTo(asOf);

@@ -64,7 +64,7 @@ final class JobQueriesTest {
   }
 
   @Test
-  void oneCallTellsOfJobsOfSeveralSetsByIdAndByKey() {
+  void oneCallQueriesSeveralSetsByIdAndKey() {
     fixture.armada.say("etl", "one", Events.running("a"));
     fixture.armada.say("etl", "one", Events.running("other"));
     fixture.armada.say("etl", "two", Events.submitted("b", "my-key"));
@@ -78,7 +78,7 @@ final class JobQueriesTest {
   }
 
   @Test
-  void whoWaitsIsToldOfTheNextChangeAndOfNothingElse() throws Exception {
+  void longPollReturnsOnlyTheNextChange() throws Exception {
     fixture.armada.say("etl", "one", Events.running("a"));
     fixture.armada.say("etl", "one", Events.running("b"));
     ArmadaJobsQuery.Builder query = query("one").addIds("a");
@@ -97,7 +97,7 @@ final class JobQueriesTest {
   }
 
   @Test
-  void aTokenOfBeforeARestartTellsAllAgain() throws Exception {
+  void tokenFromBeforeARestartReturnsAllJobs() throws Exception {
     fixture.armada.say("etl", "one", Events.running("a"));
     Fixture.until(() -> states(ask(query("one"))).equals(List.of("a RUNNING")));
     String token = ask(query("one")).getToken();
@@ -126,7 +126,7 @@ final class JobQueriesTest {
   }
 
   @Test
-  void tooManyAtOnceAreRefused() {
+  void rejectsOversizedRequests() {
     ArmadaJobsQuery.Builder query = query("one");
     IntStream.range(0, 10_001).forEach(i -> query.addIds("j" + i));
     assertThatThrownBy(() -> ask(query))
@@ -155,7 +155,7 @@ final class JobQueriesTest {
         .isEmpty();
     Fixture.until(() -> fixture.armada.streams() == 0);
     assertThatThrownBy(() -> stub.forgetJobSet(forget)).hasMessageContaining("SB-ARMADA-404");
-    // Armada has it still.
+    // The evicted job set is fetched from Armada again.
     Fixture.until(() -> states(ask(query("one"))).size() == 2);
   }
 }

@@ -23,7 +23,7 @@ final class JobSetTest {
 
   /** The scheduler's clock and the executor's differ. */
   @Test
-  void whatAnotherServerTellsLaterIsNewerWhateverItsTimeSays() {
+  void laterPeerUpdateWinsRegardlessOfTimestamp() {
     told(JobState.RUNNING, State.RUNNING, 100);
     told(JobState.SUCCEEDED, State.SUCCEEDED, 97);
     assertThat(set.job(ID)).get().extracting(Job::state).isEqualTo(JobState.SUCCEEDED);
@@ -32,7 +32,7 @@ final class JobSetTest {
   }
 
   @Test
-  void anEndThatArmadaToldAPollerStays() {
+  void terminalStateFromAStatusResponseIsKept() {
     set.submitted(ID, 0, 0);
     set.answered(ID, JobState.SUCCEEDED, 0);
     assertThat(set.job(ID)).get().extracting(Job::state).isEqualTo(JobState.SUCCEEDED);

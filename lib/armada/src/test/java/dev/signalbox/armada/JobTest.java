@@ -74,7 +74,7 @@ final class JobTest {
 
   @ParameterizedTest
   @MethodSource("stories")
-  void toldTwiceItEndsTheSame(JobState state, State coarse, List<EventMessage> events) {
+  void replayingEventsGivesTheSameState(JobState state, State coarse, List<EventMessage> events) {
     Job twice = after(Stream.concat(events.stream(), events.stream()).toList());
     assertThat(twice.state()).isEqualTo(state);
     assertThat(twice.coarse()).isEqualTo(coarse);
@@ -103,14 +103,14 @@ final class JobTest {
   }
 
   @Test
-  void whoEndedBadlySaysWhy() {
+  void unsuccessfulJobHasAReason() {
     assertThat(after(List.of(RUNNING, FAILED)).reason()).isEqualTo("exit code 3");
     assertThat(after(List.of(RUNNING, CANCELLED)).reason()).isEqualTo("not needed");
     assertThat(after(List.of(RUNNING, PREEMPTED, FAILED)).reason()).isEqualTo("for another job");
   }
 
   @Test
-  void aReasonWithoutEndIsCutAndSaysSo() {
+  void longReasonIsTruncatedWithANotice() {
     String reason = after(List.of(Events.failed("j", "x".repeat(10_000)))).reason();
     assertThat(reason)
         .hasSizeLessThan(8_400)

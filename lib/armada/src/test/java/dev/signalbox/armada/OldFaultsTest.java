@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Armada's own Job Service got wrong, one by one. */
+/** Tests that the known bugs of Armada's own Job Service do not occur here. */
 final class OldFaultsTest {
   private static final String Q = "etl";
   private static final String SET = "nightly";
@@ -82,7 +82,7 @@ final class OldFaultsTest {
     fixture.armada.say(Q, SET, Events.failed("runs", "exit code 3"));
     await(State.FAILED, "runs");
     assertThat(fixture.ask(Q, SET, "runs").getError()).isEqualTo("exit code 3");
-    // Not from the beginning.
+    // The stream resumed from the saved cursor.
     assertThat(fixture.armada.cursors().getLast()).endsWith(":3:0:1");
   }
 
@@ -170,7 +170,7 @@ final class OldFaultsTest {
   }
 
   @Test
-  void aStreamGoesOnWhereItWasCut() {
+  void streamResumesAfterDisconnect() {
     for (int i = 0; i < 20; i++) {
       fixture.armada.say(Q, SET, Events.succeeded("job" + i));
       await(State.SUCCEEDED, "job" + i);
@@ -178,7 +178,7 @@ final class OldFaultsTest {
       Fixture.until(() -> fixture.armada.streams() == 1);
       fixture.armada.cut();
     }
-    // Each message once, none twice.
+    // Each stream resumed from a new cursor, so no message was read twice.
     assertThat(fixture.armada.cursors()).doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(20);
   }
 
@@ -194,7 +194,7 @@ final class OldFaultsTest {
   }
 
   @Test
-  void allWhoAskShareOneStream() throws Exception {
+  void allClientsShareOneStream() throws Exception {
     fixture.armada.say(Q, SET, Events.running("a"));
     try (ExecutorService pollers = Executors.newFixedThreadPool(16)) {
       List<Future<State>> polls =
@@ -232,7 +232,7 @@ final class OldFaultsTest {
     fixture.end();
     fixture.begin(new Subscription.Patience(500, 60_000, 20, 200, 60_000, 200));
     fixture.armada.say(Q, SET, Events.running("a"));
-    // It asks until it sees the stream, which a pause of this thread would let park.
+    // Keep querying, or the stream could close as idle while this thread is paused.
     Fixture.until(
         () -> fixture.state(Q, SET, "a") == State.RUNNING && fixture.armada.streams() == 1);
     Fixture.until(() -> fixture.armada.streams() == 0);
@@ -244,7 +244,7 @@ final class OldFaultsTest {
 
   @Test
   @Tag("slow")
-  void parkingAStreamAnswersThoseWhoWaitForItsHistory() throws Exception {
+  void closingAnIdleStreamReleasesWaitingQueries() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(100, 600_000, 20, 200, 600_000, 200));
     fixture.armada.hold();

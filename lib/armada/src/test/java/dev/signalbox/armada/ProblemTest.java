@@ -44,7 +44,7 @@ final class ProblemTest {
     }
   }
 
-  /** A port with TLS closes the connection, or a proxy there says what it thinks of it. */
+  /** A TLS port closes the connection, or its proxy returns an HTTP error. */
   @ParameterizedTest
   @ValueSource(strings = {"", "HTTP/1.1 400 Bad Request\r\n\r\n"})
   void plainTextIsSpokenToATlsPort(String answer) throws Exception {
@@ -60,7 +60,7 @@ final class ProblemTest {
     try {
       while (true) {
         try (Socket caller = port.accept()) {
-          // The whole of what comes first, so that the connection ends without a reset.
+          // Read the client's first bytes, so that closing causes no TCP reset.
           var _ = caller.getInputStream().read(new byte[64 * 1024]);
           caller.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
         }

@@ -29,13 +29,13 @@ final class SubscriptionTest {
   }
 
   @Test
-  void nobodyAskedSoNothingIsOpened() {
+  void opensNoStreamWithoutAQuery() {
     assertThat(subscription.next(0)).isEqualTo(Step.NOTHING);
     assertThat(subscription.stale()).isPresent();
   }
 
   @Test
-  void onlyAHistoryThatIsReadMakesItFresh() {
+  void becomesFreshOnlyAfterCatchUp() {
     subscription.asked(1_000);
     subscription.opened(1_000);
     subscription.heard(1_500);
@@ -48,7 +48,7 @@ final class SubscriptionTest {
   }
 
   @Test
-  void aStreamThatNobodyNeedsIsParkedAndComesBack() {
+  void idleStreamClosesAndReopensOnDemand() {
     open(1_000);
     subscription.heard(1_000 + IDLE - 1);
     assertThat(subscription.next(1_000 + IDLE - 1)).isEqualTo(Step.NOTHING);
@@ -75,7 +75,7 @@ final class SubscriptionTest {
   }
 
   @Test
-  void chanceSpreadsTheRenewals() {
+  void renewalsHaveJitter() {
     subscription.asked(0);
     subscription.opened(0);
     subscription.caughtUp(0, 0, 1);
@@ -90,14 +90,14 @@ final class SubscriptionTest {
     for (long wait : new long[] {250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000}) {
       subscription.asked(now);
       subscription.opened(now);
-      // Armada is there, but lets nobody watch.
+      // Catching up succeeds, but watching fails.
       subscription.caughtUp(now, now, 0);
       subscription.failed(now, "cut", 1);
       assertThat(subscription.next(now + wait - 1)).isEqualTo(Step.NOTHING);
       assertThat(subscription.next(now + wait)).isEqualTo(Step.OPEN);
       now += wait;
     }
-    // What comes through ends the row.
+    // A received message resets the backoff.
     subscription.opened(now);
     subscription.caughtUp(now, now, 0);
     subscription.heard(now);
@@ -127,7 +127,7 @@ final class SubscriptionTest {
   }
 
   @Test
-  void chanceSpreadsTheRetries() {
+  void retriesHaveJitter() {
     subscription.asked(0);
     subscription.opened(0);
     subscription.failed(0, "cut", 0);
@@ -152,9 +152,9 @@ final class SubscriptionTest {
     assertThat(subscription.next(IDLE)).isEqualTo(Step.PARK);
   }
 
-  /** A short break is no reason to ask Armada; what is told then is as old as it is. */
+  /** During a short outage the cache still answers, and reports the true age of its data. */
   @Test
-  void whatIsKnownAgesFromTheLastWordAndIsBrokenFromTheFirstFailure() {
+  void stalenessRecordsTheLastMessageAndTheFirstFailure() {
     open(0);
     subscription.heard(3_000);
     subscription.failed(50_000, "cut", 0);

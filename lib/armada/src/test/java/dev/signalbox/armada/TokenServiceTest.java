@@ -65,13 +65,13 @@ class TokenServiceTest {
   }
 
   @Test
-  void aRefusalIsTold() {
+  void reportsARejectedTokenRequest() {
     assertThatThrownBy(() -> client("/other").token())
         .hasMessageContaining("armada.token-url returned 403");
   }
 
   @Test
-  void aTokenIsNotUsedToItsLastMoment() {
+  void renewsATokenBeforeItExpires() {
     assertThat(TokenService.goodFor(3600)).isEqualTo(Duration.ofSeconds(3570));
     assertThat(TokenService.goodFor(20)).isEqualTo(Duration.ofSeconds(10));
     assertThat(TokenService.goodFor(0)).isEqualTo(Duration.ofSeconds(60));

@@ -6,7 +6,7 @@ import dev.signalbox.rows.output.Value.Text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The API's values as those of outputs. */
+/** Converts API values to the values of output rows. */
 public final class ApiValues {
   private ApiValues() {}
 

@@ -28,10 +28,9 @@ public final class ArrowStream implements AutoCloseable {
   /** The media type of such a stream. */
   public static final String MEDIA_TYPE = "application/vnd.apache.arrow.stream";
 
-  /** At most so many rows in a record batch. */
   public static final int BATCH_ROWS_MAX = 64 * 1024;
 
-  /** A record batch ends with the row that reaches so many bytes. */
+  /** A record batch ends with the row that reaches this size. */
   public static final int BATCH_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final int CONTINUATION = -1;
@@ -47,14 +46,13 @@ public final class ArrowStream implements AutoCloseable {
   private boolean broken;
   private boolean closed;
 
-  /** What the name of a type promises, in a result that was stored without logical types. */
+  /** How far column type names can be trusted, in a result stored without logical types. */
   public enum Typing {
-    /** The database keeps its columns to their types: DuckDB, PostgreSQL, MySQL and MariaDB. */
+    /** The database enforces column types: DuckDB, PostgreSQL, MySQL and MariaDB. */
     STATIC,
     /**
-     * Values may be of any type whatever the column's says, as in SQLite, or the names are of a
-     * database that is not known: whole numbers are of 64 bits, floating-point numbers too, BLOBs
-     * are bytes, and all else is text.
+     * Column types are not enforced (SQLite), or the database is unknown. Integers and floats get
+     * 64 bits, BLOBs are bytes, and everything else is text.
      */
     DYNAMIC
   }
@@ -92,10 +90,9 @@ public final class ArrowStream implements AutoCloseable {
   }
 
   /**
-   * Adds a row. After an exception the stream takes no more and gets no end.
-   *
-   * @throws UnfitValueException if one of its values does not fit its column's Arrow type
-   * @throws IllegalArgumentException if it has not as many values as there are columns
+   * Adds a row. After an exception, the stream rejects rows and writes no end marker.
+   * @throws UnfitValueException if a value does not fit its column's Arrow type
+   * @throws IllegalArgumentException if the row has the wrong number of values
    */
   public void row(List<Value> row) throws IOException, UnfitValueException {
     begin();
@@ -108,12 +105,10 @@ public final class ArrowStream implements AutoCloseable {
   }
 
   /**
-   * Adds packed rows; see {@link #row(List)}. Texts and bytes are copied as they lie there, so that
-   * long ones are held only once more.
-   *
-   * @param packed as {@link FrameCodec#packRows} packs them
-   * @param rowsMax no more of them
-   * @return how many there are
+   * Adds packed rows; see {@link #row(List)}. Strings and bytes are copied once, without decoding.
+   * @param packed in the format of {@link FrameCodec#packRows}
+   * @param rowsMax the maximum number of rows to add
+   * @return the row count
    */
   public int packed(byte[] packed, long rowsMax) throws IOException, UnfitValueException {
     if (ColumnBatch.isLayoutOf(packed) && !broken && !closed) {
@@ -149,7 +144,7 @@ public final class ArrowStream implements AutoCloseable {
             || value instanceof Value.Null);
   }
 
-  /** A row begins, and its values are appended to the vectors in their order. */
+  /** Starts a row. The caller then appends its values in column order. */
   void begin() {
     if (broken || closed) {
       throw new IllegalStateException("the stream has ended");
@@ -174,7 +169,7 @@ public final class ArrowStream implements AutoCloseable {
         rows);
   }
 
-  /** The row has no more values. */
+  /** Ends the current row. */
   void end(int values) throws IOException {
     if (values != columns.size()) {
       throw new IllegalArgumentException(
@@ -195,7 +190,7 @@ public final class ArrowStream implements AutoCloseable {
     out.flush();
   }
 
-  /** Writes what is left and the end, and closes what is written to. */
+  /** Writes the remaining rows and the end marker, and closes the output. */
   @Override
   public void close() throws IOException {
     if (closed) {

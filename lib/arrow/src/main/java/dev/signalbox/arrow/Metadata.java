@@ -105,7 +105,7 @@ final class Metadata {
     return builder.dataBuffer();
   }
 
-  /** Everything begins at a multiple of 8 bytes. */
+  /** Arrow aligns everything to 8 bytes. */
   static long padded(long bytes) {
     return (bytes + 7) & ~7L;
   }

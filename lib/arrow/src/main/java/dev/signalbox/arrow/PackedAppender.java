@@ -21,7 +21,7 @@ final class PackedAppender implements RowVisitor {
     this.stream = stream;
   }
 
-  /** Throws what went wrong. */
+  /** Rethrows any failure from appending. */
   void check() throws IOException, UnfitValueException {
     if (unfit != null) {
       throw unfit;
@@ -100,7 +100,7 @@ final class PackedAppender implements RowVisitor {
     return unfit == null && broken == null;
   }
 
-  /** A column of this type has these very bytes; any other asks the value. */
+  /** Copies the raw bytes if the column has this layout, and otherwise converts the value. */
   private void append(Layout layout, byte[] from, int offset, int count, Supplier<Value> value) {
     if (goesOn() && stream.vector(column).layout() == layout) {
       stream.vector(column).appendBytes(from, offset, count);

@@ -9,13 +9,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the array that a message's bytes lie in: a copy of a long row costs as much as the row. */
+/** Gets a message's backing array, to avoid copying large rows. */
 public final class PackedBytes extends ByteOutput {
   private byte @Nullable [] found;
 
   private PackedBytes() {}
 
-  /** The rows as they are packed; not to be changed. */
+  /** The packed bytes. The caller must not modify them. */
   public static byte[] of(PackedRows rows) {
     ByteString data = rows.getData();
     PackedBytes bytes = new PackedBytes();

@@ -86,7 +86,7 @@ final class ArrowStreamTest {
   }
 
   @Test
-  void batchEndsWithItsRows() throws Exception {
+  void batchEndsAtTheRowLimit() throws Exception {
     Row[] rows = new Row[ArrowStream.BATCH_ROWS_MAX + 1];
     for (int i = 0; i < rows.length; i++) {
       rows[i] = row(whole(i));
@@ -97,7 +97,7 @@ final class ArrowStreamTest {
   }
 
   @Test
-  void batchEndsWithItsBytes() throws Exception {
+  void batchEndsAtTheByteLimit() throws Exception {
     Row large = row(text("x".repeat(1024 * 1024)));
     List<Column> columns = List.of(column("s", "VARCHAR"));
     Reading reading = Reading.of(stream(columns, large, large, large, large, large));
@@ -144,12 +144,12 @@ final class ArrowStreamTest {
       }
     }
     assertThat(out.total).isGreaterThan(20_000_000L);
-    // What is gathered is written as it is: no write is larger than a batch.
+    // Each batch is written directly, so no write is larger than a batch.
     assertThat(out.largest).isLessThan(ArrowStream.BATCH_BYTES_MAX);
   }
 
   @Test
-  void valueThatDoesNotFitEndsTheStreamWithoutItsEnd() throws Exception {
+  void unfitValueAbortsTheStreamWithoutAnEndMarker() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ArrowStream stream =
         new ArrowStream(out, List.of(column("n", "INTEGER")), ArrowStream.Typing.STATIC);

@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.Value;
 import dev.signalbox.api.v1.Values;
 import java.util.List;
 
-/** Columns, rows and values in few words. */
+/** Short factory methods for columns, rows and values. */
 final class Rows {
   static final Value NULL = Value.newBuilder().setNull(true).build();
 

@@ -167,7 +167,7 @@ final class TypesTest {
 
   @ParameterizedTest
   @MethodSource("dynamicTypes")
-  void namesOfDynamicTypesPromiseLittle(String type, String arrow, Value value, String read)
+  void dynamicTypingUsesGeneralArrowTypes(String type, String arrow, Value value, String read)
       throws Exception {
     Reading reading = read(type, Typing.DYNAMIC, value, NULL);
     assertThat(reading.types()).containsExactly(arrow);

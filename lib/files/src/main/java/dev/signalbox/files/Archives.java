@@ -33,13 +33,13 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.tar.TarFile;
 
 /**
- * Reads tar archives, which may come from anybody. Only directories and regular files with relative
- * paths are accepted, so nothing is ever written outside the target directory.
+ * Reads untrusted tar archives. Accepts only directories and regular files with relative paths, so
+ * nothing is written outside the target directory.
  */
 public final class Archives {
   private static final String UTF_8 = StandardCharsets.UTF_8.name();
 
-  /** May refuse a file before it takes its place. */
+  /** Can reject an extracted file before it is moved into place. */
   @FunctionalInterface
   public interface Check {
     Check NONE = (name, incoming) -> {};
@@ -49,7 +49,7 @@ public final class Archives {
 
   private Archives() {}
 
-  /** Packs files that everybody may read and execute, and nobody may change. */
+  /** Packs files as read-only and executable for all users. */
   public static byte[] packReadOnly(String prefix, Map<String, byte[]> files) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = FileSet.tar(bytes)) {
@@ -180,8 +180,8 @@ public final class Archives {
   }
 
   /**
-   * Unpacks the wanted entries. No file takes its place before the whole archive has been read, and
-   * each replaces an existing one atomically.
+   * Extracts the wanted entries. Files are moved into place atomically, and only after the whole
+   * archive has been read.
    */
   public static void extract(InputStream archive, Path into, Predicate<String> wanted, Check check)
       throws IOException {
@@ -240,7 +240,7 @@ public final class Archives {
     return files;
   }
 
-  /** A file takes precedence over a directory that has none. */
+  /** An existing file takes precedence over an empty directory. */
   private static void createUnlessFile(Path directory) throws IOException {
     Path existing = directory;
     while (!Files.exists(existing)) {
@@ -251,7 +251,7 @@ public final class Archives {
     }
   }
 
-  /** For everybody who may read it. */
+  /** Adds execute permission wherever the file has read permission. */
   public static Path makeExecutable(Path file) throws IOException {
     Set<PosixFilePermission> mode = EnumSet.of(PosixFilePermission.OWNER_EXECUTE);
     mode.addAll(Files.getPosixFilePermissions(file));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * optimizing compiler, which the CLI and small servers do not use.
  */
 public final class BlobDigest extends MessageDigest {
-  /** For less, loading the library takes longer than it saves. */
+  /** For smaller blobs, loading the library costs more time than it saves. */
   private static final long NATIVE_BYTES_MIN = 8L << 20;
 
   /** A call delays garbage collection, so it must be short. */
@@ -60,7 +60,7 @@ public final class BlobDigest extends MessageDigest {
     engineReset();
   }
 
-  /** For about this many bytes. */
+  /** Chooses the fastest implementation for a blob of about this size. */
   public static MessageDigest of(long bytes) {
     Library library = bytes < NATIVE_BYTES_MIN ? null : Library.SYSTEM;
     return library == null ? Hashes.sha256() : new BlobDigest(library);

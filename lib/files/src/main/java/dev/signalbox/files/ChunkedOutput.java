@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Passes on what is written at once, in new arrays of a bounded size. */
+/** Forwards each write immediately, in new arrays of a bounded size. */
 public final class ChunkedOutput extends OutputStream {
   private static final int CHUNK_BYTES_MAX = 256 * 1024;
 

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/** The bytes of a blob. Reading its last chunk fails if the content does not have its hash. */
+/** Streams a blob. Reading the last chunk fails if the hash does not match. */
 public final class Download extends InputStream {
   private final BlobPort port;
   private final Blob blob;

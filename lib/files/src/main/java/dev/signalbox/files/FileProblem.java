@@ -12,7 +12,7 @@ public final class FileProblem extends CodedIOException {
     super(code, text);
   }
 
-  /** The message for users of any failure to move files. */
+  /** The user-facing message for a failed file transfer. */
   public static String describe(String action, IOException failure) {
     return failure instanceof FileProblem
         ? String.valueOf(failure.getMessage())

@@ -192,7 +192,7 @@ public final class FileSet {
     Upload.send(port, blob, this::writeTo);
   }
 
-  /** Writes that archive. */
+  /** Writes the archive that {@link #blob} describes. */
   public void writeTo(OutputStream out) throws IOException {
     write(out, "", 0, false);
   }

@@ -46,7 +46,7 @@ public final class Upload {
         sendOnce(content);
       }
       while (!progress.stored() && progress.offset() == blob.bytes()) {
-        // The server is verifying and copying it, and waits for that in each call.
+        // Long-poll while the server verifies and replicates the blob.
         progress = port.write(blob, progress, NOTHING);
       }
     }

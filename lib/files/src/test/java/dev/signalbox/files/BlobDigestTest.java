@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class BlobDigestTest {
   @Test
-  void anyPiecesGiveTheHashOfTheJdk() {
+  void matchesTheJdkHashForAnyChunking() {
     Random random = new Random(Long.getLong("signalbox.seed", 1));
     byte[] bytes = new byte[300_000];
     random.nextBytes(bytes);

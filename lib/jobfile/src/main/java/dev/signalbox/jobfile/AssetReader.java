@@ -25,11 +25,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads which files travel with a job: a list of paths beside the job file, a project, or a map
- * from names to what is in them.
+ * Reads a job's assets: a list of paths relative to the job file, a project, or a map from file
+ * names to contents.
  */
 final class AssetReader {
-  /** The only ways to reach assets before they were copied into working directories. */
+  /** Matches references to the assets directory, which older jobs used to reach their assets. */
   private static final Pattern ASSETS_DIRECTORY =
       Pattern.compile("SIGNALBOX_ASSETS|/signalbox[-/]assets");
 
@@ -148,10 +148,11 @@ final class AssetReader {
     }
   }
 
-  /** Of all files as tasks find them. */
+  /** The size of each asset, by the name that tasks see. */
   Map<String, Long> sizes() {
     if (!JobKeys.ASSETS.isIn(job)) {
-      // A calendar alone does not change where tasks run.
+      // A calendar file alone does not count as assets, so the tasks' working directory is
+      // unchanged.
       return Map.of();
     }
     Map<String, Long> sizes = new TreeMap<>(rest.large());
@@ -160,10 +161,10 @@ final class AssetReader {
   }
 
   /**
-   * Gives tasks that have a directory of their own a copy of the assets there. A job that names the
-   * assets' directory may be older than this rule and count on an empty one, so it must ask with a
-   * relative workdir. So must a container, which has the working directory of its image. Neither
-   * exception applies to a project.
+   * Gives each task with a private working directory a copy of the assets there. Two cases must opt
+   * in with a relative workdir, except in a project: jobs that reference the assets directory,
+   * which may predate this rule and expect an empty directory; and containers, which use their
+   * image's working directory.
    */
   List<TaskSpec> withAssetsInWorkdirs(List<TaskSpec> tasks) {
     if (sizes().isEmpty()
@@ -182,7 +183,7 @@ final class AssetReader {
         : task.withFiles(task.files().withWorkspace("."));
   }
 
-  /** A container that declines all artifacts runs as its image says, even in a project. */
+  /** A container that receives no artifacts keeps its image's setup, even in a project. */
   private static boolean isSelfContained(TaskSpec task) {
     List<String> sources = task.files().sources();
     return !task.container().isNone()

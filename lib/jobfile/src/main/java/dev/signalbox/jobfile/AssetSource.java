@@ -6,21 +6,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Where the files are that a job file names. */
+/** Supplies the files that a job file references. */
 @FunctionalInterface
 public interface AssetSource {
   /**
-   * Takes the file of this path, or all below it if it is a directory.
-   *
-   * @return the contents by path, of all templates at least; the other files are in {@link #rest}
-   * @throws IOException if there is none, or it cannot be read; the message is for users
+   * Adds a file, or all files in a directory, to the assets.
+   * @return the contents by path, including all templates; the other files are in {@link #rest}
+   * @throws IOException with a message for users, if the path is missing or unreadable
    */
   Map<String, byte[]> read(String path) throws IOException;
 
   /** Makes all later paths relative to the project's root. The empty path is the root itself. */
   default void enter(ProjectAssets project) throws IOException {}
 
-  /** Takes one file that the parser itself reads, so it never goes into the archive. */
+  /** Reads a file that the parser itself needs. It is never put into the archive. */
   default byte[] content(String path) throws IOException {
     byte[] content = read(path).get(path);
     if (content == null) {
@@ -29,7 +28,9 @@ public interface AssetSource {
     return content;
   }
 
-  /** A source that has only what the parser reads, and takes all other assets for granted. */
+  /**
+   * A source that reads only the files that the parser needs, and assumes that the others exist.
+   */
   default AssetSource contentOnly() {
     return new AssetSource() {
       @Override
@@ -50,27 +51,26 @@ public interface AssetSource {
   }
 
   /**
-   * The files that were taken but not returned.
-   *
-   * @param small contents by path, of those that fit into the log
-   * @param large sizes by path, of the others
-   * @param archive holds the large ones; empty until they are uploaded
+   * The files that {@link AssetSource#read} added but did not return.
+   * @param small the contents by path, for files that fit into the log
+   * @param large the sizes by path, for the other files
+   * @param archive holds the large files; empty until they are uploaded
    */
   record Rest(Map<String, byte[]> small, Map<String, Long> large, Optional<Blob> archive) {
     public static final Rest NONE = new Rest(Map.of(), Map.of(), Optional.empty());
   }
 
-  /** Called once, after all paths. */
+  /** Returns the remaining files. Called once, after all paths are read. */
   default Rest rest() throws IOException {
     return Rest.NONE;
   }
 
-  /** Of those that came with the document. */
+  /** A source for the files that were submitted with the job file. */
   static AssetSource of(Map<String, byte[]> files) {
     return of(files, Rest.NONE);
   }
 
-  /** The same with large files. */
+  /** A source for submitted files, including large ones. */
   static AssetSource of(Map<String, byte[]> files, Rest rest) {
     return new AssetSource() {
       @Override

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Finds comparisons with a constant that the other side can never have. */
 record ConstantHints(JobSpec job) {
-  /** With a rule such as first-done, a task can see others before they end. */
+  /** Includes non-terminal states, which a task can observe with a rule such as first-done. */
   private static final List<String> STATES =
       Stream.of(TaskState.values()).map(state -> state.name().toLowerCase(Locale.ROOT)).toList();
 
@@ -30,7 +30,9 @@ record ConstantHints(JobSpec job) {
     return in(condition, Condition.Operator::compares);
   }
 
-  /** An event can have any value, and its filter may exclude those that the job rejects. */
+  /**
+   * Ignores != comparisons, because an event filter may exclude values that the job would reject.
+   */
   List<String> inEventFilter(String condition) {
     return in(condition, operator -> operator.compares() && operator != Condition.Operator.UNEQUAL);
   }
@@ -80,7 +82,7 @@ record ConstantHints(JobSpec job) {
         : choices;
   }
 
-  /** The values that a name can have, in the form of a parameter. */
+  /** Describes a reference's possible values as a parameter declaration. */
   private Optional<Parameter> declaration(Expression reference) {
     String path = reference.path();
     if (path.equals("run.kind") || path.equals("run.trigger")) {

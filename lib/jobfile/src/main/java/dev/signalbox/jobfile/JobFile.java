@@ -47,31 +47,27 @@ public final class JobFile {
       Map.of(TaskKeys.JOB.name(), "move it into a task under \"tasks\"");
 
   /**
-   * What the file cannot say itself.
-   *
-   * @param name the job's name unless the file has one; with a namespace before it, as in {@code
-   *     team-a/nightly} or {@code team-a/}, a file that names another is refused
-   * @param directory absolute: where tasks run that name no other, and what relative ones are
-   *     relative to; empty if the job is to run where its file is not
-   * @param assets where the files are that it names
+   * The context in which a job file is parsed.
+   * @param name the job's name unless the file has one. With a namespace, as in {@code
+   * team-a/nightly} or {@code team-a/}, a file in another namespace is rejected
+   * @param directory the absolute default working directory, and the base for relative ones; empty
+   * if the job runs on another machine
+   * @param assets supplies the referenced files
    */
   public record Defaults(String name, String directory, AssetSource assets) {
-    /** Of a document that came alone. */
+    /** For a job file submitted without assets. */
     public Defaults(String name, String directory) {
       this(name, directory, AssetSource.of(Map.of()));
     }
   }
 
-  /** What became of the reading. */
+  /** The result of parsing. */
   public sealed interface Result {
     /**
-     * A good file.
-     *
-     * @param spec the job
-     * @param priority of its runs
-     * @param schedule when it runs by itself, if the cluster keeps it
-     * @param alerts who is then told what of it
-     * @param hints what the parser found valid but probably not intended
+     * A valid job file.
+     * @param schedule applies only if the job is registered
+     * @param alerts applies only if the job is registered
+     * @param hints warnings about valid but probably unintended settings
      */
     record Good(
         JobSpec spec,
@@ -87,7 +83,7 @@ public final class JobFile {
       }
     }
 
-    /** A bad one: at least one problem, at most 51, in the order of the file. */
+    /** An invalid job file, with 1 to 51 problems in file order. */
     record Bad(List<Problem> problems) implements Result {
       public Bad {
         problems = List.copyOf(problems);
@@ -115,7 +111,7 @@ public final class JobFile {
     return parse(content, new JobFile(defaults, false));
   }
 
-  /** The same for its schedule alone: the job need not do anything yet. */
+  /** Parses a job file for its schedule only, so tasks are optional. */
   public static Result parseSchedule(byte[] content, Defaults defaults) {
     return parse(content, new JobFile(defaults, true));
   }

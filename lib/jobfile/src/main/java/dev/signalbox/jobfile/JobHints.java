@@ -36,7 +36,7 @@ public final class JobHints {
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
-  /** The keys that a hint about a comparison, or about a key without effect, needs. */
+  /** A file without these words cannot get a hint about a comparison or an ineffective key. */
   private static final Pattern KEYS =
       Pattern.compile(
           "\\b(if|state|until|defaults|retry|exit-codes|parallel|load|default|(?i:getvariable))\\b");
@@ -49,7 +49,7 @@ public final class JobHints {
   /** Other names after a dollar sign are more likely part of a password or a pattern. */
   private static final Set<String> COMMON_VARIABLES = Set.of("PATH", "HOME", "USER", "PWD");
 
-  /** By the text that they are about, so that the tasks of a {@code for-each} share one. */
+  /** Keyed by the offending text, so that the tasks of a {@code for-each} share one hint. */
   private final Map<String, String> hints = new LinkedHashMap<>();
 
   private JobHints() {}
@@ -116,7 +116,7 @@ public final class JobHints {
     }
   }
 
-  /** A concurrency key says that runs are about different things, such as customers. */
+  /** Warns if runs with different concurrency keys, such as customers, would share task state. */
   private void checkSharedState(JobSpec job, TaskSpec task) {
     Set<String> missing = new TreeSet<>(References.inText(job.limits().key()));
     missing.removeAll(ValueNames.OF_SCHEDULE);

@@ -70,7 +70,7 @@ public final class JobSchema {
     return object;
   }
 
-  /** A task of this kind has none of the table's keys that the kind does not accept. */
+  /** The schema rule that forbids the keys that this kind of task does not accept. */
   private static Map<String, Object> restriction(TaskKind kind, KeyTable<TaskSpec> table) {
     Map<String, Object> selector = new TreeMap<>(Map.of("required", List.of(kind.action())));
     if (!kind.target().isEmpty()) {

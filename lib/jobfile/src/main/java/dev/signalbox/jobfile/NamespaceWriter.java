@@ -10,16 +10,15 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes into a job file which namespace it belongs to, if only its sender had said so. */
+/** Adds the namespace to a job file's text, if only the request specified it. */
 public final class NamespaceWriter {
   private static final Pattern LINE_BREAK = Pattern.compile("\\R");
 
   private NamespaceWriter() {}
 
   /**
-   * The text of a job's document with its namespace in it; as it is if it needs none.
-   *
-   * @param job its full name
+   * Returns the job file with its namespace, or unchanged if it needs none.
+   * @param job the job's full name
    */
   public static String write(String text, String job) {
     String namespace = FullName.namespace(job);

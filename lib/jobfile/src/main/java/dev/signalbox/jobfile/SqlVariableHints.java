@@ -18,7 +18,7 @@ final class SqlVariableHints {
   private static final String READ = "(?i:getvariable)\\s*\\(\\s*'([\\w.-]+)'\\s*\\)";
   private static final Pattern VARIABLE = Pattern.compile(READ);
 
-  /** Two variables that are ordered without a cast. */
+  /** Matches order comparisons of two variables without a cast. */
   private static final List<Pattern> ORDERINGS =
       List.of(
           Pattern.compile(READ + "\\s*[<>]=?\\s*" + READ + "(?!\\s*::)"),

@@ -22,7 +22,7 @@ class AlertKeysTest {
   }
 
   @Test
-  void aNameIsEnough() {
+  void acceptsAChannelNameAlone() {
     assertThat(good("ops")).isEqualTo(new JobAlerts(AlertEvent.USUAL, List.of("ops")));
     assertThat(good("[ops, team]").to()).containsExactly("ops", "team");
     assertThat(good("{to: ops}")).isEqualTo(good("ops"));
@@ -39,7 +39,7 @@ class AlertKeysTest {
         "{on: [failed], to: ops} | it must be one of failure, recovery, success, late",
         "{to: [a b]} | must name 1 to 50 alert channels",
       })
-  void whatIsWrongIsSaid(String alerts, String message) {
+  void reportsInvalidAlerts(String alerts, String message) {
     Result.Bad bad = (Result.Bad) parse(alerts);
     assertThat(bad.problems()).singleElement().asString().contains(message);
   }

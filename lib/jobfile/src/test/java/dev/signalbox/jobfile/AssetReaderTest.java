@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The files that a job file names, or has in itself. */
+/** Tests assets that a job file lists by path or contains inline. */
 class AssetReaderTest {
   private final Map<String, byte[]> beside = new TreeMap<>();
 
@@ -44,7 +44,7 @@ class AssetReaderTest {
   }
 
   @Test
-  void aDocumentMayHaveThemInItself() {
+  void readsInlineAssets() {
     assertThat(files("{a.sql: SELECT 1, b: {base64: AP8=}}").get("b"))
         .isEqualTo(new byte[] {0, -1});
   }
@@ -62,7 +62,7 @@ class AssetReaderTest {
         "{a: x, a.j2: x} # both a and a.j2 produce a",
         "{a.j2: '{{ 1 + }}'} # SB-TEMPLATE-400",
       })
-  void whatIsWrongIsTold(String assets, String why) {
+  void reportsInvalidAssets(String assets, String why) {
     assertThat(problem(assets)).contains(why);
   }
 

@@ -22,7 +22,7 @@ class ConcurrencyKeysTest {
   }
 
   @Test
-  void aNumberAKeyOrBoth() {
+  void acceptsALimitAKeyOrBoth() {
     assertThat(job("3").limits()).isEqualTo(new RunLimits("", 3, WhenFull.WAIT));
     assertThat(job("\"${params.who}\"").limits())
         .isEqualTo(new RunLimits("${params.who}", 1, WhenFull.WAIT));
@@ -31,7 +31,7 @@ class ConcurrencyKeysTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAgain() throws Exception {
+  void concurrencyRoundTrips() throws Exception {
     JobSpec job = job("{key: \"${params.who}\", at-most: 2, when-full: replace}");
     String written = new ObjectMapper().writeValueAsString(JobWriter.document(job, 0));
     assertThat(((JobFile.Result.Good) read(written)).spec()).isEqualTo(job);
@@ -48,7 +48,7 @@ class ConcurrencyKeysTest {
           {key: ""}                 ; is empty
           {key: "${tasks.a.rows}"}  ; only parameters
           """)
-  void whatIsWrongIsTold(String concurrency, String told) {
+  void reportsInvalidConcurrency(String concurrency, String told) {
     var bad = (JobFile.Result.Bad) read("script: x\nconcurrency: " + concurrency);
     assertThat(bad.problems()).singleElement().asString().contains(told);
   }

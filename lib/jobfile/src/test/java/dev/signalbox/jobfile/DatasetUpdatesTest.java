@@ -159,7 +159,7 @@ class DatasetUpdatesTest {
   }
 
   @Test
-  void aWaitFailsIfItsTimeIsNone() {
+  void waitFailsOnAnInvalidTime() {
     driver.submit("{params: {t: soon}, tasks: {w: {wait-for: {dataset: a, at: '${params.t}'}}}}");
     assertThat(driver.run().message()).contains("is not a time");
   }

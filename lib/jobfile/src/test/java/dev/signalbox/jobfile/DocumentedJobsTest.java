@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the documents show as a job file is one. */
+/** Checks that the example job files in the documentation are valid. */
 class DocumentedJobsTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
 
@@ -30,7 +30,7 @@ class DocumentedJobsTest {
         "docs/guides/schedules.md",
         "docs/guides/migrating.md"
       })
-  void everyJobIsOne(String document) throws Exception {
+  void everyDocumentedJobIsValid(String document) throws Exception {
     String text = Files.readString(Path.of("../..").resolve(document));
     List<String> jobs =
         BLOCK

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Small files that stand for gigabytes. */
+/** Tests small job files that would expand to gigabytes. */
 class ForEachSizeTest {
   private static String tasks(int count, String each) {
     return IntStream.range(0, count)
@@ -31,7 +31,7 @@ class ForEachSizeTest {
 
   @ParameterizedTest(name = "{index}")
   @MethodSource("files")
-  void theyAreMeasuredBeforeTheyAreExpanded(String tasks) {
+  void oversizedLoopsAreRejectedBeforeExpansion(String tasks) {
     JobFile.Result result =
         JobFile.parse(
             ("tasks:\n" + tasks).getBytes(StandardCharsets.UTF_8),

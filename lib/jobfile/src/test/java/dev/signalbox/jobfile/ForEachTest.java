@@ -32,7 +32,7 @@ class ForEachTest {
   }
 
   @Test
-  void whatIsKnownLaterIsLeftToTheRun() throws JsonProcessingException {
+  void referencedListsAreExpandedAtRunTime() throws JsonProcessingException {
     JobSpec job =
         good(
             """
@@ -66,7 +66,7 @@ class ForEachTest {
           {at-most: 3, script: x}                             ; "at-most" of task "a" requires "for-each"
           {for-each: [a], at-most: 0, script: x}              ; 1 to 10000
           """)
-  void aSlipIsToldInItsPlace(String task, String message) {
+  void reportsErrorsWithTheirPosition(String task, String message) {
     Bad bad = (Bad) parse("tasks:\n  a: " + task);
     assertThat(bad.problems())
         .anySatisfy(

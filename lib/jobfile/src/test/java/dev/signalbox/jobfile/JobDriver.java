@@ -125,7 +125,7 @@ final class JobDriver {
     return apply(new RegistryCommand.ChangeJobs(changes, "test"));
   }
 
-  /** Starts a backfill of so many past days, one at a time. */
+  /** Starts a backfill of the last {@code days} days, one run at a time. */
   void backfill(String job, int days) {
     long dayMs = 86_400_000;
     List<Tick> ticks =
@@ -247,7 +247,7 @@ final class JobDriver {
     apply(new ClusterCommand.PassTime());
   }
 
-  /** Lets the attempt run for so long, and stops it as a worker would. */
+  /** Runs the attempt for {@code ms}, and then stops it as a worker would. */
   void timeOut(String task, long ms) {
     apply(new AttemptCommand.ReportStarted(key(task), nowMs));
     pass(ms);

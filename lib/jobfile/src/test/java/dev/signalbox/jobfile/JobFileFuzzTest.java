@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Five hundred broken files: each gives a clear answer, none anything else. */
+/** Checks that 500 mutated job files each parse or give clear errors, without an exception. */
 class JobFileFuzzTest {
   private static final long SEED = Long.getLong("signalbox.seed", 20_260_131);
   private static final String SAMPLE =
@@ -92,7 +92,7 @@ class JobFileFuzzTest {
         }
       }
     }
-    // Some mutations fall into comments or values; most must be found.
+    // Mutations in comments or values can be harmless, but most must be rejected.
     assertThat(refused).isGreaterThan(350);
   }
 

@@ -40,7 +40,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aValueOfATaskThatIsNotNeededIsToldWhereItIsRead() {
+  void reportsAnOutputReferenceWithoutADependencyAtItsPosition() {
     assertThat(
             bad(
                 """
@@ -129,7 +129,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aContainerIsAnImageOrMore() {
+  void containerIsAnImageNameOrAMap() {
     TaskSpec task = good("container: python:3.13\nscript: print").tasks().getFirst();
     assertThat(task.container()).isEqualTo(Container.of("python:3.13"));
     assertThat(task.workdir()).isEmpty();
@@ -171,7 +171,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aContainerForAllTasksIsForThoseThatCanHaveOne() {
+  void defaultContainerAppliesOnlyToTasksThatSupportOne() {
     JobSpec job =
         good("defaults: {container: alpine}\ntasks: {a: {script: x}, b: {sql: select 1}}");
     assertThat(job.tasks().getFirst().container().image()).isEqualTo("alpine");
@@ -203,7 +203,7 @@ public class JobFileTest {
   }
 
   @Test
-  void defaultsHoldForAllTasksThatSayNothingElse() {
+  void defaultsApplyUnlessATaskOverridesThem() {
     JobSpec job =
         good(
             """
@@ -255,7 +255,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aRuleIsAboutWhatATaskNeeds() {
+  void triggerRuleRequiresDependencies() {
     assertThat(good("tasks: {a: {script: x}, b: {needs: a, when: any-failed, script: x}}").tasks())
         .last()
         .satisfies(b -> assertThat(b.when().rule()).isEqualTo(TriggerRule.ANY_FAILED));
@@ -271,7 +271,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aTaskForEachItemIsSeveralTasks() {
+  void forEachExpandsToOneTaskPerItem() {
     JobSpec job =
         good(
             """
@@ -320,7 +320,7 @@ public class JobFileTest {
       """;
 
   @Test
-  void parametersMaySayMoreThanTheirDefault() {
+  void parametersCanDeclareMoreThanADefault() {
     JobSpec job = good(TYPED);
     assertThat(job.params())
         .containsOnly(Map.entry("shop", "north"), Map.entry("note", ""), Map.entry("rate", "1.5"));
@@ -338,7 +338,7 @@ public class JobFileTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAsTheSameJob() {
+  void writtenJobRoundTrips() {
     for (String text :
         List.of(
             EVERY_KEY,
@@ -368,7 +368,7 @@ public class JobFileTest {
   }
 
   @Test
-  void aDirectoryOutsideTheFilesNeedsTheFiles() {
+  void workdirInAParentDirectoryRequiresAKnownJobDirectory() {
     byte[] text = "script: x\nworkdir: ../data".getBytes(StandardCharsets.UTF_8);
     assertThat(JobFile.parse(text, new JobFile.Defaults("etl", "")))
         .isInstanceOfSatisfying(
@@ -377,12 +377,12 @@ public class JobFileTest {
   }
 
   @Test
-  void theNameIsTheFilesUnlessGiven() {
+  void jobNameDefaultsToTheFileName() {
     assertThat(good("tasks: {a: {command: [x]}}").name()).isEqualTo("etl");
   }
 
   @Test
-  void allProblemsAreToldAtOnceInTheOrderOfTheFile() {
+  void reportsAllProblemsInFileOrder() {
     assertThat(
             bad(
                 """
@@ -466,12 +466,12 @@ public class JobFileTest {
         "{script: x, schedule: {cron: '@daily', except: 2026-12-25}}| f:1:48: SB-JOB-402:"
             + " \"except\" of \"schedule\" must be a list of strings, not a string; write [2026-12-25]",
       })
-  void aSlipIsFoundWhereItIs(String text, String expected) {
+  void reportsErrorsWithTheirPosition(String text, String expected) {
     assertThat(bad(text.strip())).first().asString().startsWith(expected);
   }
 
   @Test
-  void aSecondDocumentTabsAndForeignBytesAreRefused() {
+  void rejectsASecondDocumentTabsAndInvalidBytes() {
     assertThat(bad("tasks: {a: {command: [x]}}\n---\nb: c\n"))
         .singleElement()
         .asString()

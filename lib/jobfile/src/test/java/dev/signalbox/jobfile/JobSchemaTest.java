@@ -26,7 +26,7 @@ class JobSchemaTest {
     }
   }
 
-  /** A key that the reader takes and the schema does not know would be red in every editor. */
+  /** Editors would flag any key that the parser accepts but the schema lacks. */
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',

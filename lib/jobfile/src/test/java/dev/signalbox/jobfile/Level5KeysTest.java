@@ -25,7 +25,7 @@ class Level5KeysTest {
         "{script: x, schedule: {cron: '@daily', dst: airflow}}",
         "{script: x, schedule: {every: 1d, start: 2026-02-01, backfill-start: 2026-01-01}}"
       })
-  void theyAreStoredAndAClusterOfLevel4RejectsThem(String text) {
+  void level5KeysAreStoredAndRejectedAtLevel4(String text) {
     var file = (JobFile.Result.Good) JobDriver.read(text);
     var job = new JobDefinition(file.spec(), 0, file.schedule(), text, "");
     var apply = new RegistryCommand.ChangeJobs(List.of(new JobChange("job", 0, job)), "test");

@@ -30,7 +30,7 @@ class NamespaceTest {
   }
 
   @Test
-  void whatTheFileNamesBelongsToItsNamespaceUnlessItSaysAnother() {
+  void unqualifiedNamesUseTheJobsNamespace() {
     Good good =
         good(
             """
@@ -67,7 +67,7 @@ class NamespaceTest {
     "default/x, script: y, x",
     "x, '{namespace: default, script: y}', x",
   })
-  void whoSendsAFileMaySayItsNamespace(String sent, String text, String name) {
+  void submitterCanSupplyTheNamespace(String sent, String text, String name) {
     assertThat(good(text, sent).spec().name()).isEqualTo(name);
   }
 
@@ -91,14 +91,14 @@ class NamespaceTest {
         "queue: a/b/c             ; or NAMESPACE/NAME",
         "{schedule: '@daily', after: a/b/c} ; \"after\" must name 1 to 100 registered jobs",
       })
-  void whatIsNoNameIsTold(String text, String message) {
+  void reportsInvalidNames(String text, String message) {
     String json = text.startsWith("{") ? text.replace("}", ", script: y}") : text + "\nscript: y";
     Bad bad = (Bad) parse(json, "x");
     assertThat(bad.problems().getFirst().message()).contains(message);
   }
 
   @Test
-  void whatIsWrittenIsReadAsTheSameJob() throws JsonProcessingException {
+  void writtenJobRoundTrips() throws JsonProcessingException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
     for (int i = 0; i < 500; i++) {
       TaskSpec task = TaskSpec.of("t", new Action.NestedJob(name(random), Map.of()));
@@ -125,7 +125,7 @@ class NamespaceTest {
         "# é𝄞\r\nscript: y\r\nqueue: q\r\n",
         "\ufeffscript: y",
       })
-  void aTextSaysItsNamespaceAfterwards(String text) {
+  void writesTheNamespaceIntoTheJobFile(String text) {
     Good sent = good(text, "t/x");
     String written = NamespaceWriter.write(text, "t/x");
     assertThat(written).contains("namespace");

@@ -64,7 +64,7 @@ class NestedJobTest {
           hooks: {always: {job: x}, before: {script: y}}          ; cannot use "job"
           job: x                                                  ; move it into a task under "tasks"
           """)
-  void aSlipIsToldInItsPlace(String document, String message) {
+  void reportsErrorsWithTheirPosition(String document, String message) {
     String rest = document.startsWith("hooks") ? "script: x\n" : "timeout: 1h\n";
     Bad bad = (Bad) parse(rest + document);
     assertThat(bad.problems())

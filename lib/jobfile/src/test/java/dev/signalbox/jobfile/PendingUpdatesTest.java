@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class PendingUpdatesTest {
   private static final String FIELD = "x".repeat(4_000);
 
-  /** Without the driver's snapshot after each step. */
+  /** Applies a dataset update directly, skipping the driver's snapshot after each step. */
   private static void update(State state, int day) {
     DataWindow window = DataWindow.ofDay(LocalDate.ofEpochDay(day), 0);
     var content = new Announcement("a", window, Map.of("files", FIELD));

@@ -77,7 +77,7 @@ class PythonJobsTest {
         .toList();
   }
 
-  /** As a separate worker computes it. */
+  /** The completed child tasks, as a separate worker computes them. */
   private List<String> done() {
     return ChildTasks.done(
         RunCodec.decode(RunCodec.encode(job.run().only(job.run().spec().indexOf("m")))), 0);

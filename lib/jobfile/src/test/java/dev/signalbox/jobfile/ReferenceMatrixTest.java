@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Crosses every name, every type and every place where a reference can stand. Each cell runs a job
- * file on the state machine, and must give the value of {@link Sample}, or be rejected.
+ * Tests every combination of a reference's name, type and location. Each runs a job file on the
+ * state machine, and must give the value of {@link Sample} or be rejected.
  */
 @Tag("slow")
 class ReferenceMatrixTest {
@@ -138,7 +138,7 @@ class ReferenceMatrixTest {
       return !List.of(EVENT, NESTED_JOB, DETACHED_JOB, QUESTION, RESPONSE).contains(this);
     }
 
-    /** The model: where a name has a value. */
+    /** Whether the name is expected to have a value in this place. */
     boolean knows(Name name) {
       return switch (name) {
         case PARAMETER, NESTED_PARAMETER, VARIABLE -> true;

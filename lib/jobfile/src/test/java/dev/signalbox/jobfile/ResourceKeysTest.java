@@ -16,7 +16,7 @@ class ResourceKeysTest {
   }
 
   @Test
-  void theyAreWrittenAsTheyWereRead() {
+  void resourcesRoundTrip() {
     JobSpec job =
         read(
             "{script: x, retries: 1, resources: {cpus: .25, memory: 1500MB, memory-max: 8GiB, example.com/fpga: 2, gpu: 0}}");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cases of the retry rules that the recovery simulation does not draw. */
+/** The retry cases that the recovery simulation does not generate. */
 class RetryRulesTest {
   private static final String LOAD =
       """

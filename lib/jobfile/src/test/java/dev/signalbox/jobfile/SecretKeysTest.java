@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which variables a task gets of secrets. */
+/** Tests how secrets become a task's environment variables. */
 class SecretKeysTest {
   private static JobFile.Result read(String text) {
     return JobFile.parse(
@@ -37,7 +37,7 @@ class SecretKeysTest {
   }
 
   @Test
-  void thoseOfAllTasksAreAddedToATasksOwn() {
+  void defaultSecretsAreMergedWithTaskSecrets() {
     assertThat(env("{defaults: {secrets: [a]}, tasks: {t: {script: x, secrets: [b]}}}"))
         .isEqualTo(Map.of("A", "${secrets.a}", "B", "${secrets.b}"));
   }
@@ -52,7 +52,7 @@ class SecretKeysTest {
           {script: x, secrets: [a-b, a.b]}    ; puts two secrets in A_B
           {script: x, secrets: {A: ''}}       ; is not a secret name
           """)
-  void whatIsWrongIsSaid(String text, String message) {
+  void reportsInvalidSecrets(String text, String message) {
     List<Problem> problems = ((JobFile.Result.Bad) read(text)).problems();
     assertThat(problems).singleElement().asString().contains(message);
   }

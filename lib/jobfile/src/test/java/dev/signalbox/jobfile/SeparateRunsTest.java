@@ -84,7 +84,10 @@ class SeparateRunsTest {
     return IntStream.range(0, 40);
   }
 
-  /** The model: a task starts runs until one succeeds or it has no retry, and ends as the last. */
+  /**
+   * A task should start runs until one succeeds or retries run out, and end with the last run's
+   * outcome.
+   */
   @ParameterizedTest
   @MethodSource("seeds")
   void noLossOfAWorkerStartsASecondRunOrLosesAResult(int seed) {

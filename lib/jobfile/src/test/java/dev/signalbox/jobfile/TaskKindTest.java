@@ -116,7 +116,8 @@ class TaskKindTest {
         var submit = new RunCommand.SubmitRun(Submission.of(good.spec()));
         assertThat(Entry.decodeCommand(Entry.encode(submit))).as(file).isEqualTo(submit);
       } else {
-        // These also need a timeout, a program, or another name.
+        // Only the listed keys may be accepted yet fail here: they also need a timeout, a program
+        // or another task name.
         assertThat(
                 kind.accepts(key)
                     && !List.of("on-timeout", "container", "pod-template", "item-of")

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster that stays at its level is the reference for one that is upgraded under live work. */
+/**
+ * Compares a cluster that is upgraded during live work with one that stays at its feature level.
+ */
 final class UpgradedJobsTest {
   private static final String LOAD =
       "{name: load, schedule: '0 3 * * *', window: 1d, state: {upto: 0}, command: [x, '${state.upto}']%s}";

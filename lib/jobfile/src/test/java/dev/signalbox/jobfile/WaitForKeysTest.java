@@ -25,7 +25,7 @@ class WaitForKeysTest {
   }
 
   @Test
-  void aTaskWaitsForAFileOrAnAnswer() throws JsonProcessingException {
+  void waitsForAFileOrAnHttpResponse() throws JsonProcessingException {
     JobSpec job =
         good(
             """
@@ -69,7 +69,7 @@ class WaitForKeysTest {
           wait-for: {url: 'https://u:p@h/a'}            ; "https://…@h/a"
           wait-for: /a                                  ; must be
           """)
-  void aSlipIsToldInItsPlace(String task, String message) {
+  void reportsErrorsWithTheirPosition(String task, String message) {
     Bad bad = (Bad) parse("tasks:\n  a: {" + task + "}\n", "");
     assertThat(bad.problems())
         .singleElement()

@@ -26,7 +26,7 @@ class WindowKeysTest {
   }
 
   @Test
-  void aSpanAloneIsTheLastWholeOne() {
+  void sizeAloneMeansTheLastCompleteInterval() {
     assertThat(schedule("window: 1d").window())
         .isEqualTo(new Window(Model.CALENDAR, span("1d"), CalendarSpan.NONE, Unit.DAY));
     assertThat(schedule("window: 3M").window().truncate()).isEqualTo(Unit.MONTH);
@@ -34,7 +34,7 @@ class WindowKeysTest {
   }
 
   @Test
-  void aWindowMaySayMore() {
+  void readsTheMapFormOfAWindow() {
     assertThat(
             schedule("window: {size: 1M24h, shift: -1M, truncate: month, model: optimus-2}")
                 .window())
@@ -61,7 +61,7 @@ class WindowKeysTest {
           after: []                 | "after" must name 1 to 100 registered jobs
           after: [a b]              | "after" must name 1 to 100 registered jobs
           """)
-  void aSlipIsTold(String data, String expected) {
+  void reportsInvalidValues(String data, String expected) {
     Bad bad = (Bad) JobFileTest.parse("schedule: '@daily'\nscript: x\n" + data);
     assertThat(bad.problems().getFirst().message()).startsWith(expected);
   }

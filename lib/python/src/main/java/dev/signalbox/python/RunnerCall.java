@@ -18,11 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the runner is to do.
- *
+ * An invocation of the Python runner.
  * @param params by name, the text of each argument and its JSON; for a loop's item, also its exact
- *     JSON
- * @param items a command's arguments, a script, or what the kind needs besides
+ * JSON
+ * @param items a command's arguments, a script, or other input specific to the kind
  */
 public record RunnerCall(
     Kind kind, Map<String, String> options, Map<String, List<String>> params, List<String> items) {
@@ -33,7 +32,7 @@ public record RunnerCall(
   /** The files of the package {@code signalbox} that a task needs. */
   private static final List<String> SDK_OF_TASKS = List.of("__init__.py", "_flow.py", "task.py");
 
-  /** All of its files that need only the standard library. */
+  /** The SDK files that need only Python's standard library. */
   public static final List<String> SDK =
       List.of(
           "__init__.py",
@@ -50,16 +49,16 @@ public record RunnerCall(
           "task.py");
 
   /**
-   * A command for the shell, and for Python the start of a docstring. The first interpreter only
-   * finds the environment, so it skips the machine's site packages, whose hooks can take longer
-   * than the task.
+   * The shell runs this line as a command, and Python reads it as the start of a docstring. The
+   * first interpreter only locates the environment, so -S skips site packages, whose hooks can take
+   * longer than the task.
    */
   private static final String SHELL_START = "#!/bin/sh\n\"\"\"exec\" python3 -S \"$0\"\n";
 
-  /** Read when the first task of a kind starts. */
+  /** The script prefix for each kind, loaded on first use. */
   private static final Map<Kind, String> HEADS = new ConcurrentHashMap<>();
 
-  /** Each gets only the modules that it uses, because every attempt has a copy of them. */
+  /** Each kind gets only the Python modules that it uses, because every attempt copies them. */
   public enum Kind {
     PYTHON("call"),
     DBT("call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task"),
@@ -81,7 +80,7 @@ public record RunnerCall(
     items = List.copyOf(items);
   }
 
-  /** A script for {@code /bin/sh}, which is also one for Python. */
+  /** A script that is valid for both {@code /bin/sh} and Python. */
   public String script() {
     // JSON's strings, and its arrays and objects of them, are valid Python.
     return HEADS.computeIfAbsent(kind, RunnerCall::head)
@@ -95,7 +94,8 @@ public record RunnerCall(
   }
 
   /**
-   * The same, to follow other code in a Python file. The modules must stay comments of that file.
+   * The script as statements to append to a Python file. The embedded modules must stay comments of
+   * that file.
    */
   public String statements() {
     Map<Boolean, String> parts =
@@ -129,7 +129,10 @@ public record RunnerCall(
         + "\nstart([";
   }
 
-  /** Python skips a comment much faster than it compiles a string. bootstrap.py reads them. */
+  /**
+   * Embeds files as comments for bootstrap.py. Python skips comments much faster than it compiles
+   * strings.
+   */
   private static String comments(String group, Map<String, String> files) {
     return files.entrySet().stream()
         .map(

@@ -124,7 +124,7 @@ public final class Crontab {
     return lines;
   }
 
-  /** Collects what one line says about the others, and returns the format that it has. */
+  /** First pass: collects a line's file-wide settings, and returns the line's format. */
   private Optional<Format> preview(String line) {
     Matcher variable = VARIABLE.matcher(line);
     if (variable.matches()) {

@@ -73,7 +73,9 @@ final class CrontabCommand {
     return background || redirects ? script + "code=$?\nwait\nexit \"$code\"\n" : script;
   }
 
-  /** A job name from the program's. Assignments before it are skipped: they may hold passwords. */
+  /**
+   * Derives a job name from the program name. Skips leading assignments, which may hold passwords.
+   */
   static String name(String command) {
     String program =
         WORD.matcher(command)

@@ -63,7 +63,7 @@ public final class CopyKeys {
 
   private CopyKeys() {}
 
-  /** A path that is valid if the one with references can be. */
+  /** Replaces references with placeholders, so that the path can be validated. */
   static String withoutReferences(String path) {
     return path.replaceFirst("}$", "}.csv").replaceAll("\\$\\{[^}]*}", "x");
   }

@@ -24,7 +24,7 @@ public final class DatasetKeys {
   static final Type<List<String>> NAMES =
       Type.oneOrMore(DatasetKeys::isName, "dataset names, such as [orders, team-a/customers]");
 
-  /** The items of {@code all} and {@code any} may be such maps again. */
+  /** The items of {@code all} and {@code any} are names or nested condition maps. */
   static final Type<Object> PARTS =
       Type.anyOf(Type.STRING, Type.anyOf(Type.STRING, Type.VALUE.map()).list());
 

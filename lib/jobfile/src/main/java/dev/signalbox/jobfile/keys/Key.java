@@ -55,13 +55,13 @@ public final class Key<R, T> {
     return this;
   }
 
-  /** Where the record has the value. The key is not written if this returns null. */
+  /** Sets the getter for the record's value. The key is not written if it returns null. */
   Key<R, T> from(Function<R, @Nullable T> get) {
     getter = get;
     return this;
   }
 
-  /** Like {@link #from}, for a key that needs no code of its own to be read. */
+  /** Like {@link #from}, with a setter, so that the key needs no custom parsing code. */
   Key<R, T> maps(Function<R, @Nullable T> get, BiFunction<R, T, R> set) {
     setter = set;
     return from(get);

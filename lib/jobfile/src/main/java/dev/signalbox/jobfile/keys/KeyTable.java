@@ -21,9 +21,7 @@ public final class KeyTable<R> {
   /** Computed on first use, when all aliases are declared. */
   private volatile @Nullable List<String> names;
 
-  /**
-   * @param name identifies the table in the schema and in the reference page
-   */
+  /** The name identifies the table in the schema and the reference page. */
   KeyTable(String name) {
     this.name = name;
   }

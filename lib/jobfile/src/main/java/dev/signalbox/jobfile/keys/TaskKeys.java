@@ -391,7 +391,7 @@ public final class TaskKeys {
   public static final List<Key<TaskSpec, ?>> ACTIONS =
       List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR);
 
-  /** The place of a hook in the graph is fixed. */
+  /** A hook has a fixed position in the graph, so it accepts no graph keys. */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
           "hook",
@@ -399,7 +399,7 @@ public final class TaskKeys {
               !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF, RENAMED_FROM)
                   .contains(key));
 
-  /** What describes a task's own work or its outcome cannot be a default. */
+  /** Keys that describe a task's own work or outcome are not allowed in {@code defaults}. */
   public static final KeyTable<TaskSpec> DEFAULTS =
       HOOK.subset(
           "defaults",

@@ -40,7 +40,7 @@ public enum TaskKind {
   DATASET_WAIT(TaskKeys.WAIT_FOR, "dataset", Group.WAIT, "", ""),
   URL(TaskKeys.WAIT_FOR, "url", Group.WAIT, "", ""),
   FILE(TaskKeys.WAIT_FOR, "file", Group.WAIT, "", ""),
-  /** It comes last, because checks beside another action are not the task's own action. */
+  /** Must be last: {@code checks} determines the kind only if the task has no other action. */
   CHECKS(TaskKeys.CHECKS, "", Group.CHECKS, "", "container pod-template");
 
   /** The keys that every kind accepts. */
@@ -58,7 +58,7 @@ public enum TaskKind {
           "reads",
           "renamed-from");
 
-  /** An error for a key names the actions that accept it, if there are at most so many. */
+  /** The most actions that an error message lists as accepting a key. */
   private static final int NAMED_ACTIONS_MAX = 3;
 
   /** The keys that several kinds share, and the error for any other. */
@@ -92,8 +92,9 @@ public enum TaskKind {
   private final String notInherited;
 
   /**
-   * @param selector what tells it from other kinds with that action: a key inside {@code wait-for},
-   *     or a key and value of the task; or empty
+   * Declares a kind.
+   * @param selector distinguishes kinds with the same action: a key inside {@code wait-for}, a task
+   * key and value, or empty
    * @param more the keys that it accepts besides those of its group
    * @param notInherited the keys that it accepts, but does not get from {@code defaults}
    */
@@ -122,7 +123,7 @@ public enum TaskKind {
                     || task.node("separate")
                         .filter(node -> node.text().matches("(?i)true|yes|y|on"))
                         .isPresent())
-        // A wait without a target is read as one for a file, which then reports it.
+        // A wait without a target is treated as FILE, whose parser reports the error.
         .filter(
             kind -> kind.target().isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target()))
         .findFirst();
@@ -200,17 +201,17 @@ public enum TaskKind {
     return separate ? new Action.AwaitedJob(name, params) : new Action.NestedJob(name, params);
   }
 
-  /** The key that holds its action. */
+  /** The job file key that holds this kind's action. */
   public String action() {
     return action;
   }
 
-  /** The key inside {@code wait-for} that selects it, or empty. */
+  /** The key inside {@code wait-for} that selects this kind, or empty. */
   public String target() {
     return action.equals(TaskKeys.WAIT_FOR.name()) ? selector : "";
   }
 
-  /** How a job file selects it, such as {@code wait-for: delay}. */
+  /** How a job file selects this kind, such as {@code wait-for: delay}. */
   public String title() {
     return selector.isEmpty() ? action : action + (target().isEmpty() ? ", " : ": ") + selector;
   }
@@ -221,7 +222,7 @@ public enum TaskKind {
         || keys.contains(" " + key.name() + " ");
   }
 
-  /** Whether it gets the key from the job's {@code defaults}. */
+  /** Whether this kind inherits the key from the job's {@code defaults}. */
   public boolean inherits(Key<TaskSpec, ?> key) {
     return accepts(key)
         && TaskKeys.DEFAULTS.keys().contains(key)

@@ -90,7 +90,7 @@ public final class WebhookKeys {
         || (text.startsWith("/") && !text.replaceAll("~[01]", "").contains("~"));
   }
 
-  /** Reports the names on which a job, its webhook and its valid condition disagree. */
+  /** Reports parameter names that do not match between the job, its webhook and its condition. */
   public static void check(Fields job, JobSpec spec, Schedule schedule) {
     Webhook webhook = schedule.on().webhook();
     if (webhook == null) {

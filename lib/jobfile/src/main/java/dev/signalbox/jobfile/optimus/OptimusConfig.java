@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a task or hook of Optimus is configured, as variables of its environment. What only a
- * template can say is in a file, from which its script takes it.
+ * Converts the config of an Optimus task or hook to environment variables. Values that need a
+ * template go into a file that the task's script reads.
  */
 final class OptimusConfig {
   private final OptimusFields fields;
@@ -26,15 +26,14 @@ final class OptimusConfig {
     config.putAll(fields.texts());
   }
 
-  /** What holds unless the job says something else. */
+  /** Sets the values that the job does not override. */
   void defaults(Map<String, String> values) {
     values.forEach(config::putIfAbsent);
   }
 
   /**
-   * Works out the variables.
-   *
-   * @param ofTask what the job's task is configured with, for a hook
+   * Computes the environment variables.
+   * @param ofTask for a hook, the config of the job's main task
    */
   void write(Map<String, String> ofTask) {
     config.forEach((key, value) -> write(key, OptimusMacros.read(value, ofTask)));
@@ -71,12 +70,12 @@ final class OptimusConfig {
     return env;
   }
 
-  /** Variables to the names of secrets. */
+  /** Maps environment variables to secret names. */
   Map<String, String> secrets() {
     return secrets;
   }
 
-  /** Lines of a script for the others. */
+  /** The script lines that export the templated values. */
   String exports() {
     return exports.toString();
   }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The fields of a specification of Optimus. It keeps in mind which were asked for: what is left in
- * the end has no counterpart here, and nothing is dropped without a word.
+ * The fields of an Optimus specification. Tracks which were read, so that the rest are reported as
+ * unsupported instead of silently dropped.
  */
 public final class OptimusFields {
   private static final String NO_COUNTERPART = "has no equivalent in Signalbox";
@@ -25,7 +25,7 @@ public final class OptimusFields {
   private final String path;
   private final YamlNode node;
 
-  /** What is to be said of a field by its path; of those not asked for yet, that they are lost. */
+  /** Import notes by field path. An unread field has the note that it is unsupported. */
   private final Map<String, String> notes;
 
   private OptimusFields(String path, YamlNode node, Map<String, String> notes) {
@@ -80,7 +80,7 @@ public final class OptimusFields {
     return path + "[" + OptimusParents.name(list.items().get(i)).orElse("" + i) + "]";
   }
 
-  /** As in Optimus, an empty text says nothing. */
+  /** As in Optimus, a blank value counts as absent. */
   static boolean isEmpty(YamlNode node) {
     return node instanceof YamlNode.Scalar scalar && (scalar.isNull() || scalar.text().isBlank());
   }
@@ -125,7 +125,7 @@ public final class OptimusFields {
     return text;
   }
 
-  /** A duration of Go, as job files write it; any other text is returned unchanged. */
+  /** Converts a Go duration to job file syntax. Other text is returned unchanged. */
   String duration(String key) {
     String text = text(key);
     OptionalLong ms = GoDuration.parseMs(text);
@@ -139,7 +139,7 @@ public final class OptimusFields {
         : List.of();
   }
 
-  /** The fields within this one; none if it is no map. */
+  /** The nested fields; empty if the value is not a map. */
   public OptimusFields map(String key) {
     YamlNode none = new YamlNode.Mapping(node.place(), List.of());
     return new OptimusFields(join(path, key), node(key).orElse(none), notes);
@@ -156,7 +156,7 @@ public final class OptimusFields {
     return items;
   }
 
-  /** The texts of a list, or the only one. */
+  /** The strings of a list. A single string counts as a list of one. */
   public List<String> list(String key) {
     String one = text(key);
     List<String> texts = new ArrayList<>(one.isEmpty() ? List.of() : List.of(one));
@@ -171,7 +171,7 @@ public final class OptimusFields {
     return texts;
   }
 
-  /** The texts of this map, just as they are. */
+  /** This map's scalar values, unmodified. */
   public Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     if (node instanceof YamlNode.Mapping map) {
@@ -185,19 +185,19 @@ public final class OptimusFields {
     return texts;
   }
 
-  /** Says what became of a field, if there is one. */
+  /** Adds an import note if the field is set. */
   void explain(String key, String what) {
     if (!text(key).isEmpty()) {
       note(key, what);
     }
   }
 
-  /** Says what somebody should know of a field. */
+  /** Adds an import note for the field. */
   void note(String key, String what) {
     notes.put(join(path, key), what);
   }
 
-  /** What is to be looked at, each with its field. */
+  /** The notes for the user to review, each prefixed with its field's path. */
   List<String> notes() {
     return notes.entrySet().stream().map(note -> note.getKey() + ": " + note.getValue()).toList();
   }

@@ -28,18 +28,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Makes job files of a project of Optimus. */
+/** Converts an Optimus project to job files. */
 public final class OptimusImport {
   private static final String SPEC = "job.yaml";
   private static final String PARENT = "this.yaml";
   private static final String CONFIG = "optimus.yaml";
 
   /**
-   * A job that is still to be written.
-   *
-   * @param name its full name, also of its directory
-   * @param files by their paths in that
-   * @param notes what somebody should look at, each with its field
+   * A converted job, not yet written to disk.
+   * @param name its full name, which is also its directory
+   * @param files the contents by path in that directory
+   * @param notes the points to review, each with its field
    */
   public record ImportedJob(String name, Map<String, byte[]> files, List<String> notes) {
     /** The job file among its files. */
@@ -49,10 +48,9 @@ public final class OptimusImport {
   }
 
   /**
-   * What became of a project.
-   *
-   * @param problems files that could not be read, and jobs that are missing or invalid
-   * @param setUp what has to be there before the jobs are applied, as commands where there is one
+   * The result of an import.
+   * @param problems unreadable files, and missing or invalid jobs
+   * @param setUp the prerequisites for applying the jobs, as commands where possible
    */
   public record Imported(List<ImportedJob> jobs, List<String> problems, Set<String> setUp) {}
 
@@ -70,11 +68,10 @@ public final class OptimusImport {
   }
 
   /**
-   * Reads a project.
-   *
-   * @param files all that it has, by their paths
-   * @param plugins files of plugins that are elsewhere
-   * @param startMs from when on the jobs run here, and no more there
+   * Imports a project.
+   * @param files all project files, by path
+   * @param plugins plugin files from outside the project
+   * @param startMs when the schedules move from Optimus to Signalbox
    */
   public static Imported read(
       SortedMap<String, byte[]> files, Map<String, byte[]> plugins, long startMs) {
@@ -246,14 +243,14 @@ public final class OptimusImport {
     return assets;
   }
 
-  /** The one of Optimus in whose directory the specification is. */
+  /** The Optimus namespace whose directory contains the specification. */
   private Optional<OptimusFields> namespace(String path) {
     return config.items("namespaces").stream()
         .filter(namespace -> path.startsWith(jobDirectory(namespace)))
         .max(Comparator.comparingInt(namespace -> jobDirectory(namespace).length()));
   }
 
-  /** With a slash at its end; empty for the project's root. */
+  /** The namespace's job directory with a trailing slash; empty for the project root. */
   private static String jobDirectory(OptimusFields namespace) {
     String path = normalize(namespace.map("job").text("path"));
     return path.isEmpty() ? "" : path + "/";

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Makes a job file and its assets of one specification of Optimus. */
+/** Converts one Optimus specification to a job file and its assets. */
 final class OptimusJob {
   static final String ASSETS = "assets/";
 
@@ -29,12 +29,10 @@ final class OptimusJob {
   private final String namespace;
   private final Map<String, byte[]> files = new TreeMap<>();
 
-  /** That its assets name: there they cannot be, but in the environment. */
+  /** The secrets that the assets reference. They can be passed only in the environment. */
   private final Set<String> secrets = new TreeSet<>();
 
-  /**
-   * @param namespace of Optimus; empty if it is not known
-   */
+  /** {@code namespace} is the Optimus namespace, or empty if unknown. */
   OptimusJob(OptimusFields spec, OptimusProject project, String namespace) {
     this.spec = spec;
     this.project = project;
@@ -42,18 +40,16 @@ final class OptimusJob {
   }
 
   /**
-   * What became of a specification.
-   *
-   * @param files by their paths within the job's directory
-   * @param notes what somebody should look at
-   * @param job as it is read again; empty if it is refused, which the notes tell
+   * The result of a conversion.
+   * @param files the contents by path in the job's directory
+   * @param notes the points to review
+   * @param job the parsed job file; empty if it is invalid, which the notes explain
    */
   record Made(Map<String, byte[]> files, List<String> notes, Optional<Good> job) {}
 
   /**
-   * Makes the files.
-   *
-   * @param assets the files of the specification, by their names
+   * Generates the job's files.
+   * @param assets the specification's assets, by name
    */
   Made make(Map<String, byte[]> assets) {
     Map<String, byte[]> all = new TreeMap<>(assets);
@@ -161,7 +157,7 @@ final class OptimusJob {
     return defaults;
   }
 
-  /** Without a word Optimus tries three times more, five minutes apart. */
+  /** By default, Optimus retries three times, five minutes apart. */
   private Map<String, String> retries() {
     OptimusFields retry = spec.map("behavior").map("retry");
     String count = retry.integer("count");

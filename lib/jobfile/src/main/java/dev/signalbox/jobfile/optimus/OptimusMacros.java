@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Texts with macros of Optimus, which are templates of Go, as they are written here: with
- * references of a job file, and as a template of an asset, which can do more but knows no secrets.
+ * Translates text with Optimus macros (Go templates) into two forms: job file references, and a
+ * Jinja asset template. Templates are more expressive, but cannot read secrets.
  */
 final class OptimusMacros {
   private static final Pattern MACRO =
@@ -18,7 +18,7 @@ final class OptimusMacros {
 
   private static final Pattern OF_TASK = Pattern.compile("\\.(?:task\\.|TASK__)(\\w+)");
 
-  /** What would begin something in a template. */
+  /** A brace that could start a Jinja tag. */
   private static final Pattern BRACE = Pattern.compile("\\{(?:[{%#]|\\z)");
 
   private final StringBuilder references = new StringBuilder();
@@ -31,9 +31,8 @@ final class OptimusMacros {
   private OptimusMacros() {}
 
   /**
-   * Reads a text.
-   *
-   * @param task what the job's task is configured with, as hooks may name it
+   * Parses a text.
+   * @param task the config of the job's main task, which hooks may reference
    */
   static OptimusMacros read(String text, Map<String, String> task) {
     OptimusMacros macros = new OptimusMacros();
@@ -89,12 +88,12 @@ final class OptimusMacros {
     }
   }
 
-  /** Whether a template is needed where there are no references: else the text stays as it is. */
+  /** Whether an asset with this text must become a template, instead of being copied. */
   boolean isTemplate() {
     return isTemplate;
   }
 
-  /** Whether references can say all of it. */
+  /** Whether job file references can express the whole text. */
   boolean isReferences() {
     return !needsTemplate;
   }
@@ -104,17 +103,17 @@ final class OptimusMacros {
     return references.toString();
   }
 
-  /** The text as a template; secrets stay as they were. */
+  /** The text as a Jinja template. Secret macros are left unchanged. */
   String template() {
     return template.toString();
   }
 
-  /** Macros that have no counterpart; they stay as they were. */
+  /** The macros without an equivalent, which are left unchanged. */
   Set<String> unknown() {
     return unknown;
   }
 
-  /** The secrets that it names. */
+  /** The secrets that the text references. */
   Set<String> secrets() {
     return secrets;
   }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a specification of Optimus takes over from the {@code this.yaml} above it. */
+/** Merges into an Optimus specification what it inherits from parent {@code this.yaml} files. */
 final class OptimusParents {
-  /** By the first of these that it has, an item of a list is the same in both. */
+  /** Parent and child list items are matched by the first of these keys that they have. */
   private static final List<String> NAMES = List.of("name", "on", "job", "http");
 
   /** In these maps a key of the child wins even if its value is empty. */

@@ -6,13 +6,12 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A plugin of Optimus: what a task or a hook runs.
- *
- * @param hookType when a hook runs: pre, post or fail; empty unless it is one
+ * An Optimus plugin, which defines what a task or hook runs.
+ * @param hookType pre, post or fail; empty if the plugin is not a hook
  * @param dependsOn hooks that run before this one, if the job has them
  * @param shell runs the script
- * @param config what it gets unless the job says something else
- * @param assets the same for files
+ * @param config the default config, which a job can override
+ * @param assets the default assets
  * @param versions images and entry points by version; only in the newer file format
  */
 record OptimusPlugin(
@@ -26,7 +25,7 @@ record OptimusPlugin(
     Map<String, String> assets,
     OptimusFields versions) {
 
-  /** Whether the file is one of a plugin. */
+  /** Whether the file defines a plugin. */
   static boolean is(OptimusFields file) {
     return (!file.text("plugintype").isEmpty() || !file.map("plugin_versions").keys().isEmpty())
         && !file.text("name").isEmpty();
@@ -46,7 +45,7 @@ record OptimusPlugin(
         file.map("plugin_versions"));
   }
 
-  /** The plugin as it runs in a version. The version "default" supplies what that one lacks. */
+  /** Resolves a plugin version. Missing fields come from the version "default". */
   OptimusPlugin inVersion(String version) {
 
     return new OptimusPlugin(
@@ -75,7 +74,7 @@ record OptimusPlugin(
     return defaults;
   }
 
-  /** Whether it is known what to run. */
+  /** Whether the plugin defines enough to be run. */
   boolean runs() {
     return !image.isEmpty() && !script.isEmpty();
   }

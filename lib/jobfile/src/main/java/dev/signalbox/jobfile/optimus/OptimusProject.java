@@ -5,14 +5,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the jobs of a project of Optimus have in common.
- *
- * @param name as jobs find it in {@code PROJECT}; empty if there is no {@code optimus.yaml}
- * @param plugins by their names, in any case
- * @param presets windows by their names in lower case
- * @param scheduled the full names, by those in Optimus, of the jobs that will have a schedule, so
- *     that others can come after them
- * @param startMs from when on the jobs run here
+ * The settings that all jobs of an Optimus project share.
+ * @param name the value of {@code PROJECT}; empty if there is no {@code optimus.yaml}
+ * @param plugins by case-insensitive name
+ * @param presets windows by lower-case name
+ * @param scheduled maps Optimus names to full names, for the scheduled jobs that others can depend
+ * on
+ * @param startMs when the jobs start running in Signalbox
  */
 record OptimusProject(
     String name,

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** When a job of Optimus runs, on which data, after which others, and who is told of it. */
+/** Converts an Optimus job's schedule, data window, dependencies and alerts. */
 final class OptimusSchedule {
   private static final String NO_RULE =
       "is not a valid cron expression, so the job only runs manually";
@@ -25,16 +25,14 @@ final class OptimusSchedule {
   private final OptimusProject project;
   private final Map<String, Object> job;
 
-  /**
-   * @param job gets the keys that say it
-   */
+  /** The converted keys are added to {@code job}. */
   OptimusSchedule(OptimusFields spec, OptimusProject project, Map<String, Object> job) {
     this.spec = spec;
     this.project = project;
     this.job = job;
   }
 
-  /** Whether the job will run by itself after this time. */
+  /** Whether the job has scheduled runs after this time. */
   static boolean isDue(OptimusFields spec, long startMs) {
     OptimusFields schedule = spec.map("schedule");
     return isRule(schedule.text("interval"))
@@ -124,7 +122,7 @@ final class OptimusSchedule {
     return List.copyOf(jobs);
   }
 
-  /** Empty if it is what runs have anyway. */
+  /** The value of {@code window}; empty for the default window. */
   private Object window() {
     OptimusFields own = spec.map("task").map("window");
     String version = spec.integer("version");

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The tasks of a job of Optimus: what it waits for, hooks before, the task itself, hooks after it,
- * and hooks after a failure.
+ * Builds the tasks of an Optimus job: waits, pre-hooks, the main task, post-hooks and failure
+ * hooks.
  */
 final class OptimusTasks {
   private final OptimusFields spec;
@@ -22,12 +22,10 @@ final class OptimusTasks {
   private final Map<String, byte[]> files;
   private final Map<String, Map<String, Object>> tasks = new LinkedHashMap<>();
 
-  /** Of each task, to be added to while hooks are put in order. */
+  /** The dependencies of each task. Ordering the hooks adds to these lists. */
   private final Map<String, List<String>> needs = new TreeMap<>();
 
-  /**
-   * @param files the job's assets; what only a template can say is added
-   */
+  /** {@code files} holds the job's assets, and receives any generated templates. */
   OptimusTasks(OptimusFields spec, Map<String, OptimusPlugin> plugins, Map<String, byte[]> files) {
     this.spec = spec;
     this.plugins = plugins;
@@ -44,7 +42,7 @@ final class OptimusTasks {
     return tasks;
   }
 
-  // ---- what it waits for ---------------------------------------------------------------------
+  // Adds a wait task for each HTTP dependency.
 
   private List<String> waits() {
     for (OptimusFields dependency : spec.items("dependencies")) {
@@ -68,7 +66,7 @@ final class OptimusTasks {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  /** A task's name that no other has. */
+  /** Returns a valid, unused task name. */
   private String free(String wanted) {
     String plain = wanted.replaceAll("[^A-Za-z0-9_.-]", "-");
     String stem = Bounds.isName(plain) ? plain : "task";
@@ -79,7 +77,6 @@ final class OptimusTasks {
     return name;
   }
 
-  // ---- what it runs --------------------------------------------------------------------------
 
   private List<String> hooks(String type, List<String> needs) {
     Map<String, String> added = new LinkedHashMap<>();
@@ -152,7 +149,7 @@ final class OptimusTasks {
     return name;
   }
 
-  /** The first line of a script that another shell than the usual one runs. */
+  /** The shebang line for a non-default shell. */
   private static String shell(String program) {
     if (program.isEmpty() || program.equals("/bin/sh")) {
       return "";
@@ -160,7 +157,7 @@ final class OptimusTasks {
     return "#!" + (program.startsWith("/") ? "" : "/usr/bin/env ") + program + "\n";
   }
 
-  /** Puts the files where the containers of Optimus find them, to be changed as they like. */
+  /** Script lines that put writable copies of the assets where Optimus containers expect them. */
   private String files(OptimusConfig config) {
     String in = "\"$JOB_DIR/in\"";
     boolean any = files.keySet().stream().anyMatch(file -> file.startsWith(OptimusJob.ASSETS));

@@ -11,17 +11,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a macro of Optimus stands for.
- *
- * @param reference as in {@code params.tick}; empty if no reference can say it
- * @param jinja the same in a template; empty if it is not known there
+ * The translation of an Optimus macro.
+ * @param reference a job file reference such as {@code params.tick}; empty if there is none
+ * @param jinja the Jinja expression; empty if there is none
  */
 record OptimusValue(Kind kind, String reference, String jinja) {
   enum Kind {
     TEXT,
-    /** A text that is a time, as runs are given it. */
+    /** A timestamp string, as in run parameters. */
     TIME,
-    /** A time that can be counted with. */
+    /** A parsed date-time that supports arithmetic. */
     MOMENT,
     LIST
   }
@@ -46,7 +45,7 @@ record OptimusValue(Kind kind, String reference, String jinja) {
 
   private static final String ISO = "|strtotime(\"yyyy-MM-dd'T'HH:mm:ssXXX\")";
 
-  /** How Go writes the parts of a time, and how templates do. */
+  /** Maps Go time layout elements to strftime directives. */
   private static final Map<String, String> LAYOUT =
       Map.ofEntries(
           Map.entry("2006", "%Y"),
@@ -68,7 +67,7 @@ record OptimusValue(Kind kind, String reference, String jinja) {
   private static final Pattern LAYOUT_PART =
       Pattern.compile("2006|January|Jan|Monday|Mon|Z07:00|0[1-6]|15|PM|MST");
 
-  /** Reads what stands between the braces; empty if there is no counterpart. */
+  /** Translates the expression between a macro's braces. Empty if it has no equivalent. */
   static Optional<OptimusValue> read(String expression) {
     Optional<OptimusValue> value = Optional.empty();
     List<String> words = new ArrayList<>();
@@ -87,7 +86,7 @@ record OptimusValue(Kind kind, String reference, String jinja) {
     return value.filter(v -> v.kind != Kind.LIST);
   }
 
-  /** One of those that a pipe connects: it gets what is before as its last argument. */
+  /** Translates one command of a Go pipeline. The piped value is its last argument. */
   private static Optional<OptimusValue> command(List<String> words, Optional<OptimusValue> piped) {
     if (words.isEmpty()) {
       return Optional.empty();
@@ -197,7 +196,7 @@ record OptimusValue(Kind kind, String reference, String jinja) {
     return jinja.isEmpty();
   }
 
-  /** As a template prints it; Go has its own way to show a moment. */
+  /** The Jinja expression that prints the value. Date-times use Go's default format. */
   String printed() {
     return kind == Kind.MOMENT ? jinja + "|datetimeformat('%Y-%m-%d %H:%M:%S +0000 UTC')" : jinja;
   }

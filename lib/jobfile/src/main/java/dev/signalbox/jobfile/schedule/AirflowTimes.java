@@ -30,7 +30,8 @@ record AirflowTimes(CronRule rule, ZoneRules zone) {
   }
 
   /**
-   * Where to start in order to pass a time before {@code from}. Empty if no clock change matters.
+   * A starting point from which the sequence includes a time before {@code from}. Empty if no clock
+   * change matters.
    */
   private Optional<Instant> startFor(Instant from, Instant to) {
     if (zone.isFixedOffset()) {
@@ -50,14 +51,17 @@ record AirflowTimes(CronRule rule, ZoneRules zone) {
         .map(Optional::orElseThrow);
   }
 
-  /** A rule for every hour waits as long as the wall clock would take if it were not changed. */
+  /** For a rule that matches every hour, the interval ignores clock changes. */
   private Optional<Instant> next(Instant last) {
     LocalDateTime wall = LocalDateTime.ofInstant(last, zone.getOffset(last));
     return rule.after(wall)
         .map(next -> rule.hasEveryHour() ? last.plus(Duration.between(wall, next)) : later(next));
   }
 
-  /** A skipped time moves by the length of the gap, and a repeated time counts the second time. */
+  /**
+   * Resolves a local time. In a DST gap it moves by the gap's length; in an overlap the later
+   * instant wins.
+   */
   private Instant later(LocalDateTime wall) {
     ZoneOffsetTransition change = zone.getTransition(wall);
     return wall.toInstant(

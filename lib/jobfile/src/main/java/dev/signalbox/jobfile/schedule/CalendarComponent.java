@@ -12,9 +12,7 @@ import java.util.Optional;
  */
 record CalendarComponent(
     String name, int line, List<Property> properties, List<CalendarComponent> parts) {
-  /**
-   * @param zone the parameter TZID; empty if there is none
-   */
+  /** A property of a component. {@code zone} is its TZID parameter, or empty. */
   record Property(String name, String zone, String value) {}
 
   List<Property> all(String property) {
@@ -25,9 +23,7 @@ record CalendarComponent(
     return all(property).stream().map(Property::value).toList();
   }
 
-  /**
-   * @throws IllegalArgumentException if the property is repeated
-   */
+  /** Finds a property. Throws {@link IllegalArgumentException} if it is repeated. */
   Optional<Property> find(String property) {
     List<Property> found = all(property);
     if (found.size() > 1) {
@@ -36,9 +32,7 @@ record CalendarComponent(
     return found.stream().findFirst();
   }
 
-  /**
-   * @throws IllegalArgumentException if the property is missing or repeated
-   */
+  /** Gets a property. Throws {@link IllegalArgumentException} if it is missing or repeated. */
   Property require(String property) {
     return find(property).orElseThrow(() -> new IllegalArgumentException("it has no " + property));
   }

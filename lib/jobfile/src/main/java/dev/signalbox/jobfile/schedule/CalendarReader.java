@@ -36,7 +36,7 @@ final class CalendarReader implements ContentHandler {
   /** The parser would drop these, and so join the text around them. */
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}&&[^\t]]");
 
-  /** Components that have no days off. */
+  /** Components that cannot define holidays. */
   private static final Set<String> IGNORED =
       Set.of("VCALENDAR", "VTIMEZONE", "STANDARD", "DAYLIGHT", "VALARM", "VLOCATION");
 

@@ -113,7 +113,8 @@ final class CalendarZones {
   private Stream<LocalDate> days(CalendarComponent change, LocalDate start) {
     Stream.Builder<LocalDate> days = Stream.<LocalDate>builder().add(start);
     for (String text : change.values("RRULE")) {
-      // An UNTIL in UTC can be on the day before its change, and the next change is a year later.
+      // A UTC UNTIL can fall on the day before its transition. Adding a day is safe, as transitions
+      // are yearly.
       new DayRule(text, start, until -> HolidayFile.date(until).plusDays(1))
           .dates(ruleParts)
           .forEach(

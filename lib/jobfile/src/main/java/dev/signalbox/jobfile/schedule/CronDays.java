@@ -4,14 +4,14 @@ import java.time.YearMonth;
 import java.util.Locale;
 
 /**
- * The days of a cron rule. As cron has it, a day must be right by its month and its week where one
- * of the two fields begins with {@code *}, and by either of them where none does.
- *
- * @param days of the month, as bits
- * @param last whether the month's last day is one of them
- * @param weekdays as bits, with Sunday as 0
- * @param counted days such as the second Monday: bit {@code 6 * weekday + n}, where 0 is the last
- * @param both whether a day must be right by month and week
+ * The two day fields of a cron rule. As in cron, a day must match both if either starts with {@code
+ * *}, and otherwise at least one.
+ * @param days the days of the month, as a bit mask
+ * @param last whether the month's last day matches
+ * @param weekdays a bit mask, with Sunday as 0
+ * @param counted days such as the second Monday: bit {@code 6 * weekday + n}, where n = 0 is the
+ * last
+ * @param both whether a day must match both fields
  */
 record CronDays(long days, boolean last, long weekdays, long counted, boolean both) {
   private static final int WEEK = 7;
@@ -55,7 +55,7 @@ record CronDays(long days, boolean last, long weekdays, long counted, boolean bo
     return Integer.parseInt(text);
   }
 
-  /** The days of a certain month, as bits. */
+  /** The matching days of the month, as a bit mask. */
   long in(YearMonth month) {
     int length = month.lengthOfMonth();
     int before = month.atDay(1).getDayOfWeek().getValue() - 1;

@@ -4,10 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A field of cron's rules: which numbers it may have. What it is given is kept as bits, of which
- * the lowest stands for 0.
- *
- * @param names of its numbers, beginning with the first
+ * A cron field and its range. Parsed values are bit masks, where bit n stands for the number n.
+ * @param names the names of its numbers, starting at {@code first}
  */
 record CronField(String what, int first, int last, List<String> names) {
   static final CronField SECOND = new CronField("second", 0, 59, List.of());
@@ -46,7 +44,7 @@ record CronField(String what, int first, int last, List<String> names) {
     if (dash > 0) {
       from = number(range.substring(0, dash), first);
       to = number(range.substring(dash + 1), first);
-      // From Friday to Sunday: that week ends with its seventh day.
+      // At the end of a range such as FRI-SUN, Sunday is 7.
       to = to == 0 && from > 0 && last == 7 ? 7 : to;
     } else if (!range.equals("*")) {
       from = number(range, first);
@@ -78,9 +76,8 @@ record CronField(String what, int first, int last, List<String> names) {
   }
 
   /**
-   * The nearest number that a field has, from one on.
-   *
-   * @param step 1 to look up, -1 to look down
+   * The nearest set bit, starting at {@code from}.
+   * @param step 1 to search upward, -1 downward
    * @return -1 if there is none
    */
   static int nearest(long bits, int from, int step) {
@@ -94,7 +91,7 @@ record CronField(String what, int first, int last, List<String> names) {
     return step > 0 ? Long.numberOfTrailingZeros(left) : 63 - Long.numberOfLeadingZeros(left);
   }
 
-  /** The first one, or the last if one looks down. */
+  /** The lowest set bit, or the highest if {@code step} is negative. */
   static int edge(long bits, int step) {
     return nearest(bits, step > 0 ? 0 : 63, step);
   }

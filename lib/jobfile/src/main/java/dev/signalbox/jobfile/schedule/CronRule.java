@@ -17,16 +17,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One rule in cron's syntax, with the times it means in a time zone. A million schedules are read
- * after a change of leader, so it costs a microsecond, not a hundred.
- *
- * <p>A rule that names hours means the clock on the wall: once a day, whatever the day does. An
- * hour that a day skips is made up for right after the gap, and of one that comes twice the first
- * counts. A rule for every hour means time as it passes: it neither pauses nor doubles. With {@link
- * Dst#EXACT} all rules do.
+ * A cron rule, and its times in a time zone. It must cost about a microsecond, because a new leader
+ * may read a million schedules.
+ * <p>A rule with specific hours follows local time. A time in a DST gap runs right after the gap,
+ * and a repeated time runs only the first time. A rule for every hour follows elapsed time, so it
+ * neither pauses nor doubles. With {@link Dst#EXACT}, all rules follow elapsed time.
  */
 public final class CronRule {
-  /** Nothing is rarer than 29 February on a certain weekday: across 2100 that takes 40 years. */
+  /**
+   * The search limit. The rarest date, 29 February on a given weekday, can take 40 years to recur.
+   */
   private static final int MONTHS_MAX = 12 * 41;
 
   private static final long ALL_HOURS = (1 << 24) - 1;
@@ -61,9 +61,8 @@ public final class CronRule {
   }
 
   /**
-   * Reads five fields, six with seconds, or a name such as {@code @daily}.
-   *
-   * @throws IllegalArgumentException if it is none; the message says why
+   * Parses five fields, six with seconds, or a name such as {@code @daily}.
+   * @throws IllegalArgumentException if the rule is invalid
    */
   public static CronRule parse(String text) {
     return parse(text, Dst.ONCE);
@@ -81,28 +80,28 @@ public final class CronRule {
     return new CronRule(fields, dst);
   }
 
-  /** The first time after another. */
+  /** The first matching time after {@code time}. */
   public Optional<Instant> after(Instant time, ZoneId zone) {
     return asAirflow
         ? new AirflowTimes(this, zone.getRules()).after(time)
         : after(time, zone.getRules());
   }
 
-  /** The same without Airflow's rule for clock changes. */
+  /** The next matching time, without Airflow's handling of clock changes. */
   Optional<Instant> after(Instant time, ZoneRules rules) {
     return exact
         ? asItPasses(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), rules, 1)
         : nearest(wall(time, rules).plusSeconds(1), 1).map(wall -> instant(wall, rules));
   }
 
-  /** The last time before another. */
+  /** The last matching time before {@code time}. */
   Optional<Instant> before(Instant time, ZoneId zone) {
     return asAirflow
         ? new AirflowTimes(this, zone.getRules()).before(time)
         : before(time, zone.getRules());
   }
 
-  /** The same without Airflow's rule for clock changes. */
+  /** The previous matching time, without Airflow's handling of clock changes. */
   Optional<Instant> before(Instant time, ZoneRules rules) {
     Instant last = time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
     return exact
@@ -110,7 +109,7 @@ public final class CronRule {
         : nearest(wall(last, rules), -1).map(wall -> instant(wall, rules));
   }
 
-  /** The next time on a clock that is never changed. */
+  /** The next matching local time, ignoring clock changes. */
   Optional<LocalDateTime> after(LocalDateTime wall) {
     return nearest(wall.plusSeconds(1), 1);
   }
@@ -119,7 +118,7 @@ public final class CronRule {
     return hours == ALL_HOURS;
   }
 
-  /** Up to where the hours of a time's day have been due: none is when it comes again. */
+  /** The latest local time reached so far, so that a repeated DST hour does not match again. */
   private static LocalDateTime wall(Instant time, ZoneRules zone) {
     ZoneOffset offset = zone.getOffset(time);
     LocalDateTime wall = LocalDateTime.ofInstant(time, offset).truncatedTo(ChronoUnit.SECONDS);
@@ -138,7 +137,7 @@ public final class CronRule {
 
   private Optional<Instant> asItPasses(Instant first, ZoneRules zone, int step) {
     Instant from = first;
-    // A rule may name nothing but times that are skipped. No clock is changed each month.
+    // Bounded, because a rule may match only times in DST gaps. Clocks change less than monthly.
     for (int changes = 0; changes < MONTHS_MAX; changes++) {
       ZoneOffset offset = zone.getOffset(from);
       Optional<Instant> found =
@@ -150,16 +149,16 @@ public final class CronRule {
           || found.get().isBefore(change.getInstant()) == (step > 0)) {
         return found;
       }
-      // The clock is set in between: from there on it shows other hours.
+      // A clock change comes first, so continue from there with the new offset.
       from = step > 0 ? change.getInstant() : change.getInstant().minusSeconds(1);
     }
     return Optional.empty();
   }
 
   /**
-   * The nearest time that the rule has, on a clock that is never set, from a full second on.
-   *
-   * @param step 1 to look ahead, -1 to look back
+   * The nearest matching local time, ignoring clock changes.
+   * @param from inclusive; a whole second
+   * @param step 1 to search forward, -1 backward
    */
   private Optional<LocalDateTime> nearest(LocalDateTime from, int step) {
     YearMonth month = YearMonth.from(from);

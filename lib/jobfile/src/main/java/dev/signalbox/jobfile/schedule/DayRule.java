@@ -44,6 +44,7 @@ final class DayRule {
   private final Recur<LocalDate> rule;
 
   /**
+   * Parses a rule.
    * @param lastDay reads the value of UNTIL
    * @throws IllegalArgumentException if a part is invalid or unsupported
    */
@@ -163,7 +164,7 @@ final class DayRule {
     List<Integer> monthDays = rule.getMonthDayList();
     List<WeekDay> weekdays = rule.getDayList();
     if (monthDays.isEmpty() && weekdays.isEmpty() && rule.getYearDayList().isEmpty()) {
-      // The start supplies what the rule leaves open.
+      // Parts that the rule omits default to those of the start date.
       if (period == ChronoUnit.WEEKS) {
         weekdays = List.of(WeekDay.getWeekDay(start.getDayOfWeek()));
       } else if (period != ChronoUnit.DAYS) {

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 
 /** Reads the all-day events of an iCalendar file (RFC 5545) as holidays. */
 public final class HolidayFile {
-  /** What the events are that Google's calendars mark as observances, such as Valentine's Day. */
+  /** How to treat events that Google's calendars mark as observances, such as Valentine's Day. */
   public enum Observances {
     HOLIDAYS,
     BUSINESS_DAYS,
-    /** They are holidays, and cause a hint. */
+    /** Treat observances as holidays, and emit a hint. */
     UNDECIDED
   }
 
@@ -102,7 +102,8 @@ public final class HolidayFile {
   }
 
   /**
-   * Even a file with endless rules runs out if it lists a holiday, such as Easter, year by year.
+   * The last year covered. Holidays listed year by year, such as Easter, limit it even if other
+   * rules are endless.
    */
   private int lastCoveredYear() {
     return !endless

@@ -17,10 +17,10 @@ import net.fortuna.ical4j.model.Recur;
  * limits the work. Each is expanded once for each of the 14 kinds of year.
  */
 final class RuleParts {
-  /** Periods and their days. 200 weekly rules without an end need about 1,500,000. */
+  /** The limit on periods and days visited. 200 endless weekly rules need about 1,500,000. */
   private static final int STEPS_MAX = 2_000_000;
 
-  /** ical4j takes long for each. A month has 77 different ones. */
+  /** Limits distinct BYDAY rules, which ical4j expands slowly. There are 77 monthly ones. */
   private static final int WEEKDAY_RULES_MAX = 150;
 
   /** Years with the same first weekday and length have the same calendar. */

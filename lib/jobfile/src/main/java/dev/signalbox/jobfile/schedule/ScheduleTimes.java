@@ -31,9 +31,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the rules of a schedule mean in times. */
+/** Computes a schedule's times (ticks). */
 public final class ScheduleTimes {
-  /** Of a schedule whose ticks are further apart only two are found at a time: they take memory. */
+  /** To save memory, only two ticks are computed at a time if they are further apart than this. */
   private static final long SOON_MS = 60_000;
 
   private static final int COUNT_MIN = 2;
@@ -43,7 +43,7 @@ public final class ScheduleTimes {
 
   private static final Duration CALENDAR_NOTICE = Duration.ofDays(60);
 
-  /** How many scheduled times one search for off times examines, and how far it looks ahead. */
+  /** Limits for one search for gaps between windows: the ticks examined, and the look-ahead. */
   private static final int OFF_TICKS_MAX = 1_500;
 
   private static final long SEARCH_AHEAD_MS = Duration.ofDays(400).toMillis();
@@ -54,7 +54,8 @@ public final class ScheduleTimes {
   private final Set<LocalDate> except;
 
   /**
-   * @throws IllegalArgumentException if a rule cannot be read; the message says why
+   * Parses the schedule's rules.
+   * @throws IllegalArgumentException if a rule is invalid
    * @throws java.time.DateTimeException if there is no such time zone
    */
   public ScheduleTimes(Schedule schedule) {
@@ -70,25 +71,24 @@ public final class ScheduleTimes {
   }
 
   /**
-   * Ticks that come next.
-   *
-   * @param untilMs no other tick is up to here
+   * The next ticks.
+   * @param untilMs the list is complete up to this time
    */
   public record Found(List<Tick> ticks, long untilMs) {}
 
-  /** What a plan must know next: it leaves out what would not run any more. */
+  /** Computes the plan's next ticks, omitting missed ones that would not run. */
   public Found next(Plan plan, long clockMs, int countMax) {
     long fromMs = plan.findFromMs(clockMs);
     long nowMs = clockMs - plan.delayMs();
     if (schedule.catchUp() == Schedule.CatchUp.LATEST) {
-      // Of many that were missed only the newest is wanted: there may be a million.
+      // Jump to the newest missed tick, because there may be a million.
       long newestMs = before(Instant.ofEpochMilli(nowMs + 1)).map(Instant::toEpochMilli).orElse(0L);
       fromMs = Math.max(fromMs, Math.min(newestMs, nowMs - Schedule.LATE_MS) - 1);
     }
     return after(fromMs, countMax, nowMs + SOON_MS);
   }
 
-  /** The first ticks from a time to another, both included. */
+  /** Up to {@code countMax} ticks in the inclusive range. */
   public List<Tick> between(long firstMs, long lastMs, int countMax) {
     List<Tick> ticks = new ArrayList<>();
     long endMs = Math.min(lastMs, schedule.endMs());
@@ -124,15 +124,13 @@ public final class ScheduleTimes {
       DataWindow.of(tick(tick.fromMs(), untilMs, tick.fromMs())).ifPresent(spans::add);
       untilMs = Math.max(untilMs, tick.toMs());
     }
-    // A schedule whose windows do not advance leaves nothing further out.
+    // If the windows do not advance, there are no further gaps to find.
     long reachedMs = untilMs > known.knownMs() ? untilMs : known.wantedMs() + SEARCH_AHEAD_MS;
     return new DatasetRequest.RecordOffTimes(
         known.name(), version, known.knownMs(), reachedMs, spans);
   }
 
-  /**
-   * The days between two times on which a rule has a time that is no tick, with why, for people.
-   */
+  /** The days in the range that match a rule but are excluded, each with a reason for users. */
   public SortedMap<LocalDate, String> skipped(long firstMs, long lastMs) {
     Instant before = Instant.ofEpochMilli(Math.max(firstMs, schedule.startMs()) - 1);
     Instant last = Instant.ofEpochMilli(Math.min(lastMs, schedule.endMs()));
@@ -232,8 +230,8 @@ public final class ScheduleTimes {
   }
 
   /**
-   * A time that somebody names, as if the schedule had it. Where intervals go from tick to tick, it
-   * is about the one that it is in.
+   * A tick for an arbitrary time. If windows span from tick to tick, it gets the window that
+   * contains the time.
    */
   public Tick at(long timeMs) {
     Tick named = tick(Instant.ofEpochMilli(timeMs));

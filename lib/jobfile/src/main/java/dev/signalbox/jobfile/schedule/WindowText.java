@@ -23,7 +23,7 @@ public final class WindowText {
     }
   }
 
-  /** The text for two ISO times, which {@link #parse} accepts. Empty if they are. */
+  /** Formats two ISO times for {@link #parse}. Empty inputs give an empty string. */
   public static String of(String start, String end) {
     String date = start.split("T", 2)[0];
     boolean wholeDay =

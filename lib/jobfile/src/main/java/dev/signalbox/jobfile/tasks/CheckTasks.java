@@ -31,7 +31,7 @@ final class CheckTasks {
   private static final Pattern READS_ITEM =
       Pattern.compile("(?i)getvariable\\(\\s*'each['.]|\\$\\{each[.}]");
 
-  /** A loop has done its work although some items were skipped. */
+  /** A loop's checks run even if some items were skipped. */
   private static final Trigger AFTER_ITEMS =
       new Trigger(List.of(TriggerRule.NONE_FAILED, TriggerRule.ANY_SUCCEEDED), "");
 
@@ -87,7 +87,9 @@ final class CheckTasks {
         .filter(_ -> READS_ITEM.matcher(checks.sql().text()).find());
   }
 
-  /** Adds each task of checks after its task. Whatever needs that task needs its checks too. */
+  /**
+   * Inserts each check task after the task that it checks, whose dependents then also wait for it.
+   */
   List<TaskSpec> addTo(List<TaskSpec> tasks) {
     if (byTask.isEmpty()) {
       return tasks;

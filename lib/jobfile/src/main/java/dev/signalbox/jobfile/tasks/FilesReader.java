@@ -30,9 +30,7 @@ final class FilesReader {
   /** Where each source was named first. */
   private final Map<String, Place> sourcePlaces = new HashMap<>();
 
-  /**
-   * @param assets sizes by path
-   */
+  /** {@code assets} maps each asset's path to its size. */
   FilesReader(Problems problems, Map<String, Long> assets) {
     this.problems = problems;
     this.assets = assets;

@@ -43,7 +43,7 @@ final class ForEach {
   private final GraphCheck graph;
   private final Map<String, Items> items = new HashMap<>();
 
-  /** Of all lists that were read. */
+  /** The total size of all item lists read so far. */
   private long itemBytes;
 
   /** A lower bound for the size of the expanded tasks. */
@@ -78,7 +78,7 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    // Once expanded, items without an environment could not be told from separate producers.
+    // After expansion, items without an environment would look like separate dataset producers.
     boolean producesAsOne =
         TaskKeys.PRODUCES.isIn(fields)
             && (TaskKeys.JOB.isIn(fields) || TaskKeys.WAIT_FOR.isIn(fields));
@@ -104,7 +104,7 @@ final class ForEach {
             + " bytes allowed; use fewer items, or move long scripts and arguments into assets");
   }
 
-  /** Whether so many more bytes fit. The first excess is reported. */
+  /** Adds to the job's size, and returns whether it still fits. Reports only the first excess. */
   private boolean reserve(long bytes, Place place) {
     if (taskBytes <= Bounds.SPEC_BYTES_MAX && taskBytes + bytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(place);
@@ -153,7 +153,10 @@ final class ForEach {
     return List.of();
   }
 
-  /** Leaves to the run the loops that tasks refer to as a whole, or whose tasks need their item. */
+  /**
+   * Defers expansion to run time for loops that are referenced as a whole, or whose tasks need
+   * their item.
+   */
   private List<TaskSpec> defer(List<TaskSpec> tasks) {
     Set<String> whole = new HashSet<>();
     Set<String> byItem = new HashSet<>();
@@ -171,7 +174,8 @@ final class ForEach {
             .ifPresent(loop -> (namesItem(each, loop) ? byItem : whole).add(loop));
       }
     }
-    // The state of a nested task must follow its item, which a numbered name does not identify.
+    // Defer nested jobs whose items would get numbered names, because task state is stored per
+    // item.
     tasks.stream()
         .filter(
             task ->
@@ -191,7 +195,7 @@ final class ForEach {
     return of == null ? task : task.withFanOut(FanOut.of(of.texts(), 0));
   }
 
-  /** Whether it reads one task of the loop, as {@code tasks.load.north.rows} does. */
+  /** Whether the reference reads a single item's task, as {@code tasks.load.north.rows} does. */
   private boolean namesItem(Expression reference, String loop) {
     Items of = items.get(loop);
     String rest = reference.path().substring("tasks.".length() + loop.length() + 1);

@@ -48,7 +48,7 @@ final class IdleKeys {
     }
   }
 
-  /** Those of the tasks, and one for each default that none of them can get. */
+  /** The hints for all tasks, plus one for each default that no task inherits. */
   List<String> hints(@Nullable Fields defaults) {
     List<String> all = new ArrayList<>(hints);
     for (Key<TaskSpec, ?> key : TaskKeys.DEFAULTS.keys()) {

@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds references that can never have a value where they stand. In the arguments and environment
- * of a program such text is only worth a hint, because the program may give it a meaning.
+ * Finds references that can never have a value in their location. In a program's arguments and
+ * environment they cause only a hint, because the program may interpret the text itself.
  */
 record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   /** The ways to read a variable that cannot be an ordinary string. */
@@ -35,7 +35,9 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   private static final Pattern SETS_VARIABLE =
       Pattern.compile("(?i)\\bset\\s+variable\\b|set_config|signalbox\\.[\\w.]+\"?\\s*(=|to\\b)");
 
-  /** A condition with such a reference works, but always reads its default. */
+  /**
+   * Hints for conditions with a reference that never has a value, and so always uses its default.
+   */
   List<String> hints() {
     return inConditions(each -> each.fallback() != null);
   }
@@ -154,7 +156,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
     String name = ValueNames.key(reference.name(List.of()));
     Parameter parameter =
         declared.stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
-    // The fields of lists and objects, and what is written in a text, are not declared.
+    // JSON fields and the contents of text parameters have no declared type to check.
     if (parameter == null
         || parameter.type() == Parameter.Type.TEXT
         || (parameter.type().isJson() && !ValueNames.key(reference.path()).equals(name))) {
@@ -171,7 +173,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
           case LIST -> "[1]";
           case OBJECT -> "{}";
         };
-    // What a filter makes of a list depends on its items, so only the first filter is tried.
+    // A filter's result for a list depends on the items, so check only the first filter.
     Expression first =
         new Expression(reference.path(), null, reference.filters().stream().limit(1).toList());
     try {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class TaskExpressions {
   private TaskExpressions() {}
 
-  /** Those in the task's texts and conditions, and the variables of its SQL. */
+  /** The expressions in the task's strings and conditions, and the variables in its SQL. */
   static List<Expression> of(TaskSpec task) {
     return Stream.of(References.expressions(task), References.inItems(task), References.inSql(task))
         .flatMap(List::stream)

@@ -38,7 +38,8 @@ public final class TaskListReader {
   private final Set<String> referenceHints = new LinkedHashSet<>();
 
   /**
-   * @param directory the job file's, or empty if the job runs elsewhere
+   * Creates a reader for one job.
+   * @param directory the job file's directory, or empty if the job runs elsewhere
    * @param assets the sizes of the job's assets, by path
    */
   public TaskListReader(Fields job, String directory, String namespace, Map<String, Long> assets) {
@@ -91,7 +92,7 @@ public final class TaskListReader {
     if (TaskKind.of(job).isPresent()) {
       // A missing name is already reported. The task's own problems are still of interest.
       String task = name.isEmpty() ? "unnamed" : name;
-      // The task is named after its job, so it is renamed with that.
+      // The task has the job's name, so renaming the job renames it too.
       TaskSpec own = readWithChecks(task, job.only(JobKeys.SINGLE_TASK.names()));
       return checks.addTo(
           List.of(own.with(TaskOption.RENAMED_FROM, JobKeys.RENAMED_FROM.get(job))));

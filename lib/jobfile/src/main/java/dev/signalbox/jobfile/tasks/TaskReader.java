@@ -142,7 +142,10 @@ final class TaskReader {
     return outcomes(inLoop(task, fields), fields, read);
   }
 
-  /** In a run's definition, a program's item is marked by its variable, and others by a key. */
+  /**
+   * Links an item to its loop. In a run's definition, programs mark this with an environment
+   * variable, and other tasks with {@code item-of}.
+   */
   private static TaskSpec inLoop(TaskSpec task, Fields fields) {
     String loop = TaskKeys.ITEM_OF.get(fields);
     if (!loop.isEmpty()
@@ -207,7 +210,7 @@ final class TaskReader {
     }
   }
 
-  /** A nested job repeats as a loop, whose items the run chains. */
+  /** Turns a repeated nested job into a loop whose items run in sequence. */
   private static TaskSpec rounds(TaskSpec task, Fields fields) {
     Repeat repeat = task.get(TaskOption.REPEAT);
     rejectAny(
@@ -347,7 +350,7 @@ final class TaskReader {
   /** Absolute, or relative to the attempt's own directory, or empty. */
   private String workdir(Fields fields) {
     String path = WORKDIR.get(fields);
-    // A container does not have the file's directory.
+    // The job file's directory does not exist inside a container.
     String base = CONTAINER.isIn(fields) ? "" : directory;
     if (path.isEmpty()) {
       return CONTAINER.isIn(fields) && PythonKeys.areIn(fields) && files.hasAssets() ? "." : base;

@@ -15,21 +15,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What becomes of a job's assets in a run: templates are filled with its parameters and variables.
- * All of that is in the run, so it can be done again whenever somebody asks.
+ * Renders a job's asset templates with a run's parameters and variables. The run stores all inputs,
+ * so rendering can be repeated on demand.
  */
 public final class RunAssets {
-  /** Of the files of a run and of all jobs within it, when they are asked for together. */
+  /** The total size limit when all files of a run and its nested jobs are requested. */
   private static final int RUN_BYTES_MAX = 32 * Assets.BYTES_MAX;
 
   private RunAssets() {}
 
-  /** The files that a task finds. */
+  /** The rendered files that a task receives. */
   public static TaskFiles of(Run run, int task) {
     return of(run, run.assets(task), run.inputs(task).texts());
   }
 
-  /** All of a run; those of a job within it are below the name of the task that runs it. */
+  /** All files of a run. A nested job's files are under the name of the task that runs it. */
   public static TaskFiles of(Run run) {
     TaskFiles own = of(run, run.spec().assets(), run.submission().effectiveParams());
     Map<String, byte[]> all = new TreeMap<>(own.files());
@@ -80,7 +80,7 @@ public final class RunAssets {
     return files.files().values().stream().mapToLong(content -> content.length).sum();
   }
 
-  /** What templates know, by name. Never what tasks have handed on, and no secret. */
+  /** The values available to templates. Task outputs and secrets are excluded. */
   private static Map<String, String> values(Run run, Map<String, String> inputs) {
     Map<String, String> values = new TreeMap<>();
     inputs.forEach(

@@ -11,8 +11,8 @@ import jinjava.javax.el.ELContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mends where Jinjava makes something else of a template than Jinja does, without an error: it
- * finds a missing name only if that is printed by itself, and splits by regular expressions.
+ * Fixes two silent differences from Jinja: Jinjava detects an undefined name only if it is printed
+ * directly, and its {@code split} takes a regular expression.
  */
 final class StrictResolver extends CompositeELResolver {
   private final Map<String, Integer> missing = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class StrictResolver extends CompositeELResolver {
     return missing;
   }
 
-  /** Whether a template reckons with a name's having no value. */
+  /** Whether the template handles an undefined name with {@code default} or {@code is defined}. */
   static boolean isOptional(String name, String template) {
     String guard = "(\\.\\w+)*(['\"]])?\\s*(\\|\\s*d(efault)?|is\\s+(not\\s+)?(un)?defined)\\b";
     return Pattern.compile("\\b" + Pattern.quote(name) + guard).matcher(template).find();
@@ -58,7 +58,7 @@ final class StrictResolver extends CompositeELResolver {
   @Override
   public @Nullable Object invoke(
       ELContext context, Object base, Object method, Class<?>[] types, Object[] arguments) {
-    // A method is looked for as a key first.
+    // Jinjava first looks up a method as a map key, which recorded it as missing.
     missing.remove(String.valueOf(method));
     if (base instanceof String text && "split".equals(method) && arguments.length > 0) {
       context.setPropertyResolved(true);

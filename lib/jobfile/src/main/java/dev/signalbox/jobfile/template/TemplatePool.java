@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * wait in order. Processes start on demand and exit when they are idle.
  */
 public final class TemplatePool {
-  /** One for the JVM, because it bounds what all templates together take of the machine. */
+  /** One pool per JVM, to bound the total resources that templates use. */
   public static final TemplatePool SHARED = new TemplatePool(TemplateProcess.Limits.DEFAULT);
 
   private static final int PROCESSES_MAX = 2;
@@ -27,8 +27,8 @@ public final class TemplatePool {
   private final Deque<TemplateProcess> idle = new ConcurrentLinkedDeque<>();
 
   /**
-   * By the hash of the request, the most recently used last. All tasks of a run make the same
-   * request, and a template that exceeds a limit must not cost that much for each of them.
+   * An LRU cache by request hash. All tasks of a run make the same request, and an expensive
+   * template should run only once.
    */
   private final SequencedMap<String, List<TemplateResult>> cache =
       new LinkedHashMap<>(2 * CACHED_MAX, 0.75f, true);
@@ -71,7 +71,7 @@ public final class TemplatePool {
     }
     List<TemplateResult> results = process.run(request);
     if (results.getLast().status() == Status.UNAVAILABLE) {
-      // It may have exited for being idle just then, or by a signal.
+      // The process may have just exited, after its idle timeout or a signal.
       process = new TemplateProcess(limits);
       results = process.run(request);
     }

@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TemplateProcess {
   /**
-   * For all templates of one request.
-   *
-   * @param cpu the limit that templates meet; it does not depend on the load of the machine
+   * The limits for all templates of one request.
+   * @param cpu the main time limit, which is independent of machine load
    * @param elapsed ends a process that hangs without using the CPU
    */
   record Limits(int heapMib, Duration cpu, Duration elapsed) {
@@ -77,9 +76,10 @@ final class TemplateProcess {
     command.add("-Xmx" + limits.heapMib() + "m");
     command.addAll(FLAGS);
     command.addAll(List.of("-cp", classPath(), TemplateProgram.class.getName()));
-    // The parent's directory may have been deleted, and a JVM does not start in such a one.
+    // The parent's working directory may have been deleted, which would prevent a JVM from
+    // starting.
     ProcessBuilder builder = new ProcessBuilder(command).directory(new File("/"));
-    // It needs no credentials, and _JAVA_OPTIONS would override its limits.
+    // The process needs no credentials, and _JAVA_OPTIONS would override its limits.
     builder.environment().keySet().removeIf(name -> !name.matches("LANG|LC_.*|TZ|LD_LIBRARY_PATH"));
     process = builder.start();
   }

@@ -48,7 +48,7 @@ final class TemplateProgram {
       // The JVM's flag does not cover the errors that Java code throws itself.
       Runtime.getRuntime().halt(OUT_OF_MEMORY);
     } catch (StackOverflowError e) {
-      // It may have interrupted the initialization of a class, so this JVM is not used again.
+      // The overflow may have interrupted class initialization, so this JVM cannot be reused.
       Runtime.getRuntime().halt(STACK_OVERFLOW);
     }
     Runtime.getRuntime().halt(0);

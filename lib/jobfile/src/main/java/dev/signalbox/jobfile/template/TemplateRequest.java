@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the template process is asked to do with the templates of one job.
- *
+ * A request to render or check the templates of one job.
  * @param syntaxOnly check the templates instead of rendering them
  * @param files the templates, and the files that they may include, by path
  * @param values what templates can read, by name: {@code tick}, or {@code params.day} for the entry
- *     {@code day} of the map {@code params}
- * @param nowMs the time that templates are told
+ * {@code day} of the map {@code params}
+ * @param nowMs the current time as templates see it
  */
 public record TemplateRequest(
     boolean syntaxOnly, Map<String, byte[]> files, Map<String, String> values, long nowMs) {

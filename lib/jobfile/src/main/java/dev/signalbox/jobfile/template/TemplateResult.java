@@ -8,12 +8,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What became of one template.
- *
+ * The result of one template.
  * @param text the rendered file, or the error message
  */
 public record TemplateResult(String template, Status status, String text) {
-  /** Of all files that are rendered for one task. */
+  /** The total size limit for one task's rendered files. */
   static final int BYTES_MAX = 2 * Assets.BYTES_MAX;
 
   public enum Status {

@@ -18,11 +18,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Renders templates with Jinjava, the same each time and from nothing but what is given. Its limits
- * cover neither memory nor time, so it runs only inside a {@link TemplateProcess}.
+ * Renders templates with Jinjava, deterministically and only from the given inputs. Jinjava limits
+ * neither memory nor time, so this runs only inside a {@link TemplateProcess}.
  */
 public final class Templates {
-  /** What one of them cannot be made into. */
+  /** A template cannot be rendered. */
   static final class TemplateException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -36,12 +36,12 @@ public final class Templates {
     }
   }
 
-  /** Pieces of text and of program, each time that they are gone through. */
+  /** The limit on rendered template nodes, counting every loop iteration. */
   private static final int STEPS_MAX = 20_000;
 
   private static final int DEPTH_MAX = 10;
 
-  /** They need libraries that are not here. */
+  /** These filters are disabled, because their libraries are not bundled. */
   private static final Set<String> WITHOUT = Set.of("ipaddr", "ipv4", "ipv6");
 
   private static final String UNKNOWN = "UnknownTokenException: Unknown token found: ";
@@ -52,8 +52,9 @@ public final class Templates {
   private int steps;
 
   /**
-   * @param files what templates may include, by their paths
-   * @param nowMs the time that they are told
+   * Creates a renderer.
+   * @param files the files that templates may include, by path
+   * @param nowMs the current time as templates see it
    */
   public Templates(Map<String, byte[]> files, long nowMs) {
     this(files, nowMs, false);
@@ -75,7 +76,8 @@ public final class Templates {
                 .withMaxListSize(STEPS_MAX)
                 .withMaxMapSize(STEPS_MAX)
 
-                // A range ends here without a word, so one of the other limits has to come first.
+                // Jinjava silently truncates ranges at this limit, so another limit must trigger
+                // first.
                 .withRangeLimit(STEPS_MAX + 1)
                 .withMaxRenderDepth(DEPTH_MAX)
                 .withDateTimeProvider(() -> nowMs)
@@ -110,7 +112,7 @@ public final class Templates {
     return new Templates(files, 0, true);
   }
 
-  /** The file that is made of one of the templates. */
+  /** Renders one template. */
   public String render(String name, Map<String, Object> facts) throws TemplateException {
     steps = 0;
     resolver.missing().clear();

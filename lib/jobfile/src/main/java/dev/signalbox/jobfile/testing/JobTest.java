@@ -8,20 +8,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody expects of jobs when certain things happen to them.
- *
- * @param name for people
- * @param job that is run once; empty if schedules are to run between two times
- * @param params of the run
- * @param tick the run's time, as a schedule would give it, milliseconds since 1970; or -1
- * @param fromMs from when schedules run, or -1
- * @param toMs until when, included
- * @param given how attempts end, by task; what is not there succeeds at once
+ * A user's test of jobs: a scenario and its expected results.
+ * @param job the job to run once; empty to run schedules over a time range
+ * @param tick the run's scheduled time in epoch milliseconds, or -1
+ * @param fromMs the start of the time range, or -1
+ * @param toMs the end of the time range, inclusive
+ * @param given the stubbed attempt results by task; other tasks succeed at once
  * @param setup the variables, and what real tasks need
  * @param real whether tasks really run
  * @param kind the value of {@code run.kind}; empty for a manual run
  * @param taskState the state before the run, by task
- * @param updates dataset updates from outside, in the order of their times
+ * @param updates external dataset updates, in time order
  */
 public record JobTest(
     String name,
@@ -64,20 +61,19 @@ public record JobTest(
   }
 
   /**
-   * What is expected; what is empty is not looked at.
-   *
-   * @param state of the run, as in {@code FAILED}
-   * @param tasks their states by name
-   * @param order tasks that begin one after another, others perhaps in between
-   * @param runs how many runs each job has
-   * @param times when they are due, by job
-   * @param assets the texts of the run's files, by their paths
-   * @param values what tasks hand on, by task
-   * @param alerts how often each event is told, by channel
+   * The expected results. Empty fields are not checked.
+   * @param state the run's state, such as {@code FAILED}
+   * @param tasks the task states by name
+   * @param order tasks that must start in this relative order
+   * @param runs the number of runs, by job
+   * @param times the scheduled times, by job
+   * @param assets the contents of the run's files, by path
+   * @param values the task outputs, by task
+   * @param alerts the number of alerts for each event, by channel
    * @param sql the results of queries after the run, as CSV
    * @param taskState the state after the run, by task
-   * @param windows those of each job's runs, in order
-   * @param datasets how many updates tasks make of each dataset
+   * @param windows the windows of each job's runs, in order
+   * @param datasets the number of updates that tasks make to each dataset
    */
   public record Expected(
       String state,

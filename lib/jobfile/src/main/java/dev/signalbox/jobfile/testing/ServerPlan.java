@@ -15,21 +15,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a test with real tasks tells its temporary server. Both are of the same build, so the
- * encoding has no versions.
- *
+ * The configuration of the temporary server for a test with real tasks. Both sides are the same
+ * build, so the encoding is unversioned.
  * @param job the full name of the job whose tasks are stubbed
- * @param labels those that the server's worker needs to take every task
- * @param resources likewise
+ * @param labels the labels that the worker needs to run every task
+ * @param resources the resources that it needs
  */
 public record ServerPlan(String job, Stubs stubs, List<String> labels, Resources resources) {
-  /** Its name in the data directory. */
+  /** The plan's file name in the data directory. */
   public static final String FILE = "test-plan";
 
   /** The result of an attempt that must not run. The test itself answers approvals. */
   public Optional<End> stub(Run run, int task, int attempt) {
     TaskSpec spec = run.taskSpec(task);
-    // The test's own SQL may have the job's name, but has no version.
+    // The test's own SQL runs may share the job's name, but are not registered (version 0).
     boolean stubbed =
         run.spec().name().equals(job)
             && run.submission().origin().version() > 0

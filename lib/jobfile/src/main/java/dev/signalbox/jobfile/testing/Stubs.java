@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 public record Stubs(Map<String, List<End>> given) {
   public static final Stubs NONE = new Stubs(Map.of());
 
-  /** The tasks of a job that is started, but was not loaded. */
+  /** Placeholder tasks for a job that another job starts, but that the test did not load. */
   public static final List<TaskSpec> NO_WORK =
       List.of(TaskSpec.of("stub", new Action.Script("true")));
 
@@ -88,7 +88,7 @@ public record Stubs(Map<String, List<End>> given) {
     return FullName.in(FullName.namespace(job.spec().name()), name);
   }
 
-  /** Makes a task run once if it repeats until outputs of which the test gives none. */
+  /** Makes a repeating task run once if the test stubs none of the outputs in its condition. */
   public JobDefinition adapt(JobDefinition job) {
     JobSpec spec = job.spec().withTasks(job.spec().tasks().stream().map(this::adapt).toList());
     return new JobDefinition(
@@ -125,7 +125,9 @@ public record Stubs(Map<String, List<End>> given) {
     return task.action() instanceof Action.Database && awaitedOutputs(task).contains(READY);
   }
 
-  /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
+  /**
+   * The attempt's stubbed result. Tasks without a stub inherit that of their loop or nested job.
+   */
   public End end(Run run, int task, int attempt, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> names =
@@ -161,7 +163,7 @@ public record Stubs(Map<String, List<End>> given) {
     if (spec.action() instanceof Action.DatasetWait
         || spec.action() instanceof Action.Delay
         || spec.action() instanceof Action.AwaitedJob) {
-      // The state machine ends these.
+      // The state machine ends such attempts itself.
       return End.NEVER;
     }
     if (!(spec.action() instanceof Action.Until until)) {

@@ -80,12 +80,11 @@ public final class TestFile {
 
   private final Problems problems = new Problems();
 
-  /** What became of the reading. */
+  /** The result of parsing. */
   public sealed interface Result {
     /**
-     * A good file.
-     *
-     * @param jobs paths of job files, from the test file's own directory; empty if it names none
+     * A valid test file.
+     * @param jobs the paths of job files, relative to the test file's directory; may be empty
      */
     record Good(List<String> jobs, List<JobTest> tests) implements Result {}
 
@@ -120,7 +119,7 @@ public final class TestFile {
     return new Result.Good(jobs, tests);
   }
 
-  /** A map of any names. */
+  /** Reads a map with arbitrary keys. */
   private <T> Map<String, T> map(String what, YamlNode node, BiFunction<String, YamlNode, T> read) {
     Map<String, T> all = new LinkedHashMap<>();
     if (!(node instanceof YamlNode.Mapping map) || map.entries().size() > ITEMS_MAX) {
@@ -138,7 +137,7 @@ public final class TestFile {
     return all;
   }
 
-  /** What is not looked at should not be written. */
+  /** Rejects expectations that this kind of test would not check. */
   private void refuse(Fields expected, List<String> keys, String what) {
     for (String key : keys) {
       if (expected.has(key)) {
@@ -324,7 +323,7 @@ public final class TestFile {
     return last ? Times.parseLast(text, ZoneOffset.UTC) : Times.parse(text, ZoneOffset.UTC);
   }
 
-  /** Of a task's attempts, one after another. The last one holds for all that follow. */
+  /** The stubbed results of a task's attempts, in order. The last applies to all later attempts. */
   private List<End> ends(String task, YamlNode node) {
     List<End> ends = new ArrayList<>();
     List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A map of the file whose keys are known, read field by field; every slip becomes a problem. */
+/** Reads a YAML map with known keys, and records each error as a problem. */
 public final class Fields {
   /** The name of a job file's top-level map in messages. */
   public static final String JOB = "the job";
@@ -104,7 +104,7 @@ public final class Fields {
         "duplicate key " + Problems.quote(key.text()) + " in " + what + "; remove one");
   }
 
-  /** Some of them, as if the others were not there. */
+  /** Returns a copy with only these keys. */
   public Fields only(List<String> keys) {
     Fields some = new Fields(problems, what, place);
     some.map = map;
@@ -142,12 +142,12 @@ public final class Fields {
     problems.add(keyPlace(key), code, label(key) + " " + predicate);
   }
 
-  /** The same at the key's value, or at a part of it. */
+  /** Reports a problem at the key's value, or at a part of it. */
   public void report(String key, YamlNode at, ErrorCode code, String predicate) {
     problems.add(at.place(), code, label(key) + " " + predicate);
   }
 
-  /** False if it was something else, which the problems say. */
+  /** False if the node was not a map, which has been reported. */
   public boolean isMap() {
     return map;
   }
@@ -156,7 +156,7 @@ public final class Fields {
     return place;
   }
 
-  /** Whether there was a key that nobody knows: what seems to be missing may be misspelt. */
+  /** Whether the map has an unknown key, which may be a misspelling of a missing one. */
   public boolean hasUnknown() {
     return unknown;
   }
@@ -178,7 +178,7 @@ public final class Fields {
     return entry == null ? place : entry.key().place();
   }
 
-  /** A text that is there and not empty. */
+  /** Reads a non-blank string. */
   public Optional<String> text(String key, int bytesMax) {
     Optional<YamlNode.Scalar> scalar = scalar(key, "a string");
     if (scalar.isPresent() && scalar.get().text().isBlank()) {
@@ -200,7 +200,7 @@ public final class Fields {
         NAME + ", or NAMESPACE/NAME");
   }
 
-  /** A text of a certain form. */
+  /** Reads a string that satisfies the predicate. {@code form} describes it in errors. */
   public Optional<String> checked(String key, Predicate<String> good, String form) {
     return parsed(key, text -> Optional.of(text).filter(good), form);
   }
@@ -242,7 +242,7 @@ public final class Fields {
     return texts;
   }
 
-  /** A list of texts; a single text is refused with the advice. */
+  /** Reads a list of strings. A single string is rejected, with {@code advice} in the message. */
   public Optional<List<String>> texts(String key, int countMax, int bytesMax, String advice) {
     YamlNode node = node(key).orElse(null);
     if (node instanceof YamlNode.Sequence && node.items().size() <= countMax) {
@@ -267,7 +267,7 @@ public final class Fields {
     return node(key).map(node -> variables(key, node, countMax)).orElse(Map.of());
   }
 
-  /** The same with this as the key's value. */
+  /** Reads a map of variables from this node instead of the key's value. */
   public Map<String, String> variables(String key, YamlNode node, int countMax) {
     Map<String, String> variables = new LinkedHashMap<>();
     if (!(node instanceof YamlNode.Mapping map)) {
@@ -300,7 +300,7 @@ public final class Fields {
     return variables;
   }
 
-  /** Any scalar as a text, also an empty one; empty if there is none. */
+  /** Reads any scalar as a string, which may be empty. Returns "" if the key is absent. */
   public String value(String key, int bytesMax) {
     return node(key).flatMap(node -> value(key, node, bytesMax)).orElse("");
   }

@@ -27,7 +27,7 @@ public record Problem(Place place, ErrorCode code, String message) {
     }
   }
 
-  /** The same problem in a text that has so many more lines before it. */
+  /** Returns this problem moved down by the given number of lines. */
   public Problem below(int lines) {
     return new Problem(new Place(place.line() + lines, place.column()), code, message);
   }

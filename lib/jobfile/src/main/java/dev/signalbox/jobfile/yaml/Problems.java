@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Gathers what is wrong, so that all of it can be told at once. */
+/** Collects problems, so that they can be reported together. */
 public final class Problems {
   static final int MAX = 50;
 
@@ -37,7 +37,7 @@ public final class Problems {
     return found.isEmpty();
   }
 
-  /** In the order of the file. */
+  /** All problems, in file order. */
   public List<Problem> all() {
     List<Problem> all = new ArrayList<>(found);
     all.sort(Comparator.comparing(Problem::place));
@@ -58,17 +58,17 @@ public final class Problems {
         + '"';
   }
 
-  /** Without characters that would do something to a terminal. */
+  /** Replaces control characters, which could affect a terminal. */
   public static String printable(String text) {
     return CONTROL.matcher(text).replaceAll("?");
   }
 
-  /** For the end of a message: text copied from web pages often has this invisible cause. */
+  /** A message suffix about no-break spaces, which are common in text copied from web pages. */
   public static String noBreakSpace(String text) {
     return text.indexOf('\u00a0') < 0 ? "" : "; replace the no-break spaces (U+00A0) with spaces";
   }
 
-  /** What was probably meant, for the end of a message. */
+  /** A "Did you mean" suffix for a message. */
   public static String hint(String word, Collection<String> known) {
     return Nearest.sentence(word, known);
   }

@@ -18,7 +18,7 @@ public final class YamlJson {
         : new YamlNode.Scalar(node.place(), json(node), false);
   }
 
-  /** The same for each value of a map. */
+  /** Applies {@link #flatten} to each value of a map. */
   public static YamlNode flattenValues(YamlNode node) {
     return node instanceof YamlNode.Mapping map
         ? new YamlNode.Mapping(
@@ -29,7 +29,7 @@ public final class YamlJson {
         : node;
   }
 
-  /** Only what JSON calls a number is one, so {@code 007} stays text. */
+  /** Converts to JSON. Only valid JSON numbers become numbers, so {@code 007} stays a string. */
   public static String json(YamlNode node) {
     return switch (node) {
       case YamlNode.Scalar scalar when scalar.isNull() -> "null";

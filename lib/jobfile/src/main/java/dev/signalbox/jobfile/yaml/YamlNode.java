@@ -3,11 +3,11 @@ package dev.signalbox.jobfile.yaml;
 import dev.signalbox.jobfile.yaml.Problem.Place;
 import java.util.List;
 
-/** A YAML document as a tree that knows its places. */
+/** A node of a YAML document, with its source position. */
 public sealed interface YamlNode {
   Place place();
 
-  /** The word for it in messages. */
+  /** The name of the node's type in messages. */
   String kind();
 
   /** A scalar's text; empty for a list or a map. */

@@ -69,12 +69,12 @@ public final class YamlReader {
     return Optional.empty();
   }
 
-  /** The same for the bytes of a file in UTF-8, UTF-16 or UTF-32. */
+  /** Reads a document in UTF-8, UTF-16 or UTF-32. */
   public Optional<YamlNode> read(byte[] content) {
     return decode(content).flatMap(this::read);
   }
 
-  /** JSON, which is YAML but for the tabs that may stand between its values. */
+  /** Replaces tabs in JSON, because YAML does not allow them between values. */
   private static String spaced(String text) {
     return text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
   }
@@ -109,7 +109,9 @@ public final class YamlReader {
     return event instanceof ScalarEvent scalar && scalar.isPlain() && scalar.getValue().isEmpty();
   }
 
-  /** What people forget with rules of cron: these characters mean something else to YAML. */
+  /**
+   * Suggests quotes for a value, typically a cron rule, that starts with a special YAML character.
+   */
   private static Optional<String> unquoted(String text, @Nullable Mark mark) {
     String value =
         mark == null
@@ -124,7 +126,7 @@ public final class YamlReader {
         : Optional.empty();
   }
 
-  /** Advice for what is left over from copying a job out of a page. */
+  /** A hint about leftovers from copying a job out of a web page. */
   private static String pastedText(String text) {
     String start = text.stripLeading();
     if (start.startsWith("```")) {
@@ -133,7 +135,7 @@ public final class YamlReader {
     return start.startsWith("//") ? "; comments start with #" : Problems.noBreakSpace(text);
   }
 
-  /** What stands after a key or a dash. */
+  /** The rest of the line after any list dash and key. */
   private static String value(String line) {
     return line.strip().replaceFirst("^(- +)?([A-Za-z-]+: +)?", "");
   }

@@ -63,7 +63,7 @@ class CrontabTest {
   }
 
   @Test
-  void eachLineBecomesAJobFileThatSaysTheSame() {
+  void eachLineBecomesAnEquivalentJobFile() {
     Imported imported =
         read(
             """
@@ -124,7 +124,7 @@ class CrontabTest {
           USER   | 0 30 3 * * * /opt/x              | has 6 fields
           SYSTEM | 0 3 * * * /opt/x now             | expected a user
           """)
-  void whatCannotBeOneIsToldWithItsLine(Format format, String line, String cause) {
+  void reportsUnconvertibleLinesWithTheirNumbers(Format format, String line, String cause) {
     Imported imported = read("# a comment\n" + line, format);
     assertThat(imported.jobs()).isEmpty();
     assertThat(imported.problems())

@@ -91,7 +91,7 @@ class OptimusImportTest {
     assertThat(container.image()).isEqualTo("example.org/bq2bq:1.2");
     assertThat(container.memoryBytes()).isEqualTo(256 << 20);
     assertThat(container.cpuMillis()).isEqualTo(500);
-    // What it waits for comes first of all.
+    // The wait task runs before all others.
     assertThat(task(good(job("sales/report")), "bq2bq").needs()).containsExactly("gate");
   }
 
@@ -107,7 +107,7 @@ class OptimusImportTest {
   }
 
   @Test
-  void containersFindWhatTheyDidInOptimus() {
+  void containersGetTheSameEnvironmentAsInOptimus() {
     TaskSpec task = task(good(job("sales/daily_orders")), "bq2bq");
     assertThat(task.env())
         .containsEntry("JOB_NAME", "daily_orders")
@@ -118,7 +118,7 @@ class OptimusImportTest {
         .containsEntry("INSTANCE_NAME", "bq2bq")
         .containsEntry("SCHEDULED_AT", "${params.tick}")
         .containsEntry("DEND", "${params.window_end}")
-        // The job's own goes before the plugin's, which goes before nothing.
+        // The job's config overrides the plugin's defaults.
         .containsEntry("LOAD_METHOD", "REPLACE")
         .containsEntry("SQL_TYPE", "STANDARD")
         .containsEntry("PASSWORD", "${secrets.db_password}")
@@ -129,7 +129,7 @@ class OptimusImportTest {
   }
 
   @Test
-  void macrosBecomeTemplatesThatMakeTheSame() throws Exception {
+  void macrosBecomeEquivalentTemplates() throws Exception {
     ImportedJob job = job("sales/daily_orders");
     Map<String, Object> facts =
         Map.of(
@@ -162,7 +162,7 @@ class OptimusImportTest {
     }
   }
 
-  /** The table of windows that each model is held to is in the tests of schedules. */
+  /** WindowsTest checks the intervals of each window model. */
   @Test
   void windowsKeepTheModelOfTheirVersion() {
     assertThat(good(job("sales/customers")).schedule().window())
@@ -180,7 +180,7 @@ class OptimusImportTest {
   }
 
   @Test
-  void nothingIsDroppedWithoutAWord() {
+  void reportsEveryDroppedField() {
     assertThat(job("ops/greet").notes()).isEmpty();
     assertThat(job("sales/daily_orders").notes()).isEmpty();
     ImportedJob odd = job("ops/odd");
@@ -214,7 +214,7 @@ class OptimusImportTest {
   }
 
   @Test
-  void whatJobsNeedIsToldAsCommands() {
+  void listsPrerequisitesAsCommands() {
     assertThat(IMPORTED.setUp())
         .contains(
             "signalbox variable set sales/BUCKET 's3://shop data'",

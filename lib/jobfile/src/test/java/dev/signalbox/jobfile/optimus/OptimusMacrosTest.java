@@ -38,7 +38,7 @@ class OptimusMacrosTest {
         "{{.task.T}}-{{ .TASK__T }} # of ${vars.X}-of ${vars.X}",
         "{ $1 } # { $1 }",
       })
-  void referencesSayTheSame(String text, String expected) {
+  void translatesMacrosToReferences(String text, String expected) {
     OptimusMacros macros = OptimusMacros.read(text, Map.of("T", "of {{.proj.X}}"));
     assertThat(macros.isReferences()).isTrue();
     assertThat(macros.references()).isEqualTo(expected);
@@ -64,7 +64,7 @@ class OptimusMacrosTest {
         "{{ list \"it's\" .proj.X | join \", \" }} # it's, value",
         "{\"a\": { {{- .proj.X | trunc 3 }}} # {\"a\": {val}",
       })
-  void templatesMakeTheSame(String text, String expected) throws Exception {
+  void translatesMacrosToTemplates(String text, String expected) throws Exception {
     OptimusMacros macros = OptimusMacros.read(text, Map.of());
     if (expected.equals("-")) {
       assertThat(macros.unknown()).hasSize(1);
@@ -88,7 +88,7 @@ class OptimusMacrosTest {
         "{{ \"open }}",
         "{{ }}",
       })
-  void whatHasNoCounterpartStaysAndIsNamed(String text) throws Exception {
+  void unsupportedMacrosAreKeptAndReported(String text) throws Exception {
     OptimusMacros macros = OptimusMacros.read("{{ .DEND }} " + text, Map.of());
     assertThat(macros.unknown()).containsExactly(text);
     assertThat(macros.references()).endsWith(text);

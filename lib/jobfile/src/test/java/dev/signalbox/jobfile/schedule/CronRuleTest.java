@@ -34,9 +34,9 @@ class CronRuleTest {
     return times;
   }
 
-  /** Another reader of cron's rules, on a clock that is never set. */
+  /** Compares with another cron library, in a zone without clock changes. */
   @Test
-  void rulesMeanWhatAnotherLibraryReadsInThem() {
+  void agreesWithAnotherCronLibrary() {
     CronParser parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(7);
     for (int n = 0; n < 300; n++) {
@@ -97,9 +97,9 @@ class CronRuleTest {
     }
   }
 
-  /** A schedule that is read in that hour must not be taken for one that has ended. */
+  /** A schedule evaluated during the repeated DST hour must not appear to have ended. */
   @Test
-  void whileAnHourComesTheSecondTimeTheNextDayIsNext() {
+  void duringARepeatedHourTheNextRunIsTomorrow() {
     assertThat(after("* 2 * * *", "2026-10-25T01:10:00Z", BERLIN, 1))
         .containsExactly("2026-10-26T01:00:00Z");
     assertThat(CronRule.parse("40 2 * * *").before(Instant.parse("2026-10-25T01:10:00Z"), BERLIN))
@@ -113,7 +113,7 @@ class CronRuleTest {
         .containsExactly("2026-10-03T14:30:00Z", "2026-10-03T16:00:00Z", "2026-10-03T17:00:00Z");
   }
 
-  /** Whatever is after a time has that time before it, or another of the rule's in between. */
+  /** Searching backward from the next time must give the starting time, or a match in between. */
   @Test
   void lookingBackFindsWhatLookingAheadHasFound() {
     for (String rule : List.of("30 2 * * *", "*/20 * * * *", "*/20 1-3 * * *", "0 0 * * SUN")) {
@@ -144,7 +144,7 @@ class CronRuleTest {
           @dayly       | unknown macro @dayly
           0 3 * *      | it has 4 fields, not 5 or 6
           """)
-  void whatIsWrongIsNamed(String rule, String why) {
+  void reportsInvalidRules(String rule, String why) {
     assertThatThrownBy(() -> CronRule.parse(rule)).hasMessage(why);
   }
 }

@@ -19,7 +19,7 @@ public final class HolidayFiles {
     return of("", events);
   }
 
-  /** The same, with lines before the first event. */
+  /** Builds a file with header lines before the first event. */
   static byte[] of(String header, String events) {
     return String.join(" ", "BEGIN:VCALENDAR", header, "BEGIN:VEVENT", events)
         .concat(" END:VEVENT END:VCALENDAR ")

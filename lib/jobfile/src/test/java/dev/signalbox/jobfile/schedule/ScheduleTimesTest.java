@@ -55,7 +55,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void anHourThatADaySkipsIsMadeUpForAndOneThatComesTwiceCountsOnce() {
+  void skippedDstHourRunsLateAndRepeatedHourRunsOnce() {
     ScheduleTimes daily = times("Europe/Berlin", 0, "30 2 * * *");
     // On 29 March 2026 the clocks go from 02:00 to 03:00, on 25 October from 03:00 back to 02:00.
     assertThat(after(daily, "2026-03-28T12:00:00Z", 2))
@@ -65,7 +65,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void whatRunsEveryHourNeitherPausesNorDoublesWhenClocksChange() {
+  void hourlyRuleNeitherPausesNorDoublesAcrossDst() {
     ScheduleTimes hourly = times("Europe/Berlin", 0, "15 * * * *");
     assertThat(after(hourly, "2026-03-29T00:00:00Z", 3))
         .containsExactly("2026-03-29T00:15:00Z", "2026-03-29T01:15:00Z", "2026-03-29T02:15:00Z");
@@ -74,7 +74,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void whatRunsEveryFewHoursKeepsToTheClockOnTheWall() {
+  void multiHourRuleFollowsLocalTime() {
     ScheduleTimes times = times("Europe/Berlin", 0, "0 */6 * * *");
     assertThat(after(times, "2026-10-24T22:00:00Z", 2))
         .containsExactly("2026-10-25T05:00:00Z", "2026-10-25T11:00:00Z");
@@ -83,7 +83,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void theDayOfTheDataIsRightWhenClocksChangeInBetween() {
+  void windowDateIsCorrectAcrossDst() {
     ScheduleTimes times = times("Europe/Berlin", 0, "0 0 * * *");
     List<Tick> ticks = times.after(Instant.parse("2025-10-24T22:00:00Z").toEpochMilli(), 3).ticks();
     assertThat(ticks)
@@ -95,7 +95,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void ofSeveralRulesTheNextCountsAndEachTickKnowsItsInterval() {
+  void severalRulesMergeIntoTicksWithIntervals() {
     ScheduleTimes times = times("Europe/Berlin", 0, "0 6 * * *", "0 18 * * *");
     List<Tick> ticks = times.after(Instant.parse("2026-01-01T00:00:00Z").toEpochMilli(), 2).ticks();
     assertThat(ticks.getFirst().params())
@@ -110,14 +110,14 @@ class ScheduleTimesTest {
     "0 0 * * 1, 2023-11-08T00:00:00Z, 2023-11-06T00:00:00Z, 2023-11-13T00:00:00Z",
     "0 0 * * *, 2023-11-10T00:00:00Z, 2023-11-09T00:00:00Z, 2023-11-10T00:00:00Z",
   })
-  void aTimeIsAboutTheIntervalBetweenTicksThatItIsIn(
+  void arbitraryTimeGetsItsEnclosingInterval(
       String rule, String time, String from, String to) {
     Tick tick = times("UTC", 0, rule).at(Instant.parse(time).toEpochMilli());
     assertThat(Instant.ofEpochMilli(tick.fromMs())).hasToString(from);
     assertThat(Instant.ofEpochMilli(tick.toMs())).hasToString(to);
   }
 
-  /** What a run at eight waits for that is about the day before. */
+  /** The upstream ticks needed by an 08:00 run whose window is the previous day. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -128,7 +128,7 @@ class ScheduleTimesTest {
           0 * * * *    | 24 | 2023-12-14T09:00:00Z | 2023-12-15T08:00:00Z
           0 18,0 * * * |  2 | 2023-12-14T18:00:00Z | 2023-12-15T00:00:00Z
           """)
-  void ofAnotherJobThoseTicksCountThatAreWithinTheWindow(
+  void dependsOnUpstreamTicksWithinTheWindow(
       String rule, int count, String first, String last) {
     Tick tick =
         times("UTC", 0, "0 8 * * *").at(Instant.parse("2023-12-15T08:00:00Z").toEpochMilli());
@@ -139,7 +139,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void ofManyMissedTicksOnlyTheNewestIsFoundButNoneThatIsHardlyLate() {
+  void findsOnlyTheNewestMissedTickAndSlightlyLateOnes() {
     long nowMs = Instant.parse("2026-01-10T00:00:30Z").toEpochMilli();
     Plan daily = plan("0 0 * * *");
     assertThat(first(daily, nowMs)).isEqualTo("2026-01-10T00:00:00Z");
@@ -167,7 +167,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void onDaysThatAreLeftOutNothingIsDueAndTheNextRunHasTheirData() {
+  void excludedDaysHaveNoTickAndJoinTheNextWindow() {
     Schedule daily = plan("0 6 * * *").schedule().but(List.of("2026-12-25", "2026-12-26"), 0);
     long fromMs = Instant.parse("2026-12-24T12:00:00Z").toEpochMilli();
     Tick next = new ScheduleTimes(daily).after(fromMs, 1).ticks().getFirst();
@@ -182,7 +182,7 @@ class ScheduleTimesTest {
   }
 
   @Test
-  void whatIsNoRuleIsRefused() {
+  void rejectsInvalidRules() {
     for (String bad : List.of("61 * * * *", "* * *", "every day", "", "0 0 31 2 * * * *")) {
       assertThatThrownBy(() -> times("UTC", 0, bad)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a job's files in a run. */
+/** Tests how a job's assets are rendered for a run. */
 class RunAssetsTest {
   private static final Map<String, String> INPUTS =
       Map.of(
@@ -77,12 +77,12 @@ class RunAssetsTest {
         "{% for k, v in {'a': True}.items() %}{{ k }}{{ loop.index }}{% endfor %} # a1",
         "{% include 'lib/part.sql' %} # of 2026-01-31",
       })
-  void aTemplateKnowsWhatTheRunIsAbout(String template, String file) {
+  void templateReadsTheRunsValues(String template, String file) {
     assertThat(rendered(template)).isEqualTo(file);
   }
 
   @Test
-  void whatIsNoTemplateIsLeftAsItIs() {
+  void plainFilesAreUnchanged() {
     TaskFiles files = made(Map.of("a.txt", "{{ x }}\n", "b.j2", "b\n"));
     assertThat(files.files()).containsOnlyKeys("a.txt", "b");
     assertThat(files.files().get("a.txt")).isEqualTo(bytes("{{ x }}\n"));
@@ -103,14 +103,14 @@ class RunAssetsTest {
         "{{ params.day.getClass() }} # q.j2:2: ",
         "{% for a in range(900) %}{% for b in range(900) %}x{% endfor %}{% endfor %} # 20000 steps",
       })
-  void whatCannotBeMadeIsToldWithItsPlace(String template, String why) {
+  void reportsRenderErrorsWithTheirPosition(String template, String why) {
     TaskFiles files = made(Map.of("q.j2", "first\n" + template));
     assertThat(files.files()).isEmpty();
     assertThat(files.problem()).startsWith("SB-TEMPLATE-422: ").contains(why);
   }
 
   @Test
-  void whatIsMadeHasABound() {
+  void limitsRenderedSize() {
     String doubled = "{% set a = 'xxxxxxxx' %}" + "{% set a = a ~ a %}".repeat(20) + "{{ a }}";
     assertThat(made(Map.of("q.j2", doubled)).problem()).startsWith("SB-TEMPLATE-422: q.j2:1: ");
     Map<String, String> many = new TreeMap<>();
@@ -132,12 +132,12 @@ class RunAssetsTest {
         "{% if x",
         "{% if 0 %}{{ 1 + }}{% endif %}"
       })
-  void aSlipIsFoundBeforeAnyRun(String slip) {
+  void findsTemplateErrorsBeforeAnyRun(String slip) {
     assertThat(problem("first\n" + slip).orElseThrow()).startsWith("q.j2:2: ");
   }
 
   @Test
-  void whatOnlyARunKnowsIsNoSlip() {
+  void validationAcceptsRunTimeValues() {
     String good = "{{ params.n | int + 1 }}{% for x in vars.l.split(',') %}{{ x }}{% endfor %}";
     assertThat(problem(good)).isEmpty();
   }

@@ -58,7 +58,7 @@ class SqlQuotingTest {
         "'' | sql_identifier('mysql') # an empty name",
         "params.quote | sql_strng # sql_strng",
       })
-  void whatCannotBeQuotedSafelyIsAnError(String expression, String why) {
+  void rejectsValuesThatCannotBeQuotedSafely(String expression, String why) {
     assertThatThrownBy(() -> new Templates(file(expression), 0).render("q.j2", FACTS))
         .isInstanceOf(TemplateException.class)
         .hasMessageStartingWith("q.j2:1: ")
