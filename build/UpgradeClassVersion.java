@@ -14,9 +14,9 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 
 /**
- * Rewrites a jar's classes of the days of Java 5 as classes of Java 8: {@code java UpgradeClassVersion.java
- * IN.jar OUT.jar}. The JVM puts no class that old into an AOT cache, and verifies it the slow way at
- * every start; picocli is all of that kind.
+ * Rewrites a jar's Java 5 classes as Java 8 classes: {@code java UpgradeClassVersion.java IN.jar
+ * OUT.jar}. The JVM leaves such old classes out of an AOT cache, and verifies them slowly at every
+ * start. All of picocli's classes are that old.
  */
 final class UpgradeClassVersion {
   private static final int STACK_MAPS_SINCE = 50;
@@ -29,7 +29,7 @@ final class UpgradeClassVersion {
       for (JarEntry entry : jar.stream().filter(e -> !e.isDirectory()).toList()) {
         byte[] bytes = jar.getInputStream(entry).readAllBytes();
         JarEntry copy = new JarEntry(entry.getName());
-        // The same jar from the same jar: the AOT caches are named by the jars' hash.
+        // Keep the output reproducible, because AOT caches are named by the jars' hash.
         copy.setTime(0);
         written.putNextEntry(copy);
         written.write(entry.getName().endsWith(".class") ? modern(jar, bytes) : bytes);
@@ -67,7 +67,7 @@ final class UpgradeClassVersion {
                 element instanceof ClassFileVersion
                     ? ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)
                     : element);
-    // Code that passes through untransformed would keep its lack of stack maps.
+    // Transform every method body, or no stack maps would be generated.
     return tool.transformClass(
         old, version.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL)));
   }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Libraries {
   private static final String SQLITE = "libsqlitejdbc.so";
 
-  /** Jackson names the licences of the code that it embeds like Schubfach-LICENSE. */
+  /** Also matches Jackson's licence files for embedded code, such as Schubfach-LICENSE. */
   private static final String NOTICE = "(?i)(.*-)?(LICEN[CS]E|NOTICE)(?!.*\\.class).*";
 
   public static void main(String[] args) throws IOException {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class NativeCode {
   private static final Pattern LIBRARY = Pattern.compile(".*\\.(so(\\.\\d+)*|dll|dylib|jnilib)");
 
-  /** These have the same file header as Linux with glibc. */
+  /** Systems whose libraries have the same file header as those for Linux with glibc. */
   private static final Pattern OTHER_SYSTEM = Pattern.compile("(?i)musl|bsd|android");
 
   /** How a library starts, in hex: 64-bit ELF with its e_machine, or 64-bit or universal Mach-O. */

@@ -48,8 +48,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A server that answers from a script: pages of fetches, runs, log chunks. A token is {@code tN}, N
- * being the page it stands before.
+ * A server with scripted responses: fetch pages, runs and log chunks. The token {@code tN} fetches
+ * page N.
  */
 public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements AutoCloseable {
   private final List<FetchResponse> pages = new ArrayList<>();
@@ -92,7 +92,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     return "127.0.0.1:" + server.getPort();
   }
 
-  /** Ends as a killed server does, and comes back at the same port after some time. */
+  /** Stops abruptly, and restarts on the same port after the delay. */
   public void restart(long afterMs) throws InterruptedException {
     int port = server.getPort();
     server.shutdownNow().awaitTermination(5, TimeUnit.SECONDS);
@@ -131,13 +131,13 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     pagesPerStream = pageCount;
   }
 
-  /** So many submissions are taken, and their answers do not arrive. */
+  /** Accepts the next {@code count} submissions, but drops their responses. */
   public FakeServer loseAnswers(int count) {
     answersLost.set(count);
     return this;
   }
 
-  /** As if it were a server of this machine, with its data there. */
+  /** Makes this look like a server on this machine with the given data directory. */
   public FakeServer here(Path directory) throws IOException {
     Files.writeString(directory.resolve("server.address"), address() + "\n");
     return dataDir(directory.toString());
@@ -187,7 +187,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     answer(answer, Job.newBuilder().setId("r1").setToken("t0").build());
   }
 
-  /** What a server makes of a document, as far as clients look at it. */
+  /** Converts a job file to a spec as a server would, with only the fields that clients use. */
   private static JobSpec spec(RunRequest request) {
     byte[] text = request.getDocument().getText().getBytes(StandardCharsets.UTF_8);
     var defaults = new JobFile.Defaults(request.getDocument().getName(), "/");
@@ -287,7 +287,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     answer.onCompleted();
   }
 
-  /** Takes a part of each part. */
+  /** Accepts only half of the new bytes of each request, so that the client must resend. */
   @Override
   public synchronized void input(InputRequest request, StreamObserver<InputResponse> answer) {
     int known = (int) (input.size() - request.getOffset());

@@ -13,7 +13,7 @@ import dev.signalbox.api.v1.Stream;
 import dev.signalbox.api.v1.Value;
 import java.time.Instant;
 
-/** Short words for what a fetch brings. */
+/** Factory methods for the responses in a fetched page. */
 public final class Responses {
   private static final long NOON = Instant.parse("2026-01-31T12:00:00Z").getEpochSecond();
 

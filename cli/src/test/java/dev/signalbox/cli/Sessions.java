@@ -77,7 +77,7 @@ public final class Sessions {
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
-  /** All that a command may take, with a clock that stands and no way to start a node. */
+  /** A process context with a fixed clock, which cannot start a server. */
   public ProcessContext context(Terminal terminal) {
     return new ProcessContext(
         environment,

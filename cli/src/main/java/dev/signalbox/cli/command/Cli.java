@@ -133,7 +133,7 @@ public final class Cli {
     }
   }
 
-  /** The code of an error stands out; the words stay readable. */
+  /** Colours only the error code, so that the message stays readable. */
   private static SafeText colour(Terminal terminal, String message) {
     int end = ErrorCode.isCoded(message) ? message.indexOf(':') + 1 : 0;
     return end == 0

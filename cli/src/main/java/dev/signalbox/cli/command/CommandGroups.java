@@ -41,7 +41,7 @@ final class CommandGroups {
     return text.toString();
   }
 
-  /** Picocli would align each group by itself. */
+  /** Formats a command's line manually, because picocli would align each group separately. */
   private static String line(String name, Help command) {
     var usage = command.commandSpec().usageMessage();
     String summary = (usage.header().length > 0 ? usage.header() : usage.description())[0];

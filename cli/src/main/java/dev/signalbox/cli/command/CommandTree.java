@@ -75,7 +75,7 @@ final class CommandTree {
 
   private CommandTree() {}
 
-  /** The tree with the named command alone, or with all when help may be wanted. */
+  /** Builds the tree with only the named command, or with all if help may be needed. */
   static CommandLine forArguments(ProcessContext context, List<String> args) {
     var commands = commands();
     String first = args.isEmpty() ? "" : args.getFirst();
@@ -90,7 +90,6 @@ final class CommandTree {
     return root;
   }
 
-  /** The whole tree. */
   static CommandLine all(ProcessContext context) {
     CommandLine root = new CommandLine(new RootCommand());
     commands().forEach((name, command) -> root.addSubcommand(name, command.apply(context)));
@@ -149,7 +148,7 @@ final class CommandTree {
     return commands;
   }
 
-  /** With the named action alone, or with all if there is no such action. */
+  /** Builds {@code job} with only the named action, or with all if there is no such action. */
   private static CommandLine job(ProcessContext context, String action) {
     CommandLine job = new CommandLine(new JobCommand(context));
     List<Method> actions = CommandLine.getCommandMethods(JobCommand.class, null);

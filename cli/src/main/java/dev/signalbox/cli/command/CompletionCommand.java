@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox completion}: what a shell needs to complete command lines. */
+/** {@code signalbox completion}: prints a shell completion script. */
 @Command(
     name = "completion",
     sortOptions = false,
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 final class CompletionCommand implements Callable<Integer> {
   private final ProcessContext context;
 
-  /** For the shell's completion. */
+  /** Shell completion candidates. */
   static final class Shells extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 

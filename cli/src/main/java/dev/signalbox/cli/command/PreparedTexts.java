@@ -45,7 +45,10 @@ final class PreparedTexts {
     }
   }
 
-  /** These two are other programs, so the launcher turns their --help into a help command. */
+  /**
+   * Mirrors the launcher, which turns --help into a help command for server and worker, because
+   * they are separate programs.
+   */
   private static List<String> asLaunched(List<String> line) {
     return line.getFirst().matches("server|worker") ? List.of("help", line.getFirst()) : line;
   }

@@ -13,8 +13,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * The commands that people use most, one after the other in one process: what the recording of the
- * program's AOT cache watches. A class that is not used here starts slowly.
+ * The training run for the CLI's AOT cache: runs the most common commands in one process. Classes
+ * that are not used here load slowly.
  */
 @Command(name = "rehearse", hidden = true, description = "Record the AOT cache of this program.")
 final class RehearseCommand implements Callable<Integer> {
@@ -34,7 +34,7 @@ final class RehearseCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String server = String.valueOf(target.server);
-    // The directory of the same server: its address file is how a node of one's own is found.
+    // Also reach the server by its data directory, to exercise local server discovery.
     String dataDir = String.valueOf(target.dataDir);
     List<List<String>> lines =
         List.of(
@@ -54,7 +54,7 @@ final class RehearseCommand implements Callable<Integer> {
             List.of("auth", "init", "--no-enforce", "--server", server),
             List.of("run", "--json", file),
             List.of("status", "r1"));
-    // Nothing becomes of this node, but how one is started has been seen.
+    // Starts no real server, but loads the classes that start one.
     new LauncherStarter("true", context.environment()).start(Path.of(dataDir, "rehearsed"));
     // The user's own logins must be neither used nor changed.
     var own =

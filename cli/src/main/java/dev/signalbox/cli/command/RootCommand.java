@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** What {@code signalbox} alone says. */
+/** The top-level command, with the help that {@code signalbox} prints without arguments. */
 @Command(
     name = "signalbox",
     mixinStandardHelpOptions = true,

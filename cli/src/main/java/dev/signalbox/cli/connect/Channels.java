@@ -16,7 +16,7 @@ final class Channels implements AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 80 * 1024 * 1024;
   private static final int METADATA_BYTES_MAX = 32 * 1024;
 
-  /** A machine that is gone refuses nothing: it is silent. */
+  /** Needed because connecting to a machine that is down hangs instead of failing. */
   private static final int CONNECT_MS_MAX = 5_000;
 
   private static final int KEEP_ALIVE_S = 15;
@@ -24,7 +24,7 @@ final class Channels implements AutoCloseable {
   private final MultiThreadIoEventLoopGroup loop;
 
   Channels() {
-    // Else it would look for another one, and nobody reads what it logs.
+    // Skip Netty's search for a logging framework, because its log is not used.
     InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     // The NIO transport needs no library unpacked to a temporary file.
     System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");

@@ -35,15 +35,15 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client verifies a server and identifies itself. With either part it uses TLS, so a token is
+ * How a client verifies a server and identifies itself. A token or a CA implies TLS, so a token is
  * never sent in plaintext.
- *
  * @param token empty for none
  * @param caCertificates PEM text; empty to trust the system's CAs. The token's cluster is always
- *     trusted
- * @param ofDataDir whether to ask for the cluster's certificate, whatever else the server has
+ * trusted
+ * @param ofDataDir whether to request the cluster-issued certificate, even if the server has
+ * another
  * @param loginTo null except in a login, which uses TLS before it has a token: the {@link
- *     Credential#cluster} of an earlier token, or empty text
+ * Credential#cluster} of an earlier token, or empty text
  */
 public record Credentials(
     String token, String caCertificates, boolean ofDataDir, @Nullable String loginTo) {
@@ -59,7 +59,7 @@ public record Credentials(
     this(token, caCertificates, ofDataDir, null);
   }
 
-  /** Those of a data directory's owner; none if its cluster is not secured. */
+  /** Reads the owner's credentials from a data directory. An unsecured cluster has none. */
   public static Credentials ofDataDir(Path dataDir) {
     try {
       return new Credentials(
@@ -153,7 +153,8 @@ public record Credentials(
       trust().checkServerTrusted(chain, authType, engine);
     } catch (CertificateException e) {
       if (e.getCause() == null) {
-        // The JDK's messages about host names are clear. They are those without a cause.
+        // An exception without a cause is a host name mismatch, for which the JDK's message is
+        // clear.
         throw new CertificateException(
             e.getMessage()
                 + "; use a name that the certificate has"
@@ -188,7 +189,7 @@ public record Credentials(
     }
   }
 
-  /** Without the token. */
+  /** Omits the token, which is secret. */
   @Override
   public String toString() {
     return usesTls() ? "TLS" : "plaintext";

@@ -3,32 +3,33 @@ package dev.signalbox.cli.connect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** Where the server is, or any of several. Asked again whenever a connection is lost. */
+/** Locates a server, or one of several. It is queried again whenever a connection is lost. */
 public interface Endpoint {
   /** The address to connect to now; may start the server first. */
   InetSocketAddress address();
 
-  /** For the server at the last {@link #address}. */
+  /** The credentials for the server that {@link #address} last returned. */
   default Credentials credentials() {
     return Credentials.NONE;
   }
 
-  /** How many there are: a call has failed when each of them has had its turn. */
+  /** The number of servers. A call fails only after each has been tried. */
   default int servers() {
     return 1;
   }
 
   /**
-   * Checks that who answers is the server that was meant; the address is looked for again if not.
+   * Whether the responding server, identified by its data directory, is the intended one. If not,
+   * the address is looked up again.
    */
   boolean accepts(String dataDir);
 
-  /** Whether the server must have answered before it is used: it costs a call. */
+  /** Whether a new connection must be probed before use, which costs an extra call. */
   boolean mustBeChecked();
 
-  /** How long nothing needs to be said while there is no answer. */
+  /** How long the server may be unreachable before the user is notified. */
   Duration quietTime();
 
-  /** For messages. */
+  /** Describes the endpoint for messages to the user. */
   String describe();
 }

@@ -14,13 +14,13 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a failed call means for a person. */
+/** Classifies failed calls and converts them to user-facing errors. */
 public final class Failures {
   private static final int MESSAGE_CHARS_MAX = 2_000;
 
   private Failures() {}
 
-  /** Whether the server could not be asked at all, so that asking again may help. */
+  /** Whether the server was unreachable, so that a retry may help. */
   static boolean isConnection(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String description = description(status);
@@ -29,26 +29,27 @@ public final class Failures {
         description.startsWith("RST_STREAM")
             || description.startsWith("Received unexpected EOS")
             || description.startsWith("Encountered end-of-stream mid-frame");
-    // What gRPC says when the connection ends at the moment at which a call begins.
+    // gRPC reports this cause if the connection closes just as a call begins.
     boolean closed = status.getCause() instanceof ClosedChannelException;
     boolean noAnswer =
         reset
             || closed
             || status.getCode() == Status.Code.UNAVAILABLE
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    // A refusal in the server's own words is an answer, unless it says to ask again in a moment.
+    // An error with a Signalbox code is a real response, unless it reports temporary
+    // unavailability.
     return noAnswer
         && (!ErrorCode.isCoded(description)
             || ErrorCode.SERVER_UNAVAILABLE.isCodeOf(description)
             || ErrorCode.OUTPUT_UNAVAILABLE.isCodeOf(description));
   }
 
-  /** Whether a submission that failed so may have been carried out all the same. */
+  /** Whether a submission may have taken effect despite this failure. */
   public static boolean leavesOpen(@Nullable Throwable cause) {
     if (!(cause instanceof StatusRuntimeException failure) || !isAnswerLost(failure)) {
       return false;
     }
-    // Who could not even connect has asked for nothing.
+    // If no connection was established, the request was never sent.
     if (tlsProblem(failure).isPresent()) {
       return false;
     }
@@ -66,7 +67,7 @@ public final class Failures {
         || (isConnection(failure) && !ErrorCode.isCoded(description));
   }
 
-  /** The error when a run may be under way and nobody can say. */
+  /** The error for a submission that may or may not have started a run. */
   public static CliException open(CliException last, String server, String requestId) {
     return new CliException(
         ExitCode.UNREACHABLE,
@@ -88,7 +89,7 @@ public final class Failures {
         failure);
   }
 
-  /** The error that ends the command. */
+  /** Converts a gRPC failure to the error that ends the command. */
   public static CliException explain(StatusRuntimeException failure, String server) {
     Status status = failure.getStatus();
     String description = description(status);
@@ -149,7 +150,7 @@ public final class Failures {
                     .filter(_ -> description(failure.getStatus()).contains("ALPN")));
   }
 
-  /** Why a call is tried again, for people. */
+  /** Explains to the user why a call is retried. */
   static String reason(StatusRuntimeException failure, String server) {
     String description = description(failure.getStatus());
     return ErrorCode.isCoded(description)

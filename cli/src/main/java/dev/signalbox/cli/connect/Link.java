@@ -20,15 +20,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to a server. A lost connection is made again, to the next server if there are several,
- * for as long as the caller's patience lasts, and once to each in any case; a change is sent again
- * only if it has certainly not taken effect, or is idempotent.
+ * A connection to a server that reconnects when it is lost, to the next server if there are
+ * several. Calls are retried for their retry period, and tried at least once on each server. A
+ * write is resent only if it is idempotent or has certainly not taken effect.
  */
 public final class Link implements AutoCloseable {
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
   private static final Duration CHECK_TIME = Duration.ofSeconds(4);
 
-  /** If no server has a leader, looking for one before every call would only cost time. */
+  /**
+   * The minimum time between searches for a server that has a leader. Without it, every call would
+   * search while there is none.
+   */
   private static final Duration SEARCH_PAUSE = Duration.ofSeconds(10);
 
   private static final long BACKOFF_FIRST_MS = 50;
@@ -47,10 +50,9 @@ public final class Link implements AutoCloseable {
   private volatile boolean progressed;
 
   /**
-   * A link that connects when it is first used.
-   *
-   * @param notices is told once when a connection is lost, once when it is back, and once when
-   *     answers may be old
+   * Creates a link that connects on first use.
+   * @param notices receives one message each when the connection is lost, when it is restored, and
+   * when responses may be stale
    */
   public Link(Endpoint endpoint, Consumer<String> notices) {
     this(endpoint, notices, System::nanoTime);
@@ -70,7 +72,7 @@ public final class Link implements AutoCloseable {
     return call(patience, CALL_TIME, call);
   }
 
-  /** Calls until there is an answer, an error that another try would not change, or no patience. */
+  /** Retries the call until it succeeds, fails permanently, or exceeds the retry period. */
   public <T> T call(
       RetryPeriod patience,
       Duration deadline,
@@ -92,7 +94,7 @@ public final class Link implements AutoCloseable {
           continue;
         }
         if (progressed) {
-          // A stream that has worked for hours gets the whole retry period.
+          // The stream has made progress, so restart the retry period.
           progressed = false;
           waited = Duration.ZERO;
           backoff.reset();
@@ -109,7 +111,7 @@ public final class Link implements AutoCloseable {
           throw Failures.explain(e, endpoint.describe());
         }
         if (tries % endpoint.servers() != 0) {
-          continue; // There is another server to ask.
+          continue; // Try the next server.
         }
         if (!told && waited.compareTo(endpoint.quietTime()) > 0) {
           told = true;
@@ -154,7 +156,7 @@ public final class Link implements AutoCloseable {
     }
   }
 
-  /** The stream of the current call has delivered something new, or a heartbeat. */
+  /** Records that the current call's stream has delivered new data or a heartbeat. */
   public void progressed() {
     progressed = true;
     answered();
@@ -199,7 +201,7 @@ public final class Link implements AutoCloseable {
         }
         other.channel().shutdownNow();
       } catch (StatusRuntimeException e) {
-        // That one is down. A stale answer is better than none.
+        // The other server is down. A stale response is better than none.
       }
     }
     if (first.stale()) {
@@ -208,7 +210,9 @@ public final class Link implements AutoCloseable {
     return first;
   }
 
-  /** The next call goes to another server, or to the load balancer anew. */
+  /**
+   * Drops the channel, so that the next call reconnects to another server or to the load balancer.
+   */
   private synchronized void leave(ManagedChannel used) {
     if (used.equals(channel) && nanoTime.getAsLong() - nextSearchNs >= 0) {
       used.shutdown();
@@ -261,7 +265,7 @@ public final class Link implements AutoCloseable {
     return header.takeSeen();
   }
 
-  /** Another call may have connected again in the meantime, which is left alone. */
+  /** Closes a lost channel, but keeps any newer one that another call has opened. */
   private synchronized void disconnect(ManagedChannel lost) {
     lost.shutdownNow();
     if (lost.equals(channel)) {

@@ -43,7 +43,7 @@ import java.util.regex.Pattern;
 public final class OldServer implements ClientInterceptor {
   private static final int PROBE_SECONDS = 10;
 
-  /** An older server would open a database with that literal name. */
+  /** Matches a variable in a data source, which an older server would take as a literal name. */
   private static final Pattern VARIABLE_SOURCE =
       Pattern.compile("\\bdatasource\"?:\\s*[^\\s,]*\\$\\{vars\\.");
 
@@ -165,7 +165,9 @@ public final class OldServer implements ClientInterceptor {
         .getSupportedLevel();
   }
 
-  /** RunStatistics came in the same release as those filters. */
+  /**
+   * Probes for the RunStatistics service, which was added in the same release as the run filters.
+   */
   private static boolean lacksRunFilters(Channel channel) {
     return isUnimplemented(
         () ->

@@ -13,7 +13,7 @@ final class RateLimitWait {
       Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
   private static final long WAIT_MS_MIN = 10;
 
-  /** An admin may lift the limit in the meantime. */
+  /** Caps each wait, because an admin may lift the limit in the meantime. */
   private static final long WAIT_MS_MAX = 5_000;
 
   private final Consumer<String> notices;
@@ -23,7 +23,7 @@ final class RateLimitWait {
     this.notices = notices;
   }
 
-  /** Returns false at once if the failure has another cause. */
+  /** Waits and returns true if the failure is a rate limit. Otherwise returns false at once. */
   boolean waited(StatusRuntimeException failure) {
     String description = String.valueOf(failure.getStatus().getDescription());
     if (!ErrorCode.RATE_LIMITED.isCodeOf(description)) {

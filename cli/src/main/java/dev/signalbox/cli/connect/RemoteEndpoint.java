@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Servers of one cluster, named by their addresses. The first is used until it does not answer,
- * then the next; after the last one the first has its turn again.
+ * The addresses of a cluster's servers. Each is used until it stops responding, in round-robin
+ * order.
  */
 public final class RemoteEndpoint implements Endpoint {
   private record Server(String host, int port) {}
@@ -75,7 +75,7 @@ public final class RemoteEndpoint implements Endpoint {
     return port > 65_535 ? -1 : port;
   }
 
-  /** Of the next server; those whose host is not known are left out, unless that is all of them. */
+  /** Returns the next server's address. Skips hosts that do not resolve, unless none does. */
   @Override
   public synchronized InetSocketAddress address() {
     InetSocketAddress address;
@@ -99,7 +99,9 @@ public final class RemoteEndpoint implements Endpoint {
     return true;
   }
 
-  /** One that takes connections and never answers must not keep a client from the others. */
+  /**
+   * A server that accepts connections but never responds must not prevent failover to the others.
+   */
   @Override
   public boolean mustBeChecked() {
     return servers.size() > 1;

@@ -3,24 +3,23 @@ package dev.signalbox.cli.connect;
 import java.time.Duration;
 
 /**
- * How long a call may be tried again while the server cannot be reached.
- *
- * @param beforeFirst until the first answer of this link
- * @param after once the server has answered before
+ * How long a call is retried while the server is unreachable.
+ * @param beforeFirst applies until the link's first response
+ * @param after applies once the server has responded
  */
 public record RetryPeriod(Duration beforeFirst, Duration after) {
-  /** One try. */
+  /** No retries. */
   public static final RetryPeriod NONE = new RetryPeriod(Duration.ZERO, Duration.ZERO);
 
-  /** For the data directory's own node, which is started again when it is gone. */
+  /** For calls to the local server, which is restarted if it has exited. */
   public static final RetryPeriod LOCAL =
       new RetryPeriod(Duration.ofSeconds(10), Duration.ofSeconds(60));
 
-  /** For a submission that may have come through. */
+  /** For resending a submission whose response was lost. */
   public static final RetryPeriod ANSWER_LOST =
       new RetryPeriod(Duration.ofSeconds(10), Duration.ofSeconds(10));
 
-  /** For following: a restart of the server in between is normal. */
+  /** For following a run, which must survive a server restart. */
   public static final RetryPeriod FOLLOW =
       new RetryPeriod(Duration.ofSeconds(10), Duration.ofSeconds(60));
 }

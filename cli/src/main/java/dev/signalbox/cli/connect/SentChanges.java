@@ -14,8 +14,8 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes the latest call of one try. A change whose response was lost must not be sent again, unless
- * its RPC is declared idempotent: the copy could overwrite a later change by somebody else.
+ * Records the latest RPC of one try. A write whose response was lost is resent only if its RPC is
+ * declared idempotent, because the duplicate could overwrite another client's later change.
  */
 final class SentChanges implements ClientInterceptor {
   private volatile @Nullable MethodDescriptor<?, ?> latest;
@@ -27,7 +27,10 @@ final class SentChanges implements ClientInterceptor {
     return next.newCall(method, options);
   }
 
-  /** Loads the API's descriptors, so it is for failures only. */
+  /**
+   * Whether the latest RPC is safe to resend. Call this only after a failure, because it loads the
+   * API's descriptors.
+   */
   boolean mayRepeat() {
     MethodDescriptor<?, ?> method = latest;
     return method == null

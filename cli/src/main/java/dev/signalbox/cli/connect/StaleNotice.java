@@ -11,7 +11,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Tells once when a server says that its answers may be old. */
+/** Notifies the user once if a server marks its responses as stale. */
 final class StaleNotice implements ClientInterceptor {
   private static final Metadata.Key<String> STALE =
       Metadata.Key.of("signalbox-stale", Metadata.ASCII_STRING_MARSHALLER);
@@ -25,7 +25,7 @@ final class StaleNotice implements ClientInterceptor {
     this.notices = notices;
   }
 
-  /** Whether an answer was stale since the last call of this. */
+  /** Whether a response was stale since this method was last called. */
   boolean takeSeen() {
     return seen.getAndSet(false);
   }

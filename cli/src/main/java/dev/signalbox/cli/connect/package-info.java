@@ -1,6 +1,6 @@
 /**
- * The way to a server: channels, calls with patience, and gRPC failures turned into errors for
- * people. Knows nothing of commands.
+ * Connections to servers: channels, retries, and conversion of gRPC failures to user-facing errors.
+ * Must not depend on commands.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.connect;

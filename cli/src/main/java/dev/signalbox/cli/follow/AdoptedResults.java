@@ -12,23 +12,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Shows an attempt that has adopted pods as the rest of the one before. It has their results from
- * the beginning, of which those that were shown are left out.
- *
+ * Shows an attempt that has adopted running pods as a continuation of the previous attempt. It
+ * replays the pods' results from the start, so those already shown are skipped.
  * <p>Only needed for runs that were submitted to an earlier release, or before an upgrade was
- * finalized. For all others the server does this, and reports no hand-over.
+ * finalized. For all others the server does this, and reports no adoption.
  */
 final class AdoptedResults extends ResultFilter {
 
   private final Map<String, Counts> tasks = new HashMap<>();
 
-  /** Of one task. Heads, rows and ends of statements count alike. */
+  /** One task's counters. Each result header, row and statement end counts as one item. */
   private static final class Counts {
     long shown;
     long repeated;
     int adoptions;
 
-    /** How many of so many were shown before. */
+    /** Consumes {@code count} items, and returns how many of them were already shown. */
     int known(int count) {
       int known = (int) Math.min(count, repeated);
       repeated -= known;

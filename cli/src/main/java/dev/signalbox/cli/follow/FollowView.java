@@ -2,17 +2,17 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.FetchResponse;
 
-/** Shows what a fetch brings. */
+/** Displays the pages that are fetched while following a run. */
 public interface FollowView extends AutoCloseable {
-  /** Everything of one page, in its order. */
+  /** Shows the page's responses in order. */
   void page(FetchResponse page);
 
-  /** Whether rows may come packed, which is faster. */
+  /** Whether the view accepts rows in the faster packed encoding. */
   default boolean takesPackedRows() {
     return false;
   }
 
-  /** Something about the following itself, e.g. that the connection was lost. */
+  /** Shows a message from the client itself, such as a lost connection. */
   void notice(String text);
 
   /** Leaves the terminal clean; nothing is shown after. */

@@ -13,13 +13,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches page after page until the run's end. Each page's token is kept only after the page was
- * shown, so whatever happens in between, nothing is shown twice and nothing is missed.
+ * Fetches pages until the run ends. The token advances only after its page was shown, so a failure
+ * never repeats or skips output.
  */
 public final class Follower {
   private static final Duration WAIT = Duration.ofSeconds(20);
 
-  /** After a failed call, which may have been a proxy's short idle timeout. */
+  /** Used after a failed call, in case a proxy's short idle timeout caused it. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
   private static final Duration DEADLINE = Duration.ofSeconds(30);
@@ -32,7 +32,7 @@ public final class Follower {
   private volatile String token;
   private volatile Duration wait = WAIT;
 
-  /** Whether nothing was fetched yet: the token may stand within a result. */
+  /** True until the first fetch, whose token may point into the middle of a result. */
   private boolean first = true;
 
   /** Set when the last page has been shown. */
@@ -51,7 +51,7 @@ public final class Follower {
     return token;
   }
 
-  /** Follows to the end; gives the run's last status. */
+  /** Follows the run until it ends, and returns its final status. */
   public JobStatus follow() {
     while (true) {
       FetchResponse page = fetch();

@@ -4,7 +4,7 @@ import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.ProtoJson;
 
-/** Each page as one line of JSON on standard output. */
+/** Prints each page as one line of JSON on standard output. */
 public final class JsonView implements FollowView {
   private final Screen screen;
 

@@ -16,19 +16,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Results of one attempt of each task. An attempt that another one may follow is held back until it
- * has succeeded, or it is certain that none follows: in a file, for its rows may be many.
+ * Passes on only the results of each task's last attempt. An attempt that may be retried is
+ * buffered until it succeeds or is known to be the last. The buffer is a file, because results can
+ * be large.
  */
 final class LastAttempt extends ResultFilter {
 
-  /** The attempts of a task that may run again after a success. Its rows wait for its end. */
+  /**
+   * The attempt limit for a task that may run again after a success. Its rows are buffered until
+   * the task ends.
+   */
   static final int MAY_REPEAT = Integer.MAX_VALUE;
 
   private final Map<String, Integer> attemptsMax;
   private final Map<String, Held> held = new HashMap<>();
 
   /**
-   * @param attemptsMax as in {@link ResultShape}
+   * Creates the filter.
+   * @param attemptsMax the maximum number of attempts, by task
    */
   LastAttempt(Results results, Map<String, Integer> attemptsMax) {
     super(results);
@@ -73,7 +78,7 @@ final class LastAttempt extends ResultFilter {
 
   @Override
   public void flush() {
-    // No attempt follows these.
+    // The buffered attempts are final now.
     List.copyOf(held.keySet()).forEach(this::release);
     results.flush();
   }
@@ -83,7 +88,10 @@ final class LastAttempt extends ResultFilter {
     release(task);
   }
 
-  /** Nothing is known of the tasks that a loop or a nested job adds later. */
+  /**
+   * Returns the task's attempt limit. Tasks that a loop or nested job adds later are unknown, so
+   * they are assumed to repeat.
+   */
   private int attemptsMax(String task) {
     return attemptsMax.getOrDefault(task, attemptsMax.isEmpty() ? 1 : MAY_REPEAT);
   }
@@ -129,7 +137,7 @@ final class LastAttempt extends ResultFilter {
         e);
   }
 
-  /** What an attempt has given so far. */
+  /** An attempt's results so far, buffered in a temporary file. */
   private static final class Held {
     private final int attempt;
     private @Nullable Path file;
@@ -167,7 +175,7 @@ final class LastAttempt extends ResultFilter {
           Files.deleteIfExists(file);
         }
       } catch (IOException e) {
-        // It goes with the program's end.
+        // The file is deleted when the program exits.
         return;
       }
     }

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Copies log bytes to the two streams. The bytes of an attempt never change, so after a lost
- * connection the copy starts again and passes over what it has already written.
+ * Copies log bytes to stdout and stderr. An attempt's bytes never change, so after a lost
+ * connection the copy restarts and skips what it has already written.
  */
 public final class LogCopy {
   private record Source(String task, int attempt, Stream stream) {}
@@ -27,7 +27,7 @@ public final class LogCopy {
     this.json = json;
   }
 
-  /** The chunks come from the start again. */
+  /** Resets the read positions, because the stream restarts from the beginning. */
   public void again() {
     read.clear();
     noticesRead = 0;

@@ -11,9 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Log lines on their way to the two streams. Of a single task, a file gets the exact bytes that the
- * task wrote. With several tasks, or on a screen, a line is held until it is whole, so that the
- * parts of two lines never mix.
+ * Writes log lines to stdout and stderr. With a single task, redirected output gets the task's
+ * exact bytes. With several tasks, or on a terminal, each line is buffered until it is complete, so
+ * that lines never interleave.
  */
 final class LogLines {
   /** A longer line is shown in pieces. */
@@ -28,7 +28,8 @@ final class LogLines {
   private int prefixWidth;
 
   /**
-   * @param allToErr standard output is for something else
+   * Creates a writer.
+   * @param allToErr whether all lines go to stderr, to keep stdout free for other output
    */
   LogLines(Screen screen, boolean prefixed, int prefixWidth, boolean allToErr) {
     this.screen = screen;
@@ -41,7 +42,10 @@ final class LogLines {
     write(task, attempt, line, "");
   }
 
-  /** Unless the time is empty, it starts the line that this part completes. */
+  /**
+   * Writes a line or a part of one. A non-empty {@code time} prefixes the line that this part
+   * completes.
+   */
   void write(String task, int attempt, LogLine line, String time) {
     byte[] bytes =
         line.getRaw().isEmpty()
@@ -66,7 +70,7 @@ final class LogLines {
     }
   }
 
-  /** Shows what is still held; the run has ended or nobody looks any more. */
+  /** Flushes incomplete lines when the run has ended or is no longer followed. */
   void end() {
     held.forEach((source, buffer) -> release(source, buffer.toByteArray(), ""));
     held.clear();

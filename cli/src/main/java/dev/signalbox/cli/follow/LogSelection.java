@@ -84,7 +84,7 @@ public final class LogSelection {
    */
   public boolean print(Supplier<Run> refresh) {
     if (tasks().isEmpty()) {
-      // The server's error suggests the task that was meant.
+      // No task matches. Call the server anyway, because its error suggests a similar name.
       var _ = server.apply(options.filter().toBuilder().setRun(run.getId()).build());
     }
     if (options.tail() != ALL) {
@@ -112,7 +112,10 @@ public final class LogSelection {
     return !chunks.incomplete();
   }
 
-  /** With several tasks, another one may start at any moment. */
+  /**
+   * Waits for new lines. Long-polls only for a single task, because otherwise another task may
+   * start at any moment.
+   */
   private void await() {
     if (tasks().size() == 1 && open.size() == 1) {
       printNew(open.keySet().iterator().next(), WAIT_SECONDS);
@@ -138,7 +141,10 @@ public final class LogSelection {
         .orElse(Long.MAX_VALUE);
   }
 
-  /** A large run lists only the latest attempts of each task. */
+  /**
+   * Derives the selected attempts from the highest number, because a large run lists only each
+   * task's latest attempts.
+   */
   private List<Source> attempts(Task task) {
     int wanted = options.filter().getAttempt();
     int latest = task.getAttemptsList().stream().mapToInt(Attempt::getNumber).max().orElse(0);
@@ -172,7 +178,10 @@ public final class LogSelection {
     return !window.getAtEnd();
   }
 
-  /** A follower gets unfinished lines when they are whole. */
+  /**
+   * Returns the pending lines to print. With --follow, an unfinished line is printed once it is
+   * complete.
+   */
   private List<Line> pending(Source source, LogWindow window) {
     return window.getPendingList().stream()
         .filter(line -> line.getNotice() ? unreachable.add(source) : !options.follow())
@@ -217,7 +226,7 @@ public final class LogSelection {
     private int count;
     private boolean full = options.tail() == 0;
 
-    /** One more than is needed shows that the oldest line has no further piece. */
+    /** How many lines to request. One extra line shows whether the oldest line is complete. */
     int windowLines() {
       long missing = (long) options.tail() - count + (searches() ? 0 : 1);
       return Math.clamp(missing, found.size() > count ? WINDOW_LINES / 100 : 1, WINDOW_LINES);

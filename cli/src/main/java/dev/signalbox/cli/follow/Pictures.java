@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes pictures out of the results. It saves them, or says how to. */
+/** Removes images from the results, and saves them or tells the user how to. */
 final class Pictures extends ResultFilter {
 
   private final Screen screen;
@@ -25,7 +25,7 @@ final class Pictures extends ResultFilter {
   /** The statement number of each picture whose row comes next. */
   private final Map<Source, Integer> open = new HashMap<>();
 
-  /** Each is shown after the tables of its statement. */
+  /** The messages about pictures, each shown after its statement's tables. */
   private final Map<Source, String> notices = new HashMap<>();
 
   Pictures(Results results, Screen screen, @Nullable Path directory) {

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The lines that show a run's graph while it moves. Pure: state and time in, lines out. */
+/** Renders the live progress display of a run, as a pure function of state and time. */
 final class ProgressFrame {
   private static final String SPINNER = "⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏";
   private final String title;
@@ -23,11 +23,10 @@ final class ProgressFrame {
   }
 
   /**
-   * The frame.
-   *
-   * @param columns of the window
-   * @param linesMax how many lines it may take
-   * @param beat grows by one with each redraw
+   * Renders one frame.
+   * @param columns the terminal's width
+   * @param linesMax the frame's maximum height
+   * @param beat increases by one with each redraw
    */
   List<SafeText> lines(RunProgress progress, Instant now, int columns, int linesMax, int beat) {
     List<TaskLine> tasks = progress.tasks();
@@ -50,7 +49,7 @@ final class ProgressFrame {
     return lines;
   }
 
-  /** All tasks when there is room; else those that move or failed, then those that wait. */
+  /** Selects at most {@code max} tasks, preferring running and failed tasks, then waiting ones. */
   private static List<TaskLine> chosen(List<TaskLine> tasks, int max) {
     if (tasks.size() <= max) {
       return tasks;

@@ -2,7 +2,7 @@ package dev.signalbox.cli.follow;
 
 import java.util.List;
 
-/** Results that pass through a filter. A subclass overrides what it does not pass on unchanged. */
+/** Forwards results to a delegate. A subclass overrides the calls that it filters. */
 abstract class ResultFilter implements Results {
   final Results results;
 

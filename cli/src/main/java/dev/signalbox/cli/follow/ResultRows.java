@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes result rows to standard output, for programs, as they come. */
+/** Streams result rows to standard output in a machine-readable format. */
 final class ResultRows implements Results {
   private final Screen screen;
   private final RowFormat format;
@@ -106,7 +106,6 @@ final class ResultRows implements Results {
             .formatted((open == null ? "" : open.task() + " and "), source.task()));
   }
 
-  /** Something that writes. */
   private interface Writing {
     void write() throws IOException;
   }

@@ -14,11 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How results are shown.
- *
- * @param limit rows of each result
- * @param typing what the names of their columns' types promise
+ * @param limit the maximum rows per result
+ * @param typing whether values always match their column's declared type
  * @param attemptsMax how many attempts each task may have; empty for a single program without
- *     retries
+ * retries
  * @param pictures the directory to save pictures in
  */
 public record ResultShape(
@@ -27,11 +26,11 @@ public record ResultShape(
     ArrowStream.Typing typing,
     Map<String, Integer> attemptsMax,
     @Nullable Path pictures) {
-  /** Databases that keep their columns to their types. */
+  /** Databases that enforce column types. */
   private static final Set<String> STATIC =
       Set.of("duckdb", "postgresql", "postgres", "mysql", "mariadb");
 
-  /** What a person can look over. */
+  /** The default row limit for tables. */
   public static final long TABLE_ROWS = 100;
 
   public ResultShape {
@@ -42,26 +41,29 @@ public record ResultShape(
     this(format, limit, ArrowStream.Typing.STATIC, Map.of(), pictures);
   }
 
-  /** The same for a data source that is named like this; empty for the default. */
+  /** Returns a copy with the typing of a data source. An empty name means the default one. */
   public ResultShape of(String datasource) {
     boolean known = !Datasource.isUrl(datasource) || STATIC.contains(Datasource.kind(datasource));
     ArrowStream.Typing its = known ? ArrowStream.Typing.STATIC : ArrowStream.Typing.DYNAMIC;
     return new ResultShape(format, limit, its, attemptsMax, pictures);
   }
 
-  /** The same for a run of these tasks. */
+  /** Returns a copy with the attempt limits and typing of these tasks. */
   public ResultShape of(List<TaskSpec> tasks) {
     Map<String, Integer> attempts = new HashMap<>();
     for (TaskSpec task : tasks) {
       int retries = task.getSql().getRetryStatement() ? 0 : task.getRetry().getCount();
       attempts.put(task.getName(), task.getRepeats() ? LastAttempt.MAY_REPEAT : retries + 1);
     }
-    // Of several tasks it does not matter: their results cannot be shown for programs.
+    // The first task is enough: machine-readable formats do not support results of several tasks.
     String datasource = tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource();
     return new ResultShape(format, limit, of(datasource).typing(), attempts, pictures);
   }
 
-  /** People who follow a run see each attempt's, between the lines that tell of the attempts. */
+  /**
+   * Creates the result printer. Tables show every attempt's results, and machine-readable formats
+   * only the last attempt's.
+   */
   Results results(Screen screen, boolean prefixed) {
     return results(screen, prefixed, format.isForPrograms());
   }

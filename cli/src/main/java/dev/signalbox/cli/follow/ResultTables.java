@@ -19,7 +19,7 @@ import java.util.Set;
 
 /** Gathers result rows and shows each result as a table when its statement has ended. */
 final class ResultTables implements Results {
-  /** The columns of what EXPLAIN gives in DuckDB, and in MariaDB and MySQL if it is one text. */
+  /** The column names that identify a textual EXPLAIN result of DuckDB, MariaDB or MySQL. */
   private static final Set<List<String>> PLANS =
       Set.of(List.of("explain_key", "explain_value"), List.of("EXPLAIN"), List.of("ANALYZE"));
 
@@ -27,7 +27,7 @@ final class ResultTables implements Results {
   private static final class Pending {
     final Table table;
 
-    /** The lines of a plan, which no table could hold. */
+    /** The lines of a query plan, which is printed as text instead of as a table. */
     final List<String> plan = new ArrayList<>();
 
     long rows;
@@ -48,7 +48,8 @@ final class ResultTables implements Results {
   private final Map<Source, Pending> pending = new LinkedHashMap<>();
 
   /**
-   * @param limit rows of each result that are shown
+   * Creates a printer.
+   * @param limit the maximum rows shown per result
    */
   ResultTables(Screen screen, boolean prefixed, long limit, StatementEnds ends) {
     this.screen = screen;
@@ -62,7 +63,7 @@ final class ResultTables implements Results {
     Source source = Source.of(response);
     Pending before = pending.put(source, new Pending(response.getHead().getColumnsList()));
     if (before != null) {
-      // Its statement has one more result.
+      // The statement has several results, so show the previous one first.
       show(source, before, "");
     }
   }

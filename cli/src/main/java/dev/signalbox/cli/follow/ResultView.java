@@ -7,7 +7,7 @@ import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.Cells;
 import java.util.List;
 
-/** Shows what a program of SQL gives, and nothing of how it got there. */
+/** Shows a SQL program's output without the run's progress. */
 public final class ResultView implements FollowView {
   private final Screen screen;
   private final LogLines logs;
@@ -26,7 +26,7 @@ public final class ResultView implements FollowView {
     results = shape.results(screen, prefixed, true);
   }
 
-  /** Without what the program has logged. */
+  /** Creates a view that omits the program's log lines. */
   public static ResultView ofRows(Screen screen, ResultShape shape, List<TaskSpec> tasks) {
     return new ResultView(
         screen, shape.of(tasks), true, tasks.stream().filter(TaskSpec::hasSql).count() > 1);
@@ -60,7 +60,7 @@ public final class ResultView implements FollowView {
           if (response.getStatementEnd().getError().isEmpty()) {
             results.end(response);
           } else {
-            // The program itself says on stderr what went wrong, and where.
+            // The SQL program itself reports the error and its position on stderr.
             results.failed();
           }
         }

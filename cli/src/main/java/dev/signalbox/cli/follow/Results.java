@@ -10,26 +10,26 @@ import java.util.List;
 interface Results {
   void head(Response response);
 
-  /** Rows, packed or one. */
+  /** Shows a single row or a packed batch of rows. */
   void rows(Response response);
 
   void end(Response response);
 
-  /** Lines that are written when something else comes, as they are so far. */
+  /** The pending summary lines, which are printed before the next other output. */
   List<String> unsaid();
 
-  /** An attempt has another state. */
+  /** Called when an attempt changes state. */
   default void attempt(Response response) {}
 
-  /** A statement has failed, and its result gets no end. */
+  /** Called when a statement fails. No {@link #end} follows for its result. */
   default void failed() {
     flush();
   }
 
-  /** A page has been shown. */
+  /** Called after each page. */
   default void page() {}
 
-  /** Shows results whose end never came: the attempt was stopped in the middle. */
+  /** Shows the incomplete results of an attempt that was interrupted. */
   void flush();
 
   /** Where a result comes from. */
@@ -39,7 +39,7 @@ interface Results {
     }
   }
 
-  /** The head was fetched with an earlier token: the names are not known, the values are. */
+  /** Generates column names for a result whose header was fetched with an earlier token. */
   static List<Column> unnamed(List<Value> row) {
     List<Column> columns = new ArrayList<>();
     for (int i = 1; i <= row.size(); i++) {

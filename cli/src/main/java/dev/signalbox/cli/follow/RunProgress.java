@@ -15,9 +15,8 @@ final class RunProgress {
   private static final Set<String> ENDS = Set.of("SUCCEEDED", "FAILED", "SKIPPED", "CANCELLED");
 
   /**
-   * A task as last heard of.
-   *
-   * @param since when it came into its state
+   * A task's last known state.
+   * @param since when it entered that state
    * @param startedAt when it first ran, or the epoch
    * @param attempt the latest attempt, from 1; 0 before the first
    */
@@ -46,7 +45,7 @@ final class RunProgress {
     }
     TaskLine before = task(response.getTask());
     boolean ofAttempt = response.getAttempt() > 0;
-    // A task runs while an attempt of it does; its other states it says itself.
+    // An attempt's event can only make the task RUNNING. Other states come from task events.
     String state =
         !ofAttempt || change.getState().equals("RUNNING") ? change.getState() : before.state();
     boolean first = state.equals("RUNNING") && before.startedAt().equals(Instant.EPOCH);
@@ -61,7 +60,7 @@ final class RunProgress {
             change.getMessage().isEmpty() ? before.message() : change.getMessage()));
   }
 
-  /** The state of a task as last heard of. */
+  /** The task's last known state. */
   String stateOf(String name) {
     return task(name).state();
   }
@@ -89,12 +88,12 @@ final class RunProgress {
     return runState;
   }
 
-  /** When the run's first attempt was given out; the epoch before. */
+  /** When the run's first attempt was assigned, or the epoch if none has been. */
   Instant startedAt() {
     return startedAt;
   }
 
-  /** The epoch until the run has ended. */
+  /** When the run ended, or the epoch if it has not. */
   Instant endedAt() {
     return endedAt;
   }

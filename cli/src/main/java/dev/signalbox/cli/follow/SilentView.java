@@ -2,7 +2,7 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.FetchResponse;
 
-/** Shows nothing: who asked for silence is told at the end, if something went wrong. */
+/** The view for quiet mode, which shows nothing. Failures are reported after the run ends. */
 public final class SilentView implements FollowView {
   @Override
   public void page(FetchResponse page) {}

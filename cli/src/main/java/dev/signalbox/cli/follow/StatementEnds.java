@@ -14,21 +14,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Says on standard error how statements ended. Those that succeeded one after another without a
- * result share a line: there may be many thousands.
+ * Reports statement outcomes on standard error. Consecutive successful statements without a result
+ * share one line, because there may be thousands.
  */
 final class StatementEnds {
   private final Screen screen;
   private final boolean prefixed;
 
-  /** By task: what no line was written for yet. */
+  /** The successful statements that have not been reported yet, by task. */
   private final Map<String, Done> done = new LinkedHashMap<>();
 
   /**
-   * Statements that succeeded.
-   *
-   * @param last the last one's number
-   * @param rows that they changed
+   * A summary of consecutive successful statements.
+   * @param last the last statement's number
+   * @param rows how many rows they changed
    */
   private record Done(int count, int last, long rows, Duration took) {
     private Done and(Done next) {
@@ -51,7 +50,8 @@ final class StatementEnds {
   }
 
   /**
-   * @param shown its result was shown, which says enough if it succeeded
+   * Reports the end of a statement.
+   * @param shown whether its result was shown, in which case a success needs no line
    */
   void show(Response response, boolean shown) {
     StatementEnd end = response.getStatementEnd();
@@ -69,21 +69,21 @@ final class StatementEnds {
     }
   }
 
-  /** What is still to be said, as it is so far. */
+  /** The summary lines that have not been printed yet. */
   List<String> unsaid() {
     return done.entrySet().stream()
         .map(each -> label(each.getKey(), each.getValue().text()))
         .toList();
   }
 
-  /** Something else comes: what is to be said is said before it. */
+  /** Prints the pending summary lines. Call this before any other output. */
   void flush() {
     if (done.isEmpty()) {
       return;
     }
     unsaid().forEach(line -> screen.errLine(SafeText.of(line, style()::dim)));
     done.clear();
-    // Both streams may end up in one file: what is said first must stand first.
+    // Flush to preserve the order in case stdout and stderr go to the same file.
     screen.terminal().flush();
   }
 

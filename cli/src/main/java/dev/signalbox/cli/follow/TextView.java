@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A run for people: log lines and tables as they come, and its progress; redrawn in place on a
- * terminal, a line for each change elsewhere.
+ * Shows a run's log lines, tables and progress as text. On a terminal, progress is redrawn in
+ * place. Otherwise each change gets a line.
  */
 public final class TextView implements FollowView {
   private static final long BEAT_MS = 120;
@@ -34,7 +34,7 @@ public final class TextView implements FollowView {
   private int beat;
   private boolean closed;
 
-  /** Of the latest attempt that a line was written for. */
+  /** The message of the latest attempt whose status was printed. */
   private String reason = "";
 
   /**
@@ -93,7 +93,7 @@ public final class TextView implements FollowView {
       case STATEMENT_END -> results.end(response);
       case NOTICE -> notice(response.getTask(), response.getNotice());
       case ARROW_ROWS, KIND_NOT_SET -> {
-        // A newer server's news, which this client has no way to show.
+        // Ignore response kinds from a newer server.
       }
     }
   }
@@ -113,7 +113,8 @@ public final class TextView implements FollowView {
     }
     boolean news = starts || (!ofAttempt && !state.equals("RUNNING") && !QUIET.contains(state));
     boolean ofRun = response.getTask().isEmpty() && !QUIET.contains(state);
-    // On a terminal the frame shows all this, but a failed attempt would leave no trace in it.
+    // On a terminal, the progress display shows state changes, but keeps no record of a failed
+    // attempt.
     if ((ofAttempt && BAD_ATTEMPT.contains(state)) || (!screen.isLive() && (news || ofRun))) {
       screen.errLine(statusLine(response));
     }
@@ -133,7 +134,7 @@ public final class TextView implements FollowView {
         SafeText.of(time + " ", style::dim)
             .plus(line + " ")
             .plus(style.safeState(change.getState(), change.getState()));
-    // A failed attempt fails its task, which fails the run: the reason is said once.
+    // An attempt's failure propagates to its task and run. Print the reason only once.
     boolean known = response.getAttempt() == 0 && change.getMessage().endsWith(reason);
     if (response.getAttempt() > 0) {
       reason = change.getMessage();
@@ -184,7 +185,7 @@ public final class TextView implements FollowView {
     }
   }
 
-  /** The frame of a graph stays as the record of what happened. */
+  /** Flushes the output, and leaves the task graph's final progress display on the screen. */
   @Override
   public synchronized void close() {
     if (closed) {
@@ -198,7 +199,7 @@ public final class TextView implements FollowView {
       var size = screen.terminal().size();
       List<SafeText> last =
           frame.lines(progress, clock.instant(), size.columns(), size.lines() - 2, beat);
-      // The line of the run itself gives way to the summary that follows.
+      // Drop the run's own line, because the summary follows.
       screen.frame(last.subList(0, last.size() - 1));
     }
     screen.release();

@@ -1,6 +1,6 @@
 /**
- * Following a run to its end: pages of a fetch to logs, tables and progress. Knows nothing of how
- * pages are got again after a crash.
+ * Follows a run until it ends, and turns fetched pages into logs, tables and progress. Does not
+ * handle reconnecting after a crash.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.follow;

@@ -11,21 +11,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The file in which a ready node says where it listens; its first line is the gRPC address. */
+/** The file in which a ready server publishes its addresses. The first line is the gRPC address. */
 public final class AddressFile {
   private static final int BYTES_MAX = 1_024;
   private static final int CONNECT_MS = 500;
 
   private AddressFile() {}
 
-  /** The address of a node that takes connections; a file left by a dead one does not count. */
+  /** Returns the server's address if it accepts connections. A dead server's file is ignored. */
   public static Optional<InetSocketAddress> alive(Path dataDir) {
     return read(dataDir)
         .map(AddressFile::reachable)
         .filter(address -> takesConnections(address) && mayBeHeld(dataDir));
   }
 
-  /** Whether other machines may reach the node. */
+  /** Whether other machines can reach the server. */
   public static boolean listensOnNetwork(Path dataDir) {
     return read(dataDir).filter(address -> !address.getAddress().isLoopbackAddress()).isPresent();
   }
@@ -36,7 +36,10 @@ public final class AddressFile {
         : address;
   }
 
-  /** False if no server has its lock: what answers is a tunnel then, or the original of a copy. */
+  /**
+   * False if no server holds the directory's lock. The address then leads to a tunnel, or to the
+   * server from whose directory this one was copied.
+   */
   static boolean mayBeHeld(Path dataDir) {
     try (FileChannel file = FileChannel.open(dataDir.resolve("server.lock"))) {
       return file.tryLock(0, Long.MAX_VALUE, true) == null;
@@ -62,7 +65,7 @@ public final class AddressFile {
     } catch (IOException e) {
       return Optional.empty();
     }
-    // A line without its end is still being written.
+    // A line without a newline is still being written.
     int end = text.indexOf('\n');
     return end < 0 ? Optional.empty() : parse(text.substring(0, end).strip());
   }

@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Starts a node through bin/signalbox, in a session of its own, so that it outlives the terminal.
- */
+/** Starts a server through bin/signalbox, in a new session so that it outlives the terminal. */
 public final class LauncherStarter implements NodeStarter {
   private static final int LINE_CHARS_MAX = 300;
   private static final int TAIL_BYTES = 8 * 1024;
@@ -138,7 +136,7 @@ public final class LauncherStarter implements NodeStarter {
     };
   }
 
-  /** A process of ours and the end of its log. */
+  /** The started server process and its log file. */
   public record Started(Process process, Path log) implements StartedNode {
     @Override
     public boolean isAlive() {

@@ -15,10 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The data directory's own node: the one that is alive, or one that is started now.
- *
- * <p>No lock is taken here. The node itself holds the directory's lock, so of several that are
- * started at once one lives, and whoever started a loser finds the winner's address.
+ * The endpoint of a data directory's local server, which is started on demand.
+ * <p>This class takes no lock, because the server locks the directory. If several servers start at
+ * once, one survives, and all clients find its address.
  */
 public final class LocalNode implements Endpoint {
   private static final Duration READY_TIME = Duration.ofSeconds(60);
@@ -33,9 +32,8 @@ public final class LocalNode implements Endpoint {
   private final Consumer<String> notices;
 
   /**
-   * The node of a data directory.
-   *
-   * @param notices is told when a node is started and is not there at once
+   * Creates the endpoint for a data directory.
+   * @param notices receives a message if the server is slow to start
    */
   public LocalNode(Path dataDir, NodeStarter starter, Consumer<String> notices) {
     this.dataDir = dataDir;
@@ -63,7 +61,7 @@ public final class LocalNode implements Endpoint {
     return true;
   }
 
-  /** A node that ended while nobody used it is started again without a word. */
+  /** Long enough to restart an idle server that has exited without notifying the user. */
   @Override
   public Duration quietTime() {
     return NOTICE_AFTER;
@@ -76,7 +74,8 @@ public final class LocalNode implements Endpoint {
 
   private InetSocketAddress start() {
     if (credentials().usesTls() && !ownerLives()) {
-      // It would run without its configuration, at an address that its clients do not know.
+      // A server started here would lack its configuration, and use an address unknown to its
+      // clients.
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED,
@@ -93,7 +92,7 @@ public final class LocalNode implements Endpoint {
         return alive.get();
       }
       if (!node.isAlive() && !ownerLives()) {
-        // It lost a race against a node that has ended since, or it cannot start at all.
+        // The server lost the lock to another one that has since exited, or it cannot start at all.
         if (starts == STARTS_MAX) {
           throw ended(node);
         }

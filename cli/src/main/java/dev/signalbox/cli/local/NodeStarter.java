@@ -2,10 +2,10 @@ package dev.signalbox.cli.local;
 
 import java.nio.file.Path;
 
-/** Starts a data directory's node in the background. */
+/** Starts a data directory's server in the background. */
 public interface NodeStarter {
   StartedNode start(Path dataDir);
 
-  /** Where the node's own words go. */
+  /** The server's log file. */
   Path log(Path dataDir);
 }

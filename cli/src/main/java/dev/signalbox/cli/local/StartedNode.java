@@ -1,9 +1,9 @@
 package dev.signalbox.cli.local;
 
-/** A node that was started and may not be ready yet. */
+/** A server that was started and may not be ready yet. */
 public interface StartedNode {
   boolean isAlive();
 
-  /** The last line that it wrote, or nothing. */
+  /** The last line of the server's log, or an empty string. */
   String lastWords();
 }

@@ -156,7 +156,9 @@ public final class ManPages {
     }
   }
 
-  /** Groff would print typographic forms of several of these, which a shell does not accept. */
+  /**
+   * Escapes characters that groff would print in typographic forms, which a shell does not accept.
+   */
   private static String escape(String text) {
     return text.codePoints()
         .mapToObj(

@@ -11,15 +11,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The paths that a task seems to read and write, as they stand in its text. A path that it writes
- * is not among those that it reads.
- *
+ * The paths that a task appears to read and write, as spelled in its text. Written paths are
+ * excluded from {@code reads}.
  * @param databases files that SQL attaches
  */
 public record FileUse(Set<String> reads, Set<String> writes, Set<String> databases) {
   private static final String PATH_CHARS = "\\p{L}\\p{N}_./*?@%+~-";
 
-  /** Not the rest of a URL, or of a path that starts with a variable. */
+  /** Matches a possible path, unless it continues a URL or follows a variable. */
   private static final Pattern WORD =
       Pattern.compile("(?<![:$}" + PATH_CHARS + "])(?<![\\w}]\")[" + PATH_CHARS + "]++");
 
@@ -53,7 +52,7 @@ public record FileUse(Set<String> reads, Set<String> writes, Set<String> databas
     return (path + "/").startsWith(written.endsWith("/") ? written : written + "/");
   }
 
-  /** The same for a text that is not code, such as a parameter's default. */
+  /** Finds possible paths in text that is not code, such as a parameter's default. */
   static Set<String> words(String text) {
     FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     use.addWords(text);

@@ -36,13 +36,14 @@ public final class LocalPaths {
 
   private List<PathPattern> artifacts = List.of();
 
-  /** By path, so that each is reported once. */
+  /** The warnings by path, so that each path is reported once. */
   private final Map<String, String> warnings = new LinkedHashMap<>();
 
   /**
-   * @param directory what the job's relative paths are relative to
+   * Creates a checker.
+   * @param directory the base of the job's relative paths
    * @param assets the files that are sent, by path
-   * @param hasJobFile whether to advise keys of a job file, or else options
+   * @param hasJobFile whether warnings suggest job file keys instead of command-line options
    */
   public LocalPaths(Path directory, Optional<Path> home, Set<String> assets, boolean hasJobFile) {
     this.directory = directory;
@@ -51,7 +52,10 @@ public final class LocalPaths {
     this.hasJobFile = hasJobFile;
   }
 
-  /** A project runs in a copy even on this machine, but there its absolute paths are valid. */
+  /**
+   * Marks the job as a project. A project always runs in a copy of its files, but absolute paths
+   * stay valid on this machine.
+   */
   public void setProject(boolean onThisMachine) {
     isProject = true;
     runsHere = onThisMachine;
@@ -87,7 +91,7 @@ public final class LocalPaths {
     }
   }
 
-  /** At most a few sentences. They are guesses from the job's text. */
+  /** Returns a limited number of warnings, guessed from the job's text. */
   public List<String> warnings(JobSpec job) {
     Map<String, TaskSpec> writers = new HashMap<>();
     List<FileUse> uses = job.tasks().stream().map(FileUse::of).toList();
@@ -130,7 +134,7 @@ public final class LocalPaths {
             && artifact.mayMatchBelow(read.root()));
   }
 
-  /** Of the path, or of a directory above it. */
+  /** Finds the task that writes the path or one of its parent directories. */
   private static Optional<TaskSpec> writer(Map<String, TaskSpec> writers, String path) {
     for (String above = path; ; above = above.substring(0, above.lastIndexOf('/'))) {
       TaskSpec writer = writers.getOrDefault(above, writers.get(above + "/"));
@@ -183,7 +187,7 @@ public final class LocalPaths {
     } else if (!task.workdir().isEmpty()) {
       return;
     } else if (writer.isPresent() && !isAsset(path)) {
-      // A task output that names the file passes it on.
+      // No warning if a task output names the file, because that passes it to later tasks.
       if (TaskTexts.of(writer.get()).noneMatch(text -> text.contains("=" + path))) {
         warn(
             task,
@@ -242,7 +246,7 @@ public final class LocalPaths {
     }
   }
 
-  /** Of a glob, the directory that it searches. */
+  /** Resolves the path if it exists. For a glob, resolves the directory that it searches. */
   private static Optional<Path> existing(Path base, String path) {
     try {
       PathPattern pattern = PathPattern.of(path);

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which tasks have run in some test. One with a condition or a rule of its own has two branches: it
- * runs, or is skipped.
+ * Tracks which tasks have run in any test. A task with a condition or a trigger rule has two
+ * branches: run and skipped.
  */
 public final class Coverage {
   private record Task(String job, String name) {}
@@ -36,7 +36,7 @@ public final class Coverage {
     } else if (state == TaskState.SUCCEEDED || state == TaskState.FAILED) {
       ran.add(new Task(job, task));
     }
-    // A task of a job within this one counts for that job.
+    // A nested job's task counts towards the nested job's coverage.
     int dot = task.indexOf('.');
     JobSpec spec = jobs.get(job);
     if (dot > 0 && spec != null) {
@@ -47,7 +47,7 @@ public final class Coverage {
     }
   }
 
-  /** A line for each job, for people. */
+  /** Returns a summary line for each job. */
   public List<String> lines() {
     return jobs.values().stream().map(this::line).toList();
   }

@@ -11,11 +11,10 @@ final class IdleJobs {
   private IdleJobs() {}
 
   /**
-   * Removes what would start the jobs.
-   *
+   * Removes the triggers that would start the jobs.
    * @param started the job that the test starts itself, which gets no dataset trigger; or empty
-   * @param scheduled whether a scheduled job keeps a schedule without ticks, so that its runs have
-   *     its time zone, and it gets the window of its caller
+   * @param scheduled whether a scheduled job keeps a schedule that never fires, so that its runs
+   * keep their time zone and inherit their caller's window
    */
   static List<JobDefinition> of(List<JobDefinition> jobs, String started, boolean scheduled) {
     return jobs.stream().map(job -> of(job, started, scheduled)).toList();
@@ -35,7 +34,10 @@ final class IdleJobs {
     return new JobDefinition(job.spec(), 0, idle, job.alerts(), job.text(), job.directory());
   }
 
-  /** A test with real tasks runs no other job, so its events go to stubs. */
+  /**
+   * Removes the job's event trigger, because a test with real tasks sends events to stubs instead
+   * of running other jobs.
+   */
   static JobDefinition withoutEvent(JobDefinition job) {
     return new JobDefinition(
         job.spec(),

@@ -39,7 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Does what a test says, and tells what is not as it expects. */
+/** Runs a job test and reports its unmet expectations. */
 public final class JobTesting {
 
   private static final int TIMES_TOLD = 5;
@@ -63,7 +63,7 @@ public final class JobTesting {
     datasets = new TestDatasets(this.jobs, test);
   }
 
-  /** What is not as it was expected, for people; nothing if all is. */
+  /** Runs the test, and returns a message for each unmet expectation. */
   public static List<String> differences(
       List<JobDefinition> jobs,
       JobTest test,
@@ -90,7 +90,7 @@ public final class JobTesting {
     }
   }
 
-  /** What a test names without a namespace is of that of its first job. */
+  /** Qualifies a name. The default namespace is that of the test's first job. */
   private String fullName(String name) {
     return FullName.in(FullName.namespace(jobs.getFirst().spec().name()), name);
   }
@@ -106,7 +106,8 @@ public final class JobTesting {
   }
 
   /**
-   * All that the jobs name, by their full names. One that is not given has its name as its value.
+   * Returns the variables that the jobs use, by full name. A variable that the test does not set
+   * has its name as its value.
    */
   private Map<String, String> variables() {
     Map<String, String> variables = new TreeMap<>();
@@ -149,7 +150,7 @@ public final class JobTesting {
                 compare(event + " alerts to " + channel, expected.getOrDefault(event, "0"), count));
   }
 
-  /** Tells the first line that differs. Line ends after the last line do not count. */
+  /** Reports the first line that differs, ignoring trailing whitespace at the end of the text. */
   private void compareText(String what, String expected, String was) {
     String[] wanted = expected.stripTrailing().lines().toArray(String[]::new);
     String[] found = was.stripTrailing().lines().toArray(String[]::new);
@@ -247,7 +248,10 @@ public final class JobTesting {
     }
   }
 
-  /** The items of some loops are known only after the run. One that was not expanded has none. */
+  /**
+   * Checks a loop item's name after the run, because some loops expand only while it runs. An
+   * unexpanded loop has no items.
+   */
   private void requireItem(ObservedRun run, String task) {
     Set<String> names = run.tasks().keySet();
     String group = task;
@@ -383,7 +387,10 @@ public final class JobTesting {
             });
   }
 
-  /** Some tasks are made while it runs; of a job that did not begin nobody knows any. */
+  /**
+   * Checks that the task exists. Some tasks are added during the run, so those of a nested job that
+   * never started are unknown.
+   */
   private void requireTask(Run run, String task) {
     boolean unknown =
         run.spec().tasks().stream()
@@ -423,7 +430,7 @@ public final class JobTesting {
     };
   }
 
-  /** Whether the first are among the others in this order. */
+  /** Whether {@code expected} is a subsequence of {@code was}. */
   private static boolean inOrder(List<String> expected, List<String> was) {
     Iterator<String> all = was.iterator();
     for (String each : expected) {

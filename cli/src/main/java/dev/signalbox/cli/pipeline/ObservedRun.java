@@ -12,11 +12,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * What a test can see of a run, whether its tasks were scripted or real.
- *
- * @param tasks their states by name
- * @param order the tasks whose attempts began, in that order
- * @param values what they have handed on, by task
+ * What a test can observe of a run, with stubbed or real tasks.
+ * @param tasks the task states by name
+ * @param order the tasks in the order in which their attempts started
+ * @param values the task outputs by task
  */
 public record ObservedRun(
     String state,

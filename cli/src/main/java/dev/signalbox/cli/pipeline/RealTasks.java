@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * task whose stub has a misspelled name would run.
  */
 final class RealTasks {
-  /** In a task's name, an item of a loop that is expanded during the run. */
+  /** The placeholder in a task name for an item of a loop that is expanded during the run. */
   private static final String ANY_ITEM = "*";
 
   private final Map<String, JobSpec> jobs = new TreeMap<>();
@@ -68,7 +68,8 @@ final class RealTasks {
   }
 
   /**
-   * @param outer the names of the nested jobs and loops around the job
+   * Visits the job's tasks recursively.
+   * @param outer the names of the enclosing nested jobs and loops
    */
   private void visit(JobSpec job, String prefix, List<String> outer, int depth) {
     TaskGroups groups = new TaskGroups(job);

@@ -63,18 +63,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that clusters agree on, with all that is around it made up: it does at once what a
- * leader would do in time, and attempts end as they are told to.
+ * A simulated cluster around the real state machine. It performs the leader's duties in simulated
+ * time, and ends attempts as their stubs specify.
  */
 final class TestCluster {
-  /** As the server is called that has the default database. */
+  /** Has the id of the server that holds the default database. */
   private static final WorkerId WORKER = new WorkerId("n1");
 
   private static final int PLENTY = 1_000_000;
   private static final int PLANS_MAX = 1_000;
   private static final int TICKS_AHEAD = 8;
 
-  /** The end of an attempt that is to come. */
+  /** The scheduled end of an attempt. */
   private record Ending(long atMs, long order, AttemptKey key, Command report)
       implements Comparable<Ending> {
     @Override
@@ -88,19 +88,19 @@ final class TestCluster {
   private final Stubs stubs;
   private final PriorityQueue<Ending> endings = new PriorityQueue<>();
 
-  /** Attempts that take time, of which the state must know that they run: so they can time out. */
+  /** Attempts with a duration, which must be reported as started so that they can time out. */
   private final List<AttemptKey> starting = new ArrayList<>();
 
   private final Map<String, ScheduleTimes> schedules = new HashMap<>();
   private final Coverage coverage;
 
-  /** Not the runs themselves: a year has half a million minutes. */
+  /** The scheduled times by job. The runs are not kept, because a year can have half a million. */
   private final Map<String, List<String>> ticks = new HashMap<>();
 
   private final Map<String, Integer> runs = new HashMap<>();
   private final TestDatasets datasets;
 
-  /** The given updates that are still to come, by their times. */
+  /** The test's dataset updates that are not due yet, by time. */
   private final NavigableMap<Long, List<Announcement>> updates;
 
   private final boolean hasTriggers;
@@ -183,14 +183,17 @@ final class TestCluster {
     }
   }
 
-  /** Runs it until it ends, or until nothing more can happen. */
+  /** Submits a run, and simulates until it ends or can make no more progress. */
   Run run(Submission submission) {
     testedJob = submission.spec().name();
     require(new RunCommand.SubmitRun(submission));
     return finish();
   }
 
-  /** The same for the first run that the given updates start. Those without a time are merged. */
+  /**
+   * Simulates the first run that the test's dataset updates start. Updates without a time are
+   * merged.
+   */
   Run runByUpdates(String job) {
     testedJob = job;
     require(new RegistryCommand.PauseJob(job, true));
@@ -199,7 +202,7 @@ final class TestCluster {
     return finish();
   }
 
-  /** Also finishes the runs that datasets start afterwards. */
+  /** Simulates until the tested run ends, along with any runs that its datasets trigger. */
   private Run finish() {
     settle();
     while ((lastEnded == null || hasTriggers) && next() < Long.MAX_VALUE) {
@@ -230,7 +233,9 @@ final class TestCluster {
     require(new SetTaskState(key, values, "test"));
   }
 
-  /** The state of each of the run's tasks that has any, including initial values. */
+  /**
+   * The persistent task state by task, including initial values. Tasks without state are omitted.
+   */
   Map<String, Map<String, String>> taskState(Run run) {
     Map<String, Map<String, String>> all = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -248,7 +253,7 @@ final class TestCluster {
     return runs.getOrDefault(job, 0);
   }
 
-  /** Lets schedules run until then. */
+  /** Advances simulated time to {@code untilMs}, running the schedules. */
   void passUntil(long untilMs) {
     settle();
     for (long next = next(); next <= untilMs; next = next()) {
@@ -261,12 +266,12 @@ final class TestCluster {
     return ticks.getOrDefault(job, List.of());
   }
 
-  /** How often a channel was to be told of each event; empty if no job names it. */
+  /** Counts a channel's alerts by event. Returns empty if no job uses the channel. */
   Optional<Map<String, String>> alerts(String channel) {
     return state.alerts().outbox(channel).map(TestCluster::counts);
   }
 
-  /** Nothing is sent, so all is still there. */
+  /** Tests deliver no alerts, so the outbox still has all of them. */
   private static Map<String, String> counts(Outbox box) {
     Map<String, String> counts = new TreeMap<>();
     for (AlertEvent event : AlertEvent.values()) {
@@ -281,9 +286,9 @@ final class TestCluster {
     return tasks;
   }
 
-  // ---- time ----------------------------------------------------------------------------------
+  // ---- simulated time ----
 
-  /** When the next thing happens. */
+  /** The time of the next simulated event. */
   private long next() {
     long end = endings.isEmpty() ? Long.MAX_VALUE : endings.peek().atMs();
     long update = updates.isEmpty() ? Long.MAX_VALUE : updates.firstKey();
@@ -305,7 +310,7 @@ final class TestCluster {
     settle();
   }
 
-  /** What a leader does whenever something has changed. */
+  /** Performs the leader's duties after a state change. */
   private void settle() {
     List<Plan> wanting = state.plans().wanting(PLANS_MAX);
     while (!wanting.isEmpty()) {
@@ -316,7 +321,8 @@ final class TestCluster {
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {
       apply(new ClusterCommand.PassTime());
     }
-    // A wait for a dataset that is ready ends as it is assigned, and so makes further tasks ready.
+    // Repeat, because a task that waits for a ready dataset ends on assignment and can unblock
+    // others.
     boolean assigned;
     do {
       assigned =
@@ -346,7 +352,7 @@ final class TestCluster {
             plan.job(), plan.knownMs(), sinceStart(found.ticks()), found.untilMs()));
   }
 
-  // ---- what comes of it ----------------------------------------------------------------------
+  // ---- applying commands ----
 
   private Decision apply(Command command) {
     Decision decision = state.apply(++index, nowMs, command);
@@ -402,7 +408,7 @@ final class TestCluster {
   private void start(AttemptKey key, int task) {
     Run run = state.run(key.run()).orElse(null);
     if (run == null) {
-      // Its last task was a wait for a dataset that was ready.
+      // The run has already ended, because its last task waited for a dataset that was ready.
       return;
     }
     End end = (isTested(run.id()) ? stubs : Stubs.NONE).end(run, task, key.number(), nowMs);
@@ -422,7 +428,7 @@ final class TestCluster {
     end(key, report, end.afterMs());
   }
 
-  /** A test of one run is not about the runs that it starts. */
+  /** Whether the test covers the run. A single-run test excludes the runs that it triggers. */
   private boolean isTested(RunId run) {
     return testedJob.isEmpty() || run.equals(testedRun);
   }
@@ -435,7 +441,10 @@ final class TestCluster {
     endings.add(new Ending(nowMs + afterMs, index, key, report));
   }
 
-  /** What was due before a test begins counts as done, also where all is caught up. */
+  /**
+   * Drops the scheduled times up to the test's start, even for schedules that catch up on all
+   * missed times.
+   */
   private List<Tick> sinceStart(List<Tick> found) {
     return found.stream().filter(tick -> tick.timeMs() > startMs).toList();
   }

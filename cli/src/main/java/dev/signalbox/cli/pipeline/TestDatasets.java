@@ -35,7 +35,7 @@ final class TestDatasets {
   private final Set<String> known = new TreeSet<>();
   private final Map<String, Integer> produced = new HashMap<>();
 
-  /** Only for the jobs whose windows the test expects. */
+  /** The data windows of each job's runs, recorded only if the test checks them. */
   private final Map<String, List<Optional<DataWindow>>> windows = new HashMap<>();
 
   TestDatasets(List<JobDefinition> jobs, JobTest test) {
@@ -123,7 +123,7 @@ final class TestDatasets {
         .findFirst();
   }
 
-  /** Dates are compared as a trigger does, and times exactly. */
+  /** Compares dates by the rules of dataset triggers, and times exactly. */
   private static boolean matches(String text, @Nullable DataWindow was) {
     if (text.equals(NO_WINDOW)) {
       return was == null;

@@ -68,7 +68,10 @@ public record TestEnvironment(
     return new TestEnvironment(variables, secrets, sources);
   }
 
-  /** Empty for a URL and for the default database. */
+  /**
+   * Returns the data source's name after substituting variables; empty for a URL or the default
+   * database.
+   */
   private static Optional<String> name(String datasource, Map<String, String> variables) {
     String name = datasource;
     for (Map.Entry<String, String> variable : variables.entrySet()) {

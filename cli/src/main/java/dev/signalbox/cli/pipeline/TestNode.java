@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where the tasks of one test really run. What it refuses is an {@link IllegalArgumentException}
- * for people.
+ * The server on which a test's real tasks run. Rejections are thrown as {@link
+ * IllegalArgumentException} with a user-facing message.
  */
 public interface TestNode extends AutoCloseable {
   /** The pools that a test must create for the job. */
@@ -37,7 +37,7 @@ public interface TestNode extends AutoCloseable {
 
   void setState(String job, String task, Map<String, String> values);
 
-  /** By task, including initial values. */
+  /** Returns the persistent state by task, including initial values. */
   Map<String, Map<String, String>> taskState(String job);
 
   /** What the run has printed if it did not succeed. */

@@ -1,6 +1,6 @@
 /**
- * People's tests of their jobs: the engine of a cluster on made-up time. Owns what stands in for
- * workers and clocks; must not know servers, terminals or files.
+ * Runs users' job tests on the cluster's state machine in simulated time. Owns the fake workers and
+ * clocks. Must not depend on servers, terminals or files.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.pipeline;

@@ -12,7 +12,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 
-/** Backfills as people read them. */
+/** Formats backfills as text. */
 public final class BackfillText {
   private final Style style;
   private final ZoneId zone;
@@ -51,7 +51,7 @@ public final class BackfillText {
                 + "; that needs --downstream\n");
   }
 
-  /** A line on the times whose inputs are not ready, if there are any. */
+  /** A line about the scheduled times whose inputs are not ready, if there are any. */
   public static String unready(Backfill backfill) {
     return backfill.getUnready() == 0
         ? ""

@@ -72,7 +72,7 @@ public record DatasetText(Terminal terminal, ZoneId zone) {
         + (dataset.getUpdatesCount() == 0 ? "" : "\n" + table.text(terminal));
   }
 
-  /** The latest results, one on each line. */
+  /** The dataset's latest check results, one per line. */
   private static String checks(DatasetInfo dataset) {
     return dataset.getObservationsList().stream()
         .filter(each -> each.getChecksCount() > 0)

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A program's graph as text and as JSON. */
+/** Formats the dependency graph of a SQL program's statements as text and as JSON. */
 public final class GraphView {
   private final DependencyGraph graph;
 
@@ -25,14 +25,14 @@ public final class GraphView {
     return new GraphView(DependencyGraph.of(program, dialect));
   }
 
-  /** The numbers that a statement waits for. */
+  /** The numbers of the statements that this statement depends on. */
   public String after(int number) {
     return node(number).after().stream()
         .map(edge -> Integer.toString(edge.on()))
         .collect(Collectors.joining(", "));
   }
 
-  /** A line for each thing that is waited for, up to so many. */
+  /** Explains each dependency in a line, up to {@code max} lines. */
   public List<String> reasons(int max) {
     List<String> lines = new ArrayList<>();
     for (DependencyGraph.Node node : graph.nodes()) {

@@ -20,7 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Kept jobs, and changes of them, as people read them. */
+/** Formats registered jobs and their changes as text. */
 public final class JobText {
   /** In a narrower terminal, owners and tags would leave no room for the schedule. */
   private static final int LABELS_WIDTH_MIN = 130;
@@ -35,7 +35,7 @@ public final class JobText {
     this.clock = clock;
   }
 
-  /** A line for each change, with what differs below it, and how many there are. */
+  /** Formats a line for each changed job, its differences below it, and the totals. */
   public String changes(ApplyJobsResponse response, boolean done) {
     StringBuilder text = new StringBuilder();
     int[] counts = new int[3];
@@ -216,7 +216,10 @@ public final class JobText {
     return state.equals("active") ? Cell.left(state) : Cell.left(state).with(style::yellow);
   }
 
-  /** Which exported jobs run in which directory, as applying them from another would change. */
+  /**
+   * Lists the exported jobs' working directories, which would change if the jobs were applied from
+   * another directory.
+   */
   public static String elsewhere(Map<String, List<String>> jobs) {
     if (jobs.isEmpty()) {
       return "";

@@ -23,7 +23,7 @@ public record LineageText(LineageGraph graph, Terminal terminal, ZoneId zone) {
   public String tree(boolean upstream) {
     Map<String, LineageNode> nodes = new HashMap<>();
     graph.getNodesList().forEach(node -> nodes.put(label(node), node));
-    // The kinds of the edges, by their nearer and then their farther end.
+    // Edge kinds, keyed by the node nearer to the start and then by the other node.
     Map<String, Map<String, String>> links = new HashMap<>();
     for (LineageEdge edge : graph.getEdgesList()) {
       String source = label(graph.getNodes(edge.getSource()));

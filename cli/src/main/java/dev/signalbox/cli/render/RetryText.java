@@ -7,7 +7,7 @@ import dev.signalbox.cli.text.Cells;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Retries as text for people. */
+/** Formats messages about retries. */
 public final class RetryText {
   private static final int NAMES_MAX = 50;
 
@@ -30,7 +30,10 @@ public final class RetryText {
         .collect(Collectors.joining());
   }
 
-  /** How to release what failed teardowns have left; empty if there is nothing. */
+  /**
+   * A hint on releasing the resources that failed teardown tasks left behind; empty if there are
+   * none.
+   */
   static String unreleased(Run run) {
     return run.getUnreleasedCount() == 0
         ? ""

@@ -29,14 +29,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Two runs laid side by side, fact by fact. Pure. */
+/** Compares two runs property by property, without side effects. */
 public final class RunDifferences {
   /**
-   * One fact of both.
-   *
-   * @param path what it is about, e.g. {@code tasks.load.exit}
-   * @param left of the first run; empty when it has none
-   * @param right of the second
+   * One property of both runs.
+   * @param path the property, such as {@code tasks.load.exit}
+   * @param left the first run's value; empty if it has none
+   * @param right the second run's value
    */
   public record Difference(String path, String left, String right, boolean equal) {
     /** Whether this is a whole map as JSON. A definition also has a row for each of its keys. */
@@ -46,7 +45,10 @@ public final class RunDifferences {
     }
   }
 
-  /** No two runs take the same time; a difference of less than both of these is none. */
+  /**
+   * Durations count as equal if they differ by less than this fraction or by less than {@code
+   * TOOK_LEAST}.
+   */
   private static final double TOOK_PART = 0.2;
 
   private static final Duration TOOK_LEAST = Duration.ofMillis(500);
@@ -55,7 +57,7 @@ public final class RunDifferences {
   private static final Set<String> JOB_KEYS_COVERED =
       Set.of("namespace", "name", "queue", "priority", JobWriter.ASSETS_HASH);
 
-  /** The key of a map that a single value stands for. */
+  /** For keys that accept a scalar as shorthand for a map, the map key that the scalar sets. */
   private static final Map<String, String> SHORT_FORMS =
       Map.of("container", ".image", "retries", ".count");
 
@@ -76,7 +78,7 @@ public final class RunDifferences {
         : Optional.empty();
   }
 
-  /** Every fact of either run, outcomes first. */
+  /** Compares every property that either run has, outcomes first. */
   public static List<Difference> compare(Run left, Run right) {
     Map<String, String> a = facts(left);
     Map<String, String> b = facts(right);
@@ -186,7 +188,8 @@ public final class RunDifferences {
     for (Map.Entry<String, Value> entry : task.getStructValue().getFieldsMap().entrySet()) {
       String key = entry.getKey();
       String implied = entry.getValue().hasStringValue() ? SHORT_FORMS.getOrDefault(key, "") : "";
-      // The path "retry" has the retry policy, and "retryOf" has this key.
+      // Skip the key "retry": it is reported as "retryOf", because the path "retry" holds the retry
+      // policy.
       if (!key.equals("retry")) {
         flatten(facts, "spec.tasks." + name + "." + key + implied, entry.getValue());
       }

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs as text for people. */
+/** Formats runs as text. */
 public final class RunText {
   private static final Pattern BEFORE_ERROR =
       Pattern.compile(
@@ -113,7 +113,7 @@ public final class RunText {
     return table.text(width, style);
   }
 
-  /** Names in one or more lines: every row of a table is padded to its widest cell. */
+  /** Wraps names into lines, because one wide cell would widen every row of the table. */
   private static List<String> wrapped(List<String> names) {
     List<String> lines = new ArrayList<>();
     String line = "";
@@ -131,9 +131,9 @@ public final class RunText {
     return lines;
   }
 
-  /** Runs, a line each. */
+  /** Formats a table with one line per run. */
   public String list(List<Run> runs) {
-    // A column that says the same in each line only takes the place of the messages.
+    // Omit the queue column if all runs use the default queue, to leave room for the messages.
     boolean queues = runs.stream().anyMatch(run -> !run.getQueue().equals("default"));
     List<String> head = new ArrayList<>(List.of("RUN", "NAME", "STATE", "CREATED", "TOOK"));
     if (queues) {
@@ -159,7 +159,7 @@ public final class RunText {
       if (callers) {
         cells.add(Cell.left(Cells.printable(run.getStartedBy())));
       }
-      // A terminal has room for the error's own words only.
+      // On a terminal, strip the error's prefixes to save space.
       String message =
           width > 0 ? BEFORE_ERROR.matcher(run.getMessage()).replaceFirst("") : run.getMessage();
       String mark = run.getUnreleasedCount() > 0 ? "resources not released" : repair(run);
@@ -169,7 +169,7 @@ public final class RunText {
     return table.text(width, style);
   }
 
-  /** For below a list, whose lines have room for the first words of an error only. */
+  /** Formats the latest failure for display below the list, whose rows truncate errors. */
   public String latestFailure(List<Run> newestFirst, String options) {
     return newestFirst.stream()
         .filter(RunText::failed)
@@ -184,7 +184,7 @@ public final class RunText {
         .orElse("");
   }
 
-  /** What to type after a failure; {@code options} lead to the same server. */
+  /** Suggests commands to run after a failure. The {@code options} select the same server. */
   public String nextSteps(Run run, String options) {
     String target = options + run.getId();
     return failed(run)
@@ -251,7 +251,7 @@ public final class RunText {
     return facts.toString();
   }
 
-  /** The API lists child tasks last. */
+  /** Moves each child task after its parent. The API lists child tasks last. */
   private static List<Task> withChildrenInPlace(Run run) {
     return run.getTasksList().stream()
         .collect(
@@ -328,7 +328,7 @@ public final class RunText {
     return values.isEmpty() ? "" : "outputs: " + String.join(", ", values);
   }
 
-  /** A row for each attempt; the task's own state stands in the row of its last one. */
+  /** Formats an attempt's row. The last attempt's row shows the task's state. */
   private List<Cell> attempt(Task task, Attempt attempt, boolean last) {
     String message = last && attempt.getMessage().isEmpty() ? message(task) : attempt.getMessage();
     String exit =

@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Tasks as a tree for people: each below the last of those that it waits for. */
+/** Lays out tasks as a tree, with each task below its deepest dependency. */
 final class TaskTree {
   /**
    * A task's line.
-   *
-   * @param label its name, behind the branch that leads to it
-   * @param also what else it waits for, but for what one of these waits for itself
+   * @param label the task's name, prefixed with the tree's branches
+   * @param also the task's other dependencies, without transitive ones
    */
   record Line(String task, String label, List<String> also) {}
 
@@ -34,9 +33,8 @@ final class TaskTree {
   }
 
   /**
-   * The lines in their order.
-   *
-   * @param needs of each task, none of which waits for itself
+   * Returns the tree's lines in display order.
+   * @param needs each task's dependencies, which must have no cycle
    */
   static List<Line> of(Map<String, List<String>> needs) {
     TaskTree tree = new TaskTree(needs);
@@ -53,7 +51,10 @@ final class TaskTree {
     return tree.lines;
   }
 
-  /** Finds how many tasks come before it in a row, at most. A row may be too long to recurse. */
+  /**
+   * Computes the length of the task's longest dependency chain. It is iterative, because a long
+   * chain would overflow the stack.
+   */
   private void measure(String start) {
     Deque<String> stack = new ArrayDeque<>(List.of(start));
     while (!stack.isEmpty()) {
@@ -72,7 +73,7 @@ final class TaskTree {
     return depths.getOrDefault(task, 0);
   }
 
-  /** The need that begins last; nothing for a task without any. */
+  /** Returns the task's deepest dependency, or an empty string if it has none. */
   private String parent(String task) {
     String parent = "";
     int deepest = -1;

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An Arrow IPC stream for each result, one behind the other. */
+/** Writes consecutive Arrow IPC streams, one for each result. */
 final class ArrowFormat implements RowFormat {
   private final OutputStream out;
   private final ArrowStream.Typing typing;
@@ -52,7 +52,7 @@ final class ArrowFormat implements RowFormat {
     }
   }
 
-  /** The end of a stream is not the end of standard output. */
+  /** Keeps standard output open when an Arrow stream is closed. */
   private static final class Unclosed extends FilterOutputStream {
     Unclosed(OutputStream out) {
       super(out);

@@ -27,7 +27,7 @@ final class CsvFormat implements RowFormat {
 
   @Override
   public void end() {
-    // The next head says so.
+    // Nothing to write: the next header marks the end of this result.
   }
 
   @Override

@@ -3,9 +3,9 @@ package dev.signalbox.cli.rows;
 import dev.signalbox.arrow.ArrowStream;
 import java.io.OutputStream;
 
-/** The forms in which results are shown. */
+/** The output formats for results. */
 public enum Format {
-  /** For people, fitted to the terminal. */
+  /** A human-readable table, fitted to the terminal. */
   TABLE,
   CSV,
   /** CSV in which no cell is a formula. */
@@ -14,15 +14,14 @@ public enum Format {
   JSONL,
   ARROW;
 
-  /** Whether programs shall read it: then nothing else may be on the same stream. */
+  /** Whether the format is machine-readable, so that nothing else may be written to its stream. */
   public boolean isForPrograms() {
     return this != TABLE;
   }
 
   /**
-   * What writes it.
-   *
-   * @param typing what the names of the columns' types promise
+   * Creates the writer for this format.
+   * @param typing whether values always match their column's declared type
    */
   public RowFormat writer(OutputStream out, ArrowStream.Typing typing) {
     return switch (this) {

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An object for each row, a row a line; an array of them for each result, or no arrays at all. Two
- * columns of one name are told apart by {@code _2}, {@code _3}, ….
+ * Writes each row as a JSON object on its own line, optionally with an array around each result.
+ * Duplicate column names get the suffixes {@code _2}, {@code _3}, and so on.
  */
 final class JsonFormat implements RowFormat, RowVisitor {
   private final BatchedOutput out;
@@ -134,7 +134,7 @@ final class JsonFormat implements RowFormat, RowVisitor {
     value(OneLineJson.VALUES.of(value));
   }
 
-  /** A value, or how it begins, after its key. */
+  /** Writes the next column's key, followed by its value or the start of it. */
   private void value(String json) {
     if (column > 0) {
       out.put(',');
@@ -144,7 +144,7 @@ final class JsonFormat implements RowFormat, RowVisitor {
     column++;
   }
 
-  /** As it stands before each value. */
+  /** Returns the quoted name followed by a colon. */
   private static String key(String name) {
     StringBuilder key = new StringBuilder();
     JsonString.quote(name, key);

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** What a database calls JSON may be several lines, or none: it is read, and written as one. */
+/** Rewrites a database's JSON value on one line. Invalid JSON becomes a JSON string. */
 final class OneLineJson {
   static final JsonText VALUES = new JsonText(OneLineJson::of);
 
@@ -22,7 +22,8 @@ final class OneLineJson {
   private static String of(String document) {
     StringWriter line = new StringWriter();
     try (JsonParser parser = FACTORY.createParser(document);
-        // Not straight into the generator, which would read numbers: the buffer keeps their text.
+        // Copy through a buffer, which preserves the text of numbers. The generator would parse
+        // them.
         TokenBuffer whole = new TokenBuffer(parser);
         JsonGenerator generator = FACTORY.createGenerator(line)) {
       if (parser.nextToken() != null) {
@@ -34,7 +35,7 @@ final class OneLineJson {
         }
       }
     } catch (JsonProcessingException e) {
-      // It is none: as text, below.
+      // Not valid JSON, so it is quoted as a string below.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

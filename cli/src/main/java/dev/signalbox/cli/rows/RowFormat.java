@@ -6,24 +6,23 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Writes results as one of the forms, one result after another. Nothing but a page is held: rows
- * are written as they come.
+ * Writes consecutive results in one output format. Rows are streamed, so at most one page is
+ * buffered.
  */
 public interface RowFormat {
-  /** A result begins. */
+  /** Starts a result. */
   void head(List<Column> columns) throws IOException;
 
   /**
-   * Rows of the result that has begun, as {@link FrameCodec#unpackRows} reads them.
-   *
-   * @param rowsMax no more of them
-   * @return how many there are
+   * Writes rows of the current result, encoded as {@link FrameCodec#unpackRows} expects.
+   * @param rowsMax the maximum number of rows to write
+   * @return the number of rows in the batch
    */
   int packed(byte[] rows, long rowsMax) throws IOException;
 
-  /** The result has ended. */
+  /** Ends the current result. */
   void end() throws IOException;
 
-  /** Writes what is gathered. */
+  /** Writes any buffered output. */
   void flush() throws IOException;
 }

@@ -11,7 +11,7 @@ import java.util.List;
 public final class Rows {
   private Rows() {}
 
-  /** All rows of a response; none if it is about something else. */
+  /** Returns the response's rows, or an empty list for other kinds of response. */
   public static List<List<Value>> of(Response response) {
     return switch (response.getKindCase()) {
       case ROW -> List.of(ApiValues.of(response.getRow().getValuesList()));
@@ -20,7 +20,7 @@ public final class Rows {
     };
   }
 
-  /** The same as {@link FrameCodec#packRows} makes it. */
+  /** Returns the response's rows in the encoding of {@link FrameCodec#packRows}. */
   public static byte[] packed(Response response) {
     return response.hasPackedRows()
         ? PackedBytes.of(response.getPackedRows())

@@ -1,6 +1,6 @@
 /**
- * Result rows for programs to read: CSV, JSON and lines of JSON. Owns their forms; must not know
- * where rows come from.
+ * Machine-readable formats for result rows: CSV, JSON and JSON Lines. Must not depend on the source
+ * of the rows.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.rows;

@@ -61,7 +61,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       return RemoteEndpoint.parse(server).with(new Credentials(token, caCertificates, false));
     }
 
-    /** Without the token. */
+    /** Omits the token, which is secret. */
     @Override
     public String toString() {
       return server;

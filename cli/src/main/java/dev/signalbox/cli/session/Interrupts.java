@@ -2,18 +2,18 @@ package dev.signalbox.cli.session;
 
 import java.lang.reflect.Proxy;
 
-/** Takes Ctrl-C from the JVM, whose own way is to end at once. */
+/** Overrides the JVM's default handling of Ctrl-C, which is to exit at once. */
 public final class Interrupts {
   private Interrupts() {}
 
   /**
-   * Runs the action at each Ctrl-C from now on, on a thread of its own. Where the JVM has no such
-   * door, Ctrl-C ends the program as usual.
+   * Runs the action on a separate thread at each Ctrl-C. If the JVM has no signal API, Ctrl-C ends
+   * the program as usual.
    */
   public static void onInterrupt(Runnable action) {
     try {
-      // By reflection: javac warns of these classes in a way that nothing can silence, and a
-      // shutdown hook, the only other way, would never hear of a second Ctrl-C.
+      // Use reflection, because javac's warning about these classes cannot be suppressed. A
+      // shutdown hook, the only alternative, would miss a second Ctrl-C.
       Class<?> signal = Class.forName("sun.misc.Signal");
       Class<?> handler = Class.forName("sun.misc.SignalHandler");
       Object proxy =

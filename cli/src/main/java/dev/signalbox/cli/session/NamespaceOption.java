@@ -9,7 +9,7 @@ import dev.signalbox.core.token.TokenCodec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the jobs and queues belong to that a command line names without a namespace. */
+/** The {@code --namespace} option, which applies to unqualified job and queue names. */
 public final class NamespaceOption {
   /** Describes a valid name, for error messages. */
   public static final String NAME_FORM =
@@ -24,7 +24,7 @@ public final class NamespaceOption {
               + " Default: $SIGNALBOX_NAMESPACE.")
   private @Nullable String namespace;
 
-  /** As the user says it; empty if nothing is said. */
+  /** Returns the namespace from the option or the environment, or an empty string. */
   public String given(ProcessContext context) {
     String given = namespace == null ? context.variable("SIGNALBOX_NAMESPACE", "") : namespace;
     if (!given.isEmpty() && !Bounds.isName(given)) {
@@ -48,13 +48,13 @@ public final class NamespaceOption {
     return FullName.ofQueue(orDefault(context), written);
   }
 
-  /** The same where the id or a token of a run may stand for a job. */
+  /** Returns a run id or token unchanged, and qualifies a job name with its namespace. */
   public String run(ProcessContext context, String written) {
     boolean run = TokenCodec.looksLikeToken(written) || RunId.parse(written).isPresent();
     return run ? written : job(context, written);
   }
 
-  /** Lets runs of one job and one queue through, if they are given, and of this namespace alone. */
+  /** Restricts the request to this namespace, and to the job and queue if they are given. */
   public void filter(
       ProcessContext context,
       ListRequest.Builder request,
@@ -68,7 +68,10 @@ public final class NamespaceOption {
     request.setQueue(queue == null ? "" : queue(context, queue));
   }
 
-  /** What a document is called that comes from a file: the file may not say another namespace. */
+  /**
+   * Prefixes a job file's name with the user's namespace, if any. The file must then not declare
+   * another one.
+   */
   public String document(ProcessContext context, String name) {
     String given = given(context);
     return given.isEmpty() ? name : given + "/" + name;

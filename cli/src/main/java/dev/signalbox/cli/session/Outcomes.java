@@ -5,7 +5,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
 import java.util.Set;
 
-/** A run's end in the terms of the command line. */
+/** Converts a run's outcome to an exit code and a summary. */
 public final class Outcomes {
   private static final Set<String> ENDS = Set.of("SUCCEEDED", "FAILED", "CANCELLED");
 
@@ -15,7 +15,7 @@ public final class Outcomes {
     return exitCode(status.getCode().name());
   }
 
-  /** The same for the word of a run's state. */
+  /** Returns the exit code for the name of a run state. */
   public static int exitCode(String state) {
     return switch (state) {
       case "SUCCEEDED" -> ExitCode.SUCCEEDED;
@@ -28,7 +28,7 @@ public final class Outcomes {
     return ENDS.contains(state);
   }
 
-  /** The words of a run's end as an error stream shows them. */
+  /** Formats a run's outcome for standard error. */
   public static String summary(String id, JobStatus status, String took) {
 
     String message =

@@ -11,9 +11,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How results are shown: the options of every command that shows some. */
+/** The output options of all commands that show results. */
 public final class OutputOptions {
-  /** For help and the shell's completion. */
+  /** The format names, for help and shell completion. */
   static final class Formats extends java.util.ArrayList<String> {
     private static final long serialVersionUID = 1L;
 
@@ -46,7 +46,7 @@ public final class OutputOptions {
       description = "Save the pictures of TO EXPLAIN statements as DIR/TASK-STATEMENT.svg.")
   private @Nullable Path pictures;
 
-  /** What was asked for; refuses what does not go together. */
+  /** Returns the requested output settings. Rejects conflicting options. */
   public ResultShape shape(boolean json) {
     if (json && (output != null || limit != null)) {
       throw CliException.usage(

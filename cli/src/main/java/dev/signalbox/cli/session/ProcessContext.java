@@ -9,15 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that a command may take from the process it runs in.
- *
- * @param environment the variables
- * @param directory the working directory, absolute
+ * Everything that a command may use from its process.
+ * @param environment the environment variables
+ * @param directory the absolute working directory
  * @param input standard input
  * @param terminal standard output and error
  * @param clock wall time for display, and its zone
- * @param tail what followed {@code --} on the command line; empty if there was none
- * @param nodes starts the node of a data directory
+ * @param tail the arguments after {@code --}; empty if there are none
+ * @param nodes starts a data directory's local server
  */
 public record ProcessContext(
     Map<String, String> environment,

@@ -35,7 +35,9 @@ import java.util.function.Function;
 
 /** One command's link to the server that its options name. */
 public final class Session implements AutoCloseable {
-  /** Of a repeated submission: the first had its time. */
+  /**
+   * The deadline for a resent submission. It is shorter because the first try has already waited.
+   */
   private static final Duration ANSWER_TIME = Duration.ofSeconds(15);
 
   private static final Duration JOBS_TIME = Duration.ofMinutes(3);
@@ -57,7 +59,10 @@ public final class Session implements AutoCloseable {
     return open(context, options, text -> say(context, text));
   }
 
-  /** Without a word of a slow start or a lost connection, of which cron would make a mail. */
+  /**
+   * Opens a session without notices about slow starts or lost connections, which cron would send as
+   * mail.
+   */
   public static Session openQuietly(ProcessContext context, TargetOptions options) {
     return open(context, options, _ -> {});
   }
@@ -73,8 +78,8 @@ public final class Session implements AutoCloseable {
     }
     Path dataDir = dataDir(context, options);
     if (options.needsExistingCluster() && LocalNode.isUnused(dataDir)) {
-      // A local server would found its own cluster there, and the intended server could not join
-      // one.
+      // Starting a local server would create a cluster in this directory, and the intended server
+      // could then not join another.
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED,
@@ -87,7 +92,7 @@ public final class Session implements AutoCloseable {
     return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);
   }
 
-  /** To these servers, whatever the options and variables say. */
+  /** Connects to the given servers, ignoring options and environment variables. */
   public static Session open(ProcessContext context, RemoteEndpoint remote) {
     return new Session(
         new Link(remote, text -> say(context, text)), Optional.empty(), Optional.of(remote), "");
@@ -98,7 +103,7 @@ public final class Session implements AutoCloseable {
     context.terminal().flush();
   }
 
-  /** The directory of one's own node, absolute. */
+  /** The absolute path of the local server's data directory. */
   public static Path dataDir(ProcessContext context, TargetOptions options) {
     Path given = options.dataDir;
     if (given == null) {
@@ -107,7 +112,7 @@ public final class Session implements AutoCloseable {
           Path.of(context.variable("SIGNALBOX_DATA_DIR", Path.of(home, ".signalbox").toString()));
     }
     if (given.toString().isBlank()) {
-      // It would be the current directory, which a node would take for itself.
+      // An empty path would make the current directory the server's data directory.
       throw CliException.usage(
           ErrorCode.CLI_INVALID_VALUE,
           "--data-dir is empty; specify a directory, or omit the option");
@@ -115,13 +120,13 @@ public final class Session implements AutoCloseable {
     return context.directory().resolve(given).normalize();
   }
 
-  /** As a shell reads it: a data directory may have blanks in its name. */
+  /** Quotes text for a shell, because a data directory's name may contain spaces. */
   private static String quoted(String text) {
     boolean plain = text.matches("[A-Za-z0-9_./+:@%-]+");
     return plain ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
-  /** The options that brought this command here, for command lines that are shown to the user. */
+  /** The options that select this server, for command lines that are suggested to the user. */
   public String options() {
     return options;
   }
@@ -130,14 +135,14 @@ public final class Session implements AutoCloseable {
     return link;
   }
 
-  /** Whether it is the data directory's own node, which this program may start again. */
+  /** Whether this session uses the local server, which the CLI may restart. */
   public boolean isLocal() {
     return local.isPresent();
   }
 
   /**
-   * The server's data directory, if the server runs on this machine. A loopback address may be the
-   * end of a tunnel: so the directory must be here, with this very server in it.
+   * Returns the server's data directory if the server runs on this machine. A loopback address may
+   * be a tunnel, so the directory must exist here and belong to this server.
    */
   public Optional<Path> dataDirHere() {
     return local.or(() -> remote.filter(RemoteEndpoint::loopback).flatMap(this::dataDirHere));
@@ -151,7 +156,7 @@ public final class Session implements AutoCloseable {
       if (!e.is(ErrorCode.FORBIDDEN)) {
         throw e;
       }
-      // The command's own call names the role that it needs.
+      // Ignore the denial. The command's main call reports which role is needed.
       return Optional.empty();
     }
     return Optional.of(info.getDataDir())
@@ -170,12 +175,14 @@ public final class Session implements AutoCloseable {
         .usesTls();
   }
 
-  /** That release has no clusters. */
+  /** Whether the server runs the first release, which does not support clusters. */
   public boolean isFirstRelease() {
     return call(stub -> OldServer.isFirstRelease(stub.getChannel()));
   }
 
-  /** Hands a run in, once: if the answer is lost, it is asked for under the same request id. */
+  /**
+   * Submits a run once. If the response is lost, the request is resent with the same request id.
+   */
   public Job submit(RunRequest request) {
     AtomicBoolean open = new AtomicBoolean();
     try {
@@ -195,7 +202,7 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** Remembers of each try whether it may have been carried out all the same. */
+  /** Tries the submission, and sets {@code open} if a failure leaves its outcome unknown. */
   private static Job run(
       SignalboxGrpc.SignalboxBlockingStub stub, RunRequest request, AtomicBoolean open) {
     try {
@@ -208,12 +215,15 @@ public final class Session implements AutoCloseable {
     }
   }
 
-  /** A call that may be repeated. */
+  /** Makes a call, which may be retried. */
   public <T> T call(Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     return link.call(patience(), call);
   }
 
-  /** The same for a call about kept jobs, of which there may be thousands. */
+  /**
+   * Calls the job service with a longer deadline, because there may be thousands of registered
+   * jobs.
+   */
   public <T> T jobs(Function<JobServiceGrpc.JobServiceBlockingStub, T> call) {
     return of(JobServiceGrpc::newBlockingStub, call);
   }
@@ -243,7 +253,7 @@ public final class Session implements AutoCloseable {
     return all;
   }
 
-  /** A call of another service of the server. It may be repeated. */
+  /** Calls another gRPC service of the server. The call may be retried. */
   public <S extends AbstractBlockingStub<S>, T> T of(
       Function<Channel, S> stubs, Function<S, T> call) {
     return link.call(

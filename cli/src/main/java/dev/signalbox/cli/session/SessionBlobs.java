@@ -13,18 +13,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The cluster's blobs. A transfer continues on another server if its own is lost. */
+/**
+ * Transfers blobs to and from the cluster. If its server fails, a transfer continues on another.
+ */
 public final class SessionBlobs implements BlobPort {
   private final Session session;
 
-  /** By the blob's hash, as the server has issued them. */
+  /** The access permits that the server has issued, by blob hash. */
   private final Map<String, String> permits = new HashMap<>();
 
   public SessionBlobs(Session session) {
     this.session = session;
   }
 
-  /** Accepts a blob as the server has returned it, so that it can be read. */
+  /** Saves the permit of a blob that the server returned, so that the blob can be read. */
   public Blob accept(dev.signalbox.api.v1.Blob archive) throws IOException {
     permits.put(archive.getSha256(), archive.getPermit());
     return BlobMessages.blob(archive);

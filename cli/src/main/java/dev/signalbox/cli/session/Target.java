@@ -10,7 +10,10 @@ import java.util.Optional;
  * @param context the name of the saved context that has its credentials; empty if none has
  */
 public record Target(RemoteEndpoint endpoint, String context) {
-  /** Options win over variables, and these over the current context. Empty for the local server. */
+  /**
+   * Selects the cluster by the options, then environment variables, then the current context.
+   * Returns empty for the local server.
+   */
   public static Optional<Target> of(ProcessContext process, TargetOptions options) {
     return select(process, options).map(target -> target.withVariables(process));
   }
@@ -50,7 +53,8 @@ public record Target(RemoteEndpoint endpoint, String context) {
     String token = process.variable("SIGNALBOX_TOKEN", "");
     String ca = process.variable("SIGNALBOX_CA_CERT", "");
     Credentials saved = endpoint.credentials();
-    // An empty variable may be a token that could not be read. The login may have more roles.
+    // An empty variable may mean that a script failed to read its token. Do not fall back to the
+    // saved login, which may have more roles.
     String inherited = process.environment().containsKey("SIGNALBOX_TOKEN") ? "" : saved.token();
     return new Target(
         endpoint.with(

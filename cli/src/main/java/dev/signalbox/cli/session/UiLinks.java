@@ -17,8 +17,8 @@ public final class UiLinks {
   private UiLinks() {}
 
   /**
-   * A line that leads a person to a run's page. Empty unless standard error is a terminal, so
-   * scripts get neither new output nor another call.
+   * Returns a line that points to the run's web page. Empty unless standard error is a terminal, so
+   * that scripts get no extra output or call.
    */
   public static Optional<String> hint(ProcessContext context, Session session, String runId) {
     if (!context.terminal().errIsTerminal()) {

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 record Catalog(Map<String, List<String>> tables) {
   static final Catalog EMPTY = new Catalog(Map.of());
 
-  /** Two columns: a table's name and a column's name. Empty if no such query is known. */
+  /**
+   * Returns a query for all pairs of table and column name, or an empty string for an unsupported
+   * dialect.
+   */
   static String query(Dialect dialect) {
     return switch (dialect) {
       case SQLITE ->

@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A line that is for the prompt itself and not for the database.
- *
- * @param name without what comes before it
+ * A meta-command, which the prompt handles instead of the database.
+ * @param name the command's name without its prefix
  * @param argument empty if there is none
  */
 record ShellCommand(String name, String argument) {

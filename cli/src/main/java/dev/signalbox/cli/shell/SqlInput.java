@@ -7,16 +7,16 @@ import dev.signalbox.sql.split.Statement;
 import java.util.List;
 import java.util.Locale;
 
-/** What was typed so far, as SQL. */
+/** The text typed so far, split into SQL statements. */
 record SqlInput(String text, Dialect dialect, List<Statement> statements, boolean open) {
   static SqlInput of(String text, Dialect dialect) {
     SplitProgram program = Splitter.split(text, dialect);
-    // What follows DELIMITER is one input with it, up to the DELIMITER that sets the semicolon.
+    // After DELIMITER, the input stays open until another DELIMITER restores the semicolon.
     boolean open = !program.defects().isEmpty() || !program.delimiter().equals(";");
     return new SqlInput(text, dialect, program.statements(), open);
   }
 
-  /** Whether it can be sent: every statement has its semicolon. */
+  /** Whether the input can be sent: every statement has its semicolon. */
   boolean complete() {
     if (statements.isEmpty()) {
       return !open;
@@ -25,7 +25,7 @@ record SqlInput(String text, Dialect dialect, List<Statement> statements, boolea
     return !open && last.part().endOffset() > last.body().endOffset();
   }
 
-  /** What is sent of a statement: all of it, if there is data behind it. */
+  /** Returns the text to send for a statement, including any inline data that follows it. */
   static String sent(Statement statement) {
     return statement.data().isEmpty()
         ? statement.body().text()

@@ -7,7 +7,7 @@ import org.jline.reader.EOFError;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 
-/** Tells when what was typed is whole, and which word the cursor is in. */
+/** Decides when the typed input is complete, and finds the word at the cursor. */
 final class SqlLines implements Parser {
   private final Dialect dialect;
 
@@ -40,7 +40,7 @@ final class SqlLines implements Parser {
     return Character.isLetterOrDigit(c) || c == '_' || c == '.' || c == '\\';
   }
 
-  /** The line with its one word that matters: the one before the cursor. */
+  /** A parsed line that exposes only the word before the cursor. */
   private record Word(String line, int cursor, String word) implements CompletingParsedLine {
     @Override
     public int wordCursor() {

@@ -3,11 +3,10 @@ package dev.signalbox.cli.shell;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs what was typed, all on one connection. */
+/** Runs the prompt's statements, all on one connection. */
 public interface SqlRunner {
   /**
-   * Runs statements, one after the other up to the first that fails, and shows what comes of them.
-   *
+   * Runs statements in order until one fails, and shows their results.
    * @return whether all succeeded
    */
   boolean run(List<String> statements);
@@ -21,14 +20,14 @@ public interface SqlRunner {
   List<List<String>> query(String statement, Duration max);
 
   /**
-   * Stops what {@link #run} is at, or the next one if it has not begun: from another thread, at any
-   * moment between two inputs.
+   * Cancels the current {@link #run}, or the next one if it has not started. Another thread may
+   * call this at any time between two inputs.
    */
   void cancel();
 
-  /** What {@link #cancel} was called for is over: the next input is awaited. */
+  /** Clears any pending {@link #cancel} before the next input is read. */
   void awaitsInput();
 
-  /** Shows a line that is no result. */
+  /** Shows a message that is not part of a result. */
   void say(String line);
 }

@@ -15,13 +15,13 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 
-/** The prompt: reads an input, has it run, reads the next. */
+/** The read-eval-print loop of the SQL prompt. */
 public final class SqlShell {
-  /** After these the tables may be others. */
+  /** Statements that start with these keywords may change the tables. */
   private static final Set<String> CHANGE_TABLES =
       Set.of("create", "drop", "alter", "use", "attach", "detach", "rename", "rollback", "commit");
 
-  /** Who presses Tab wants to go on typing, whatever the database is at. */
+  /** Kept short, so that a busy database does not block typing after Tab. */
   private static final Duration COMPLETION_TIME = Duration.ofSeconds(3);
 
   private static final Duration DESCRIPTION_TIME = Duration.ofHours(1);
@@ -32,14 +32,13 @@ public final class SqlShell {
   private final String prompt;
   private final LineReader reader;
 
-  /** Empty until it is needed, and after each change. */
+  /** Loaded on demand, and cleared when the tables may have changed. */
   private Catalog catalog = Catalog.EMPTY;
 
   /**
-   * Prompts on the process's own terminal until the user leaves.
-   *
-   * @param name of the data source, for the prompt
-   * @param history where inputs are remembered
+   * Runs the prompt on the process's terminal until the user quits.
+   * @param name the data source's name, shown in the prompt
+   * @param history the history file
    * @throws IOException if the terminal cannot be used
    */
   public static void onThisTerminal(
@@ -62,14 +61,14 @@ public final class SqlShell {
             .parser(new SqlLines(dialect))
             .completer(new SqlWords(() -> catalog(COMPLETION_TIME)))
             .variable(LineReader.SECONDARY_PROMPT_PATTERN, "%P > ")
-            // An exclamation mark is an operator here.
+            // Disable history expansion, because "!" is an operator in SQL.
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .option(LineReader.Option.CASE_INSENSITIVE, true);
     history.ifPresent(file -> builder.variable(LineReader.HISTORY_FILE, file));
     reader = builder.build();
   }
 
-  /** Until the user leaves. */
+  /** Reads and runs input until the user quits. */
   void run() {
     runner.say("Type help for help, \\q to quit.");
     terminal.handle(Signal.INT, signal -> runner.cancel());
@@ -126,7 +125,7 @@ public final class SqlShell {
     }
   }
 
-  /** Asked of the session itself, which alone sees its temporary tables. */
+  /** Loads the catalog on the session's connection, because no other sees its temporary tables. */
   private Catalog catalog(Duration max) {
     String query = Catalog.query(dialect);
     if (catalog.tables().isEmpty() && !query.isEmpty()) {

@@ -55,7 +55,7 @@ final class SqlWords implements Completer {
               candidates.add(new Candidate(table));
               columns.forEach(column -> candidates.add(new Candidate(column)));
             });
-    // In the case that the user writes in.
+    // Match the case that the user types in.
     boolean upper = !word.isEmpty() && Character.isUpperCase(word.charAt(0));
     for (String keyword : KEYWORDS) {
       candidates.add(new Candidate(upper ? keyword.toUpperCase(Locale.ROOT) : keyword));

@@ -34,14 +34,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files beside a job file that it names. They go into the log with the job if they fit.
+ * Collects the assets that a job file names. They go into the Raft log with the job if they fit.
  * Otherwise all but the templates and the smallest files go into an archive.
  */
 public final class AssetFiles implements AssetSource {
-  /** These stay in the log, so that editing a script does not upload the data again. */
+  /**
+   * Files up to this size stay out of the archive, so that editing a script does not upload the
+   * data again.
+   */
   private static final int SMALL_BYTES_MAX = 64 * 1024;
 
-  /** Symbolic links can make a small tree look endless. */
+  /** Bounds the directory walk, because symbolic links can make a small tree look endless. */
   private static final int ENTRIES_MAX = 10 * Blob.FILES_MAX;
 
   private static final String TOO_LARGE =
@@ -77,7 +80,10 @@ public final class AssetFiles implements AssetSource {
     this.tree = tree;
   }
 
-  /** Avoids parsing: of thousands of job files, few name other files. */
+  /**
+   * A cheap check for whether a job file may name other files, to avoid parsing thousands that do
+   * not.
+   */
   static boolean mayBeNamedIn(String document) {
     return document.contains("assets") || document.contains("calendar");
   }
@@ -124,7 +130,7 @@ public final class AssetFiles implements AssetSource {
     return directory;
   }
 
-  /** Names the git-ignored files that a plain list of paths sends. */
+  /** Returns a warning if an explicit list of assets includes git-ignored files. */
   Optional<String> ignoredFilesWarning() {
     if (isProject() || sizes.isEmpty()) {
       return Optional.empty();
@@ -140,7 +146,8 @@ public final class AssetFiles implements AssetSource {
     } catch (IOException e) {
       return Optional.of("cannot check whether git ignores any assets: " + e.getMessage());
     }
-    // A cache directory must not push .env off the list.
+    // List dotfiles and shallow paths first, so that a cache directory cannot push .env off the
+    // list.
     ignored.sort(
         Comparator.comparing((String name) -> !name.matches("(.*/)?\\.[^/]*"))
             .thenComparingInt(name -> Path.of(name).getNameCount()));
@@ -225,7 +232,8 @@ public final class AssetFiles implements AssetSource {
       if (!holdsJobs) {
         data.add(file);
       } else if (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB) {
-        // Otherwise editing one job would change all jobs, and an export would define them twice.
+        // Skip job files, or editing one job would change all jobs, and an export would define them
+        // twice.
         continue;
       }
       sizes.put(name, Files.size(file));

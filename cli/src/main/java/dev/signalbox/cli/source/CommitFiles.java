@@ -40,7 +40,10 @@ public final class CommitFiles {
     paths.forEach(path -> submodules.remove(path.getParent()));
   }
 
-  /** A sync of release 0.4 logs warnings where a later one fails. */
+  /**
+   * Lists a checkout's files. Under the rules of release 0.4, problems are warnings instead of
+   * errors.
+   */
   public static CommitFiles in(Path checkout, JobRules rules, Consumer<String> log)
       throws IOException {
     Path top = checkout.toRealPath();
@@ -63,7 +66,7 @@ public final class CommitFiles {
         && !paths.contains(path.toRealPath());
   }
 
-  /** Refuses a directory of job files that in which a submodule or a link would hide jobs. */
+  /** Rejects a job directory in which a submodule or a symbolic link would hide jobs. */
   void checkSearch(Path directory) throws IOException {
     for (Path submodule : submodules) {
       if (isSearched(directory, submodule)) {
@@ -84,7 +87,10 @@ public final class CommitFiles {
     return path.startsWith(directory) && !("/" + directory.relativize(path)).contains("/.");
   }
 
-  /** A search follows no link to a directory, which is right for one with data. */
+  /**
+   * Checks that a linked directory hides no job files. The search does not follow such links, which
+   * is harmless for data.
+   */
   private void checkLink(Path directory, Path link) throws IOException {
     Path target = link.toRealPath();
     for (Path file : paths) {
@@ -104,7 +110,10 @@ public final class CommitFiles {
     }
   }
 
-  /** Refuses a path in the checkout at which a developer sees something else. */
+  /**
+   * Rejects a path whose content a sync cannot get: in a submodule, in Git LFS, or encrypted by
+   * git-crypt.
+   */
   void check(Path path) throws IOException {
     Path real = Files.exists(path) ? path.toRealPath() : path.normalize();
     String head = "";

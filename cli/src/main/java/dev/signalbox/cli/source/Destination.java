@@ -16,10 +16,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What this machine's paths mean to the cluster that gets a job.
- *
+ * Describes whether this machine's paths are valid on the cluster that receives a job.
  * @param seesFiles whether the server runs on this machine
- * @param worker that server's id, if the cluster has other machines too; else empty
+ * @param worker that server's id if the cluster has other machines too, or else empty
  * @param hasDefaultDatabase whether tasks on the default database run on this machine
  */
 record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase) {
@@ -67,12 +66,15 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
       if (e.exitCode() != ExitCode.USAGE) {
         throw e;
       }
-      // It has no policy, or the caller has no role in it. The submission reports that.
+      // The namespace has no policy, or the caller has no role in it. The submission reports that.
       return this;
     }
   }
 
-  /** A single task that must run on another machine cannot have this one's directory. */
+  /**
+   * Adjusts for a single task, which cannot use a local directory if it must run on another
+   * machine.
+   */
   Destination forTask(TaskSpec task) {
     boolean usesDefault = JobUpload.usesDefaultDatabase(task);
     boolean asksForOther = !task.runsOn().isEmpty() && !task.runsOn().contains(label());
@@ -80,12 +82,12 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
     return !worker.isEmpty() && needsOther ? ELSEWHERE : this;
   }
 
-  /** Empty if the server does not have it. */
+  /** Returns the local path, or an empty string if the server cannot see it. */
   String directory(Path local) {
     return seesFiles ? local.toString() : "";
   }
 
-  /** For {@code runs-on}. */
+  /** The {@code runs-on} label that selects this machine's server. */
   String label() {
     return Labels.WORKER + "=" + worker;
   }

@@ -32,6 +32,7 @@ final class GitIgnore {
   private final Map<Path, Boolean> decided = new HashMap<>();
 
   /**
+   * Creates a matcher.
    * @param root a real path; it is never ignored itself
    * @param top the highest directory whose rules apply; null if none do
    * @param overrides patterns relative to the root, which take precedence over all files
@@ -131,7 +132,10 @@ final class GitIgnore {
             : adapted.replaceFirst("^(!?)/?", "$1/"));
   }
 
-  /** Git compares bytes. Those beyond ASCII become private characters, which no named class has. */
+  /**
+   * Maps each UTF-8 byte to a character, because git matches bytes. Non-ASCII bytes become
+   * private-use characters, which no named character class matches.
+   */
   private static String asBytes(String text) {
     StringBuilder bytes = new StringBuilder();
     for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -43,7 +43,7 @@ public final class ImportCheck {
     this.assets = assets;
   }
 
-  /** The problems of a valid job. */
+  /** Returns the import and call problems of a job file that parses successfully. */
   public static List<Problem> problems(ProcessContext context, InputFile file) {
     AssetFiles assets = file.assets();
     return file.parse(new JobFile.Defaults(file.name(), "", assets))
@@ -69,7 +69,8 @@ public final class ImportCheck {
   private List<Problem> check(List<TaskSpec> tasks) {
     Map<Group, List<TaskSpec>> groups = new LinkedHashMap<>();
     for (TaskSpec task : tasks) {
-      // A container has the packages of its image, and a workdir may exist only on its worker.
+      // Skip tasks that cannot be checked locally: a container uses its image's packages, and a
+      // workdir may exist only on the worker.
       if (task.action() instanceof Action.Python python
           && task.container().isNone()
           && task.workdir().isEmpty()

@@ -14,15 +14,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The comment in which an imported job file names the files that it is derived from. With newer
- * files, the job would run their code beside its own old commands.
+ * The comment in which an imported job file lists its source files and their checksum. It detects
+ * changed sources, with which the job would mix new code and outdated commands.
  */
 public final class ImportedSources {
   private static final String START = "# Source files, checksum ";
   private static final Pattern LINE = Pattern.compile("(?m)^" + START + "(\\w+): (\\[.*])\\R");
   private static final int CHECKSUM_CHARS = 16;
 
-  /** A larger file is data. Only its existence counts. */
+  /** Larger files are treated as data: only their existence affects the checksum. */
   private static final long FILE_BYTES_MAX = 16 * 1024 * 1024;
 
   private ImportedSources() {}
@@ -57,7 +57,7 @@ public final class ImportedSources {
     }
   }
 
-  /** Git may change line endings, which changes no DAG. */
+  /** Computes a checksum that ignores line endings, which git may convert. */
   private static String checksum(Path directory, List<String> files) throws IOException {
     StringBuilder all = new StringBuilder();
     for (String name : files) {

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A file that is to be run or checked. */
 public final class InputFile {
-  /** What a file is. */
   public enum Kind {
     SQL,
     JOB
@@ -87,7 +86,10 @@ public final class InputFile {
         text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A SQL file that is too large for the log is not read: it is sent as an asset. */
+  /**
+   * Reads a file to run. A SQL file that is too large for the Raft log is not read, but sent as an
+   * asset.
+   */
   static InputFile readToRun(ProcessContext context, String file) {
     Path path = path(context, file);
     if (path.toFile().length() <= Bounds.PROGRAM_BYTES_MAX
@@ -104,12 +106,12 @@ public final class InputFile {
     return large;
   }
 
-  /** Its name in its directory, if it was too large to be read. */
+  /** The file's name, if it is a SQL file that was too large to read. */
   Optional<String> largeSqlFile() {
     return largeSqlFile;
   }
 
-  /** Up to so many bytes: a program may be looked at that is too large to be run. */
+  /** Reads up to {@code bytesMax} bytes. Validation allows larger programs than running does. */
   public static InputFile read(ProcessContext context, @Nullable String file, int bytesMax) {
     String given = file == null ? "-" : file;
     if (given.equals("-")) {
@@ -159,7 +161,8 @@ public final class InputFile {
   }
 
   /**
-   * @param job the only job to take; empty for all
+   * Compiles a Python file.
+   * @param job the job to select; empty for all
    */
   private static InputFile ofPython(ProcessContext context, String file, String job) {
     List<InputFile> all = compile(context, file);
@@ -208,7 +211,7 @@ public final class InputFile {
         : new Problem.Place(pythonLines.get(Math.min(place.line(), pythonLines.size()) - 1), 1);
   }
 
-  /** A job file begins with a key, or is JSON; no statement of SQL does so. */
+  /** Whether the text starts like a job file, with a YAML key or as JSON. No SQL statement does. */
   private static boolean beginsAJob(byte[] bytes) {
     String text =
         new String(bytes, 0, Math.min(bytes.length, BEGINNING_BYTES), StandardCharsets.UTF_8);
@@ -222,8 +225,8 @@ public final class InputFile {
   }
 
   /**
-   * Whether what somebody wants to run is a job that the cluster keeps: it has no file's ending,
-   * and there is no file of this name.
+   * Whether the argument names a registered job: it has no known file extension, and no such file
+   * exists.
    */
   public static boolean isJobName(ProcessContext context, String given) {
     return FullName.is(FullName.in(FullName.DEFAULT, given))
@@ -292,17 +295,17 @@ public final class InputFile {
         : result;
   }
 
-  /** As it was written on the command line. */
+  /** The file's name as given on the command line. */
   public String shownName() {
     return shownName;
   }
 
-  /** A name for the job: the file's, without its ending. */
+  /** The default job name: the file's name without its extension. */
   public String name() {
     return name;
   }
 
-  /** Absolute. */
+  /** The absolute path of the file's directory. */
   public String directory() {
     return directory;
   }
@@ -316,7 +319,7 @@ public final class InputFile {
     return bytes.clone();
   }
 
-  /** The bytes as text; for SQL. */
+  /** Returns the content as the text of a SQL program. */
   public String text() {
     if (bytes.length > Bounds.PROGRAM_BYTES_MAX) {
       throw CliException.usage(ErrorCode.CLI_FILE_TOO_LARGE, tooLarge());
@@ -345,7 +348,7 @@ public final class InputFile {
         + AS_FILE;
   }
 
-  /** The bytes as text, a byte order mark included; places in it are places in the file. */
+  /** Returns the text including any byte order mark, so that positions match the file. */
   public String exactText() {
     requireOneJob();
     try {
@@ -360,7 +363,7 @@ public final class InputFile {
     }
   }
 
-  /** The nearest text that may be a job's name. */
+  /** Converts text to the closest valid job name. */
   static String sanitise(String text) {
     StringBuilder name = new StringBuilder();
     text.codePoints()
@@ -397,7 +400,10 @@ public final class InputFile {
     }
   }
 
-  /** What could have been meant: the files of the same directory, written as this one was. */
+  /**
+   * Lists the files in the same directory, with the same path prefix, as suggestions for a mistyped
+   * name.
+   */
   private static List<String> beside(Path path, String given) {
     String prefix = given.substring(0, given.lastIndexOf('/') + 1);
     Path parent = path.getParent();

@@ -43,7 +43,8 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
         String name = root.relativize(file).toString();
         YamlKind kind = name.startsWith(".") ? YamlKind.OTHER : YamlKind.of(file);
         if (!assets.contains(file)) {
-          // Generated jobs may be git-ignored, but so are installed packages, with any YAML.
+          // A git-ignored file counts only if it is clearly a job: it may be a generated job, or
+          // YAML of an installed package.
           boolean isJob =
               kind == YamlKind.JOB || (kind == YamlKind.UNCLEAR && !rules.ignores(name));
           (isJob ? jobs : skipped).add(prefix + name);
@@ -83,7 +84,7 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
     return path.endsWith(".py") && !("/" + path).matches("(?s).*/(\\.|site-packages/).*");
   }
 
-  /** Workflows are the only hidden files that the notice names. */
+  /** Lists the matching regular files in order, except symbolic links named *.py. */
   private static List<Path> files(Path root, SourceTree tree, Predicate<String> wanted)
       throws IOException {
     try (Stream<Path> all = Files.walk(root)) {

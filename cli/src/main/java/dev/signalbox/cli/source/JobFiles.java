@@ -36,9 +36,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The job files of a command line, and what is to become of them. */
+/** The command-line arguments that select job files and control how they are applied. */
 public final class JobFiles {
-  /** A call with more than this is compressed. */
+  /** Larger requests are compressed. */
   private static final int PLAIN_BYTES_MAX = 1024 * 1024;
 
   private static final int PROBLEMS_TOLD = 50;
@@ -78,7 +78,8 @@ public final class JobFiles {
   }
 
   /**
-   * The directory of the job files, and the files that count. Without those, .gitignore decides.
+   * The directory of the job files, and the commit's files. If {@code commit} is null, .gitignore
+   * selects the files.
    */
   public record Checkout(String path, @Nullable CommitFiles commit) {}
 
@@ -131,7 +132,7 @@ public final class JobFiles {
     return documents;
   }
 
-  /** Sends what the files say; if they are no jobs, tells all that is wrong in them. */
+  /** Sends the job files. If any is invalid, fails with all their problems. */
   public ApplyJobsResponse send(
       ProcessContext context,
       Session session,
@@ -150,7 +151,8 @@ public final class JobFiles {
     try {
       return session.jobs(stub -> call.apply(stub, whole));
     } catch (CliException refused) {
-      // The server names jobs; people look for files, lines and all the slips at once.
+      // The server's error names jobs only. Validate locally to report all problems with file and
+      // line.
       List<String> problems =
           refused.code().filter(code -> code.area().equals("JOB")).isPresent()
               ? problems(context, files)
@@ -182,7 +184,7 @@ public final class JobFiles {
       if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
         upload.warn(good.spec(), assets, file.shownName());
       } else if (AssetFiles.mayBeNamedIn(file.exactText())) {
-        // The server would accept a job of which only some files could be read.
+        // Validate locally, because the server would accept a job with only some of its files.
         List<String> problems = problems(context, files);
         if (!problems.isEmpty()) {
           throw CliException.usage(told(problems));
@@ -193,7 +195,7 @@ public final class JobFiles {
     return upload.document(file.exactText(), name, directory, assets);
   }
 
-  /** What the job is called that has no name of its own; empty if no job can be called so. */
+  /** The default job name from the file's name; empty if that is not a valid job name. */
   private static String name(InputFile file) {
     String last = file.shownName().substring(file.shownName().lastIndexOf('/') + 1);
     return (last.startsWith(file.name() + ".") || last.endsWith(".py")) ? file.name() : "";

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the request of a submission from a file or a command, and the options. */
+/** Builds a run request from a file or a command, and the options. */
 public final class JobSource {
   private static final Duration INPUT_FETCH_TIMEOUT = Duration.ofMinutes(1);
 
@@ -47,7 +47,7 @@ public final class JobSource {
     this.session = session;
   }
 
-  /** The request. Large assets are uploaded on the way. */
+  /** Builds the request, and uploads any large assets. */
   public RunRequest request() {
     return request(false);
   }
@@ -77,13 +77,13 @@ public final class JobSource {
     } else {
       fromCommand(command, input, request);
     }
-    // An id of our own makes it safe to repeat a submission whose answer was lost.
+    // A generated request id makes it safe to resend a submission whose response was lost.
     request.setRequestId(
         options.requestId == null ? "cli-" + UUID.randomUUID() : options.requestId);
     return request.build();
   }
 
-  /** The same for a command that reads what its client does. */
+  /** Builds the request for a command that reads the client's standard input. */
   public RunRequest requestWithInput() {
     if (context.tail().isEmpty()) {
       throw CliException.usage(
@@ -101,7 +101,7 @@ public final class JobSource {
     }
     RunRequest.Builder request = request(true).toBuilder();
     if (!request.hasFetchTimeout()) {
-      // Else a command whose client is gone would wait for the rest for ever.
+      // Without a timeout, the command would wait for input forever if the client disappeared.
       request.setFetchTimeout(Times.duration(INPUT_FETCH_TIMEOUT));
     }
     return request.build();
@@ -114,7 +114,7 @@ public final class JobSource {
     }
     refuseForJobFile();
     Path directory = Path.of(file.directory());
-    // Read here too, so that a slip is told before anybody is asked.
+    // Also parse the file locally, to report mistakes before submitting it.
     String name = options.namespace.document(context, file.name());
     JobUpload upload = new JobUpload(context, session, Destination.of(session)).forFile(file, name);
     AssetFiles assets = new AssetFiles(directory);
@@ -234,7 +234,7 @@ public final class JobSource {
     new SingleTask(context, session, directory, task, job).addTo(request, assets);
   }
 
-  /** The user's path is relative to the current directory, an asset's to the task's. */
+  /** Converts a path relative to the current directory to one relative to the task's directory. */
   private String asset(String path, Path directory) {
     Path file = context.directory().resolve(path).normalize();
     if (!file.startsWith(directory) || file.equals(directory)) {
@@ -243,7 +243,7 @@ public final class JobSource {
     return directory.relativize(file).toString();
   }
 
-  /** What the options name without a namespace belongs to that of the job. */
+  /** Applies the options that override job settings. Unqualified names get the job's namespace. */
   private void override(String job, RunRequest.Builder request) {
     String namespace = FullName.namespace(job);
     if (options.name != null) {

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Sends a job's files ahead of it, and warns of those that it will miss. */
+/**
+ * Uploads a job's files before it is submitted, and warns about files that will be missing where it
+ * runs.
+ */
 final class JobUpload {
   private final ProcessContext context;
   private final Session session;
@@ -64,12 +67,13 @@ final class JobUpload {
         .ifPresent(text -> session.link().notice("warning: " + file + ": " + text));
   }
 
-  /** Whether {@link #warn} may have anything to say. */
+  /** Whether tasks may run on other machines, so that {@link #warn} may report something. */
   boolean hasOtherMachines() {
     return !destination.seesFiles() || !destination.worker().isEmpty();
   }
 
   /**
+   * Warns about files that the job may not find.
    * @param file the job file as the user named it; empty for a command or a SQL program
    */
   void warn(JobSpec job, AssetFiles assets, String file) {

@@ -35,7 +35,10 @@ final class PythonJobs {
 
   private PythonJobs() {}
 
-  /** Whether a file that a search has found is to be run. Tests and other programs are not. */
+  /**
+   * Whether a Python file found in a directory defines jobs and should be executed. Tests and other
+   * programs are not.
+   */
   static boolean definesJobs(Path file) throws IOException {
     if (String.valueOf(file.getFileName()).matches("test_.*|.*_test\\.py|conftest\\.py")) {
       return false;

@@ -15,12 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs the runner's tools on this machine, in the environment that a task would have. */
+/**
+ * Runs tools of the Python task runner on this machine, in the environment that a task would have.
+ */
 public record PythonTool(ProcessContext context, Path directory) {
-  /** The variable that names an interpreter to use instead of that environment. */
+  /** The variable that names an interpreter to use instead of the task's environment. */
   static final String INTERPRETER = "SIGNALBOX_INTERPRETER";
 
-  /** The active virtual environment has what its owner is working with. */
+  /**
+   * Defaults the interpreter to that of the active virtual environment, which has the developer's
+   * packages.
+   */
   public static Map<String, String> withActiveInterpreter(ProcessContext context) {
     Map<String, String> variables = new TreeMap<>(context.environment());
     String active = context.variable("VIRTUAL_ENV", "");
@@ -57,7 +62,7 @@ public record PythonTool(ProcessContext context, Path directory) {
     }
   }
 
-  /** Returns the last line that it printed. */
+  /** Runs the script, and returns its last line of output. */
   private String run(Path script, boolean mayUseActive) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder("/bin/sh", script.toString())

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A command or a SQL program as the only task of a run. It is sent as a spec, which every release
- * accepts, unless it needs what only a document can say.
+ * A command or a SQL program as the only task of a run. It is sent as a job spec, which every
+ * release accepts, unless it needs features that only a job file can express.
  */
 public final class SingleTask {
   private static final int NAMES_SHOWN_MAX = 3;
@@ -38,7 +38,8 @@ public final class SingleTask {
   private final String job;
 
   /**
-   * @param directory what its relative paths are relative to
+   * Creates the submission.
+   * @param directory the base of the task's relative paths
    */
   public SingleTask(
       ProcessContext context, Session session, Path directory, TaskSpec task, String job) {

@@ -15,7 +15,10 @@ final class SourceTree {
   private final @Nullable Path checkout;
   private final @Nullable CommitFiles commit;
 
-  /** Confines reads to a directory. With a commit, its files count instead of .gitignore. */
+  /**
+   * Confines reads to a directory. If a commit is given, it selects the files instead of
+   * .gitignore.
+   */
   SourceTree(@Nullable Path checkout, @Nullable CommitFiles commit) {
     this.checkout = checkout;
     this.commit = commit;
@@ -49,7 +52,7 @@ final class SourceTree {
     }
   }
 
-  /** Whether the way from a real path to the file's real path enters .git. */
+  /** Whether the file's real path, relative to the real path {@code from}, passes through .git. */
   static boolean isInGit(Path from, Path file) throws IOException {
     return ("/" + from.relativize(file.toRealPath()) + "/").contains("/" + GitIgnore.GIT + "/");
   }

@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A job as the server of a test gets it: in the default queue, without alerts, and with a schedule
- * only for its time zone.
+ * Adapts a job for a test server: the default queue, no alerts, and a schedule that only supplies
+ * the time zone.
  */
 public final class TestedJob {
   private TestedJob() {}
@@ -39,7 +39,7 @@ public final class TestedJob {
     }
     JobDocument.Builder document = JobDocument.newBuilder();
     byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
-    // The specification has only the small assets, so they are sent as the file names them.
+    // The job spec holds only the small assets, so take the asset list from the original job file.
     if (new YamlReader(new Problems()).read(text).orElse(null) instanceof YamlNode.Mapping root
         && plain(root) instanceof Map<?, ?> written
         && written.containsKey(JobKeys.ASSETS.name())) {

@@ -53,7 +53,7 @@ enum YamlKind {
           "site_name",
           "openapi");
 
-  /** All keys of jobs, and the words that people write in their place. */
+  /** All job file keys, and common wrong names for them. */
   private static final List<String> SETTINGS =
       Stream.of(
               JobKeys.TABLE.names(),
@@ -110,7 +110,8 @@ enum YamlKind {
         map.entries().isEmpty()
             || keys.stream().anyMatch(key -> resembles(key, SETTINGS))
             || hasTask(map, 3);
-    // Tasks that have lost their "tasks" line may have names such as "models".
+    // Detect tasks whose "tasks" line is missing. Their names, such as "models", may look like keys
+    // of other tools.
     boolean hasLooseTask =
         entries(map)
             .flatMap(
@@ -136,7 +137,10 @@ enum YamlKind {
     return foreign ? Optional.of(OTHER) : Optional.empty();
   }
 
-  /** A profile can have any name, such as "dbt" or "default". */
+  /**
+   * Recognizes a dbt profile by its structure, because it can have any name, such as "dbt" or
+   * "default".
+   */
   private static boolean isDbtProfile(YamlNode node) {
     return child(node, "outputs")
         .flatMap(YamlKind::entries)

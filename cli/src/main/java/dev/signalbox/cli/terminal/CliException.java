@@ -28,7 +28,7 @@ public final class CliException extends RuntimeException {
     return usage(code.message(text));
   }
 
-  /** For a message that has its code already. */
+  /** A usage error whose message already contains its error code. */
   public static CliException usage(String message) {
     return new CliException(ExitCode.USAGE, message);
   }
@@ -57,7 +57,7 @@ public final class CliException extends RuntimeException {
         cause);
   }
 
-  /** Empty for a list of problems, and for a code of a later release. */
+  /** The error code; empty for a list of problems, or for a code from a newer release. */
   public Optional<ErrorCode> code() {
     return ErrorCode.parse(getMessage());
   }

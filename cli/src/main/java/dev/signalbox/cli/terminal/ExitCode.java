@@ -1,6 +1,6 @@
 package dev.signalbox.cli.terminal;
 
-/** What the program's end says; scripts rely on these. */
+/** The CLI's exit codes. Scripts rely on them. */
 public final class ExitCode {
   public static final int SUCCEEDED = 0;
   public static final int FAILED = 1;

@@ -4,8 +4,8 @@ import dev.signalbox.core.text.ControlCharacters;
 import java.util.function.UnaryOperator;
 
 /**
- * Text that cannot control a terminal, except by the colours that were added to it. All text on
- * standard error has this type: errors quote file names, arguments and data.
+ * Text with no terminal control sequences except the colours added to it. All text on standard
+ * error has this type, because errors quote file names, arguments and data.
  */
 public final class SafeText {
   private final String text;
@@ -20,8 +20,7 @@ public final class SafeText {
   }
 
   /**
-   * The same in a colour.
-   *
+   * Escapes the text and colours it.
    * @param colour a method of {@link Style}
    */
   public static SafeText of(String text, UnaryOperator<String> colour) {

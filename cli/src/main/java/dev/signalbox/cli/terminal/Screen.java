@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Both streams and the frame of progress below them. What is written goes above the frame: the
- * frame is erased first and drawn again after.
+ * Manages stdout, stderr and the frame, a live progress display below them. The frame is erased
+ * before each write and redrawn afterwards.
  */
 public final class Screen {
   private static final String WRAP_OFF = "\u001b[?7l";
@@ -17,15 +17,15 @@ public final class Screen {
   private int drawnLines;
   private boolean lastWasOut;
 
-  /** True when the last byte that a person saw was not the end of a line. */
+  /** Whether the terminal's cursor is in the middle of a line. */
   private boolean midLine;
 
-  /** A screen with a frame, if there is a terminal to draw it on. */
+  /** Creates a screen with a live progress display, if stderr is a terminal. */
   public static Screen live(Terminal terminal) {
     return new Screen(terminal, terminal.errIsTerminal());
   }
 
-  /** A screen without a frame. */
+  /** Creates a screen without a progress display. */
   public static Screen plain(Terminal terminal) {
     return new Screen(terminal, false);
   }
@@ -67,7 +67,7 @@ public final class Screen {
     err((line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Draws the frame; it stays until the next one. An empty one takes it away. */
+  /** Replaces the progress display. An empty list removes it. */
   public synchronized void frame(List<SafeText> lines) {
     if (!isLive()) {
       return;
@@ -77,7 +77,7 @@ public final class Screen {
     draw();
   }
 
-  /** Ends a burst of writing: the frame comes back. */
+  /** Redraws the progress display after a burst of output, and flushes. */
   public synchronized void settle() {
     if (isLive() && drawnLines == 0) {
       draw();
@@ -85,7 +85,7 @@ public final class Screen {
     terminal.flush();
   }
 
-  /** Lets go of the frame: it stays where it is, and what follows is written below it. */
+  /** Stops updating the progress display. It stays on screen, and later output goes below it. */
   public synchronized void release() {
     settle();
     frame = List.of();
@@ -98,7 +98,7 @@ public final class Screen {
     }
     erase();
     if (toOut != lastWasOut) {
-      // Both streams may lead to one pipe or file.
+      // Flush to preserve the order, because both streams may go to one pipe or file.
       terminal.flush();
       lastWasOut = toOut;
     }
@@ -106,13 +106,16 @@ public final class Screen {
     if (toOut ? terminal.outIsTerminal() : terminal.errIsTerminal()) {
       midLine = bytes[bytes.length - 1] != '\n';
       if (terminal.outIsTerminal() && terminal.errIsTerminal()) {
-        // Two buffers feed one screen: what is written first must be seen first.
+        // Both buffered streams share the terminal, so flush to preserve the order.
         terminal.flush();
       }
     }
   }
 
-  /** Our own lines never start in the middle of another's on a screen; files are left exact. */
+  /**
+   * Ends an unfinished line on a terminal before the CLI prints its own. Redirected output stays
+   * unchanged.
+   */
   private void freshLine(boolean onScreen) {
     if (onScreen && midLine) {
       if (terminal.errIsTerminal()) {
@@ -139,7 +142,8 @@ public final class Screen {
   private void draw() {
     if (!frame.isEmpty()) {
       freshLine(true);
-      // The window may have become narrower, and a line that wraps would not be erased.
+      // Disable wrapping: the window may have become narrower, and a wrapped line would not be
+      // erased.
       control(WRAP_OFF + String.join("\n", frame) + WRAP_ON + "\n");
       drawnLines = frame.size();
       terminal.flush();

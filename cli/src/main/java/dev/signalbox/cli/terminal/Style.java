@@ -1,8 +1,7 @@
 package dev.signalbox.cli.terminal;
 
 /**
- * Colours where they are wanted.
- *
+ * Applies ANSI colours if they are enabled.
  * @param on whether escape sequences may be written
  */
 public record Style(boolean on) {
@@ -51,7 +50,7 @@ public record Style(boolean on) {
     return SafeText.of(text, shown -> state(state, shown));
   }
 
-  /** The text with all control characters shown, except the sequences that this style writes. */
+  /** Escapes all control characters except this style's own colour sequences. */
   String onlyColours(String text) {
     if (!on || text.indexOf('\u001b') < 0) {
       return SafeText.of(text).toString();

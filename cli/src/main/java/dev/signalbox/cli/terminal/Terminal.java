@@ -8,14 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Standard output and error. Text is UTF-8 always.
- *
- * @param out standard output
- * @param err standard error
- * @param outIsTerminal whether a person sees standard output
- * @param errIsTerminal whether a person sees standard error
- * @param size the window's size, asked for when needed
- * @param colours whether colours are wanted at all
+ * Standard output and error. Text is always UTF-8.
+ * @param size the window's size, queried on demand
+ * @param colours whether colours are enabled
  */
 public record Terminal(
     OutputStream out,
@@ -25,7 +20,7 @@ public record Terminal(
     WindowSize size,
     boolean colours) {
 
-  /** The process's own. */
+  /** Creates the terminal for this process's standard streams. */
   public static Terminal ofProcess(OutputStream out, OutputStream err, Map<String, String> env) {
     boolean dumb = "dumb".equals(env.getOrDefault("TERM", "dumb"));
     boolean outTty = TtyCheck.isTerminal(1);
@@ -59,12 +54,14 @@ public record Terminal(
     return shown.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Bytes that are no text, perhaps. */
+  /** Writes raw bytes, which need not be text. */
   public void writeOut(byte[] bytes) {
     write(out, bytes);
   }
 
-  /** Control characters are shown as text, also in a file: it will be read in a terminal. */
+  /**
+   * Escapes control characters even if stderr is a file, which may later be viewed in a terminal.
+   */
   public void printErr(String text) {
     printErr(SafeText.of(text));
   }
@@ -82,7 +79,7 @@ public record Terminal(
     }
   }
 
-  /** Standard error alone; for the last words when standard output is lost. */
+  /** Flushes only standard error, for a final message after standard output has failed. */
   public void flushErr() {
     try {
       err.flush();
@@ -104,7 +101,7 @@ public record Terminal(
     }
   }
 
-  /** Our output can no longer be written, most often because whoever read it is gone. */
+  /** Thrown when output cannot be written, usually because the pipe's reader has exited. */
   public static final class OutputClosed extends UncheckedIOException {
     private static final long serialVersionUID = 1L;
 
@@ -112,11 +109,11 @@ public record Terminal(
       super(cause);
     }
 
-    /** Why it cannot be written; nothing when its reader has simply left. */
+    /** The reason for the write failure; empty if the reader just closed its end. */
     public Optional<String> reason() {
       String message = String.valueOf(getMessage());
       boolean left = message.contains("Broken pipe") || message.contains("Connection reset");
-      // On a terminal that was closed there is nobody to tell either.
+      // An error cannot be shown on a closed terminal either.
       boolean hungUp = message.contains("Input/output error");
       return left || hungUp ? Optional.empty() : Optional.of(message.replaceFirst("^.*: ", ""));
     }

@@ -15,8 +15,8 @@ public final class TtyCheck {
   public static boolean isTerminal(int descriptor) {
     Path link = Path.of("/proc/self/fd/" + descriptor);
     try {
-      // A link's text costs microseconds; isatty through the FFM API would cost tens of
-      // milliseconds of every command's start.
+      // Reading the link takes microseconds. Calling isatty through the FFM API would add tens of
+      // milliseconds to every command.
       String target = Files.readSymbolicLink(link).toString();
       return target.startsWith("/dev/pts/")
           || target.startsWith("/dev/tty")

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** How many columns and lines a person sees. */
+/** The terminal window's size. */
 public interface WindowSize {
   int COLUMNS_DEFAULT = 80;
   int LINES_DEFAULT = 24;
@@ -29,7 +29,7 @@ public interface WindowSize {
   /** A size that does not change. */
   record Fixed(int columns, int lines) implements WindowSize {}
 
-  /** Asks stty, which knows every system's way. */
+  /** Queries the size with stty, which is portable. */
   final class Asked implements WindowSize {
     private static final long FRESH_NS = 1_000_000_000L;
     private final int columnsFallback;

@@ -4,7 +4,7 @@ import dev.signalbox.rows.output.Value;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 
-/** Result values as text for people. */
+/** Formats result values for display. */
 public final class Cells {
   private static final int CHARS_MAX = 1_000;
 
@@ -15,7 +15,7 @@ public final class Cells {
     return printable(cut(raw(value)));
   }
 
-  /** Whether {@link #text} is not all of it. */
+  /** Whether {@link #text} truncates the value. */
   public static boolean isCut(Value value) {
     return switch (value) {
       case Value.Text text -> text.value().length() > CHARS_MAX;
@@ -26,7 +26,7 @@ public final class Cells {
     };
   }
 
-  /** Whether it reads better aligned at the right. */
+  /** Whether the value is a number, which tables align to the right. */
   public static boolean isNumber(Value value) {
     return value instanceof Value.Int
         || value instanceof Value.Real
@@ -37,7 +37,7 @@ public final class Cells {
     return value instanceof Value.Null;
   }
 
-  /** The text with control characters shown instead of obeyed: a row must not move the cursor. */
+  /** Escapes control characters, so that data cannot move the cursor. */
   public static String printable(String text) {
     if (text.chars().noneMatch(c -> isControl((char) c))) {
       return text;
@@ -88,7 +88,10 @@ public final class Cells {
     };
   }
 
-  /** Quotes a list's text as SQL does where it could be taken for several items, none or NULL. */
+  /**
+   * Formats a list element, with SQL quotes if it could be mistaken for several elements, none or
+   * NULL.
+   */
   private static String item(Value value) {
     String text = raw(value);
     boolean ambiguous =
@@ -101,7 +104,7 @@ public final class Cells {
         : text;
   }
 
-  /** As the database prints it: whole numbers of a reasonable size without an exponent. */
+  /** Formats a double as a database does, without an exponent if its magnitude is moderate. */
   private static String number(double value) {
     String text = Double.toString(value);
     boolean plain = Math.abs(value) < 1e15 && Math.abs(value) >= 1e-3;

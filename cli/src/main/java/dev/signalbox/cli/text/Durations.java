@@ -14,13 +14,16 @@ public final class Durations {
 
   private Durations() {}
 
-  /** Reads one; at most 365 days. */
+  /** Parses a duration of at most 365 days. */
   public static Optional<Duration> parse(String text) {
     OptionalLong ms = Spans.parse(text);
     return ms.isPresent() ? Optional.of(Duration.ofMillis(ms.getAsLong())) : Optional.empty();
   }
 
-  /** For people: {@code 0.02 s}, {@code 3.2 s}, {@code 1m 05s}, {@code 2h 03m}, {@code 3d 04h}. */
+  /**
+   * Formats a duration: {@code 0.02 s}, {@code 3.2 s}, {@code 1m 05s}, {@code 2h 03m}, {@code 3d
+   * 04h}.
+   */
   public static String show(Duration duration) {
     long ms = Math.max(0, duration.toMillis());
     if (ms < 100) {

@@ -20,12 +20,12 @@ import java.util.Set;
 public final class ProtoJson {
   private ProtoJson() {}
 
-  /** A document for people and programs: indented. */
+  /** Formats the message as indented JSON. */
   public static String document(MessageOrBuilder message) {
     return print(JsonFormat.printer(), message);
   }
 
-  /** One line. */
+  /** Formats the message as JSON on one line. */
   public static String line(MessageOrBuilder message) {
     return print(JsonFormat.printer().omittingInsignificantWhitespace(), message);
   }
@@ -39,7 +39,7 @@ public final class ProtoJson {
     }
   }
 
-  /** Fields that scripts read: they are there even when they are empty. */
+  /** The fields that are printed even when empty, because scripts read them. */
   private static Set<FieldDescriptor> always() {
     return Set.of(
         ApplyJobsResponse.getDescriptor().findFieldByNumber(ApplyJobsResponse.CHANGES_FIELD_NUMBER),

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** A table of text: heads, a rule, rows; fitted to a width by cutting its widest columns. */
+/** A text table with headers. It fits a given width by truncating its widest columns. */
 public final class Table {
   private static final String GAP = "  ";
   private static final int COLUMN_WIDTH_MIN = 6;
 
-  /** What stands in one place: how wide it is must not depend on its colour. */
+  /** A table cell. The colour is kept separate, so that it does not affect the measured width. */
   public record Cell(String text, boolean right, UnaryOperator<String> colour) {
     public static Cell left(String text) {
       return new Cell(text, false, UnaryOperator.identity());
@@ -61,12 +61,12 @@ public final class Table {
     return String.join("\n", lines(width, style::bold)) + "\n";
   }
 
-  /** Adds a row; cells beyond the heads are dropped, missing ones are empty. */
+  /** Adds a row. Extra cells are dropped, and missing ones are empty. */
   public void add(List<Cell> row) {
     rows.add(List.copyOf(row));
   }
 
-  /** The column with this head is never cut: a part of a time, say, tells nothing. */
+  /** Exempts a column from truncation, for values such as times that are useless when cut. */
   public void keepWhole(String head) {
     whole.set(heads.indexOf(head));
   }
@@ -76,10 +76,9 @@ public final class Table {
   }
 
   /**
-   * The lines of the table.
-   *
-   * @param width the columns there are; 0 is no bound
-   * @param headColour for the heads and the rule
+   * Renders the table.
+   * @param width the available width; 0 for unlimited
+   * @param headColour the colour of the headers and the line below them
    */
   public List<String> lines(int width, UnaryOperator<String> headColour) {
     int[] widths = naturalWidths();

@@ -1,6 +1,6 @@
 package dev.signalbox.cli.text;
 
-/** How many columns of a terminal text takes. */
+/** Measures the width of text in terminal columns. */
 public final class Widths {
   private Widths() {}
 
@@ -14,7 +14,7 @@ public final class Widths {
     return width;
   }
 
-  /** The text, or its beginning and an ellipsis, in at most so many columns. */
+  /** Truncates the text with an ellipsis if it is wider than {@code columns}. */
   public static String fit(String text, int columns) {
     if (of(text) <= columns) {
       return text;

@@ -1,3 +1,3 @@
-/** Text in and out: tables, durations, sizes, spelling. Pure. */
+/** Pure functions that parse and format text: tables, durations, sizes and spelling suggestions. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.text;

@@ -19,7 +19,7 @@ class ClusterCommandTest extends ServerFixture {
   }
 
   @Test
-  void theServersAreShownWithWhatTheirLossWouldDo() {
+  void statusShowsServersAndFaultTolerance() {
     server.cluster(
         ClusterInfo.newBuilder()
             .addMembers(member("a", 0, 0).setLeads(true).setVotes(true))
@@ -44,7 +44,7 @@ class ClusterCommandTest extends ServerFixture {
   }
 
   @Test
-  void workersAreShownWithWhatTheyHave() {
+  void workersAreShownWithSlotsLabelsAndAttempts() {
     server.cluster(
         ClusterInfo.newBuilder()
             .addWorkers(

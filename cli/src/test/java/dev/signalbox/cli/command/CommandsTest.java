@@ -53,7 +53,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aScheduleIsTriedWithoutAnythingToDo() {
+  void scheduleCanBePreviewedWithoutTasks() {
     Sessions.Ended next =
         sessions.input("schedule: \"0 8 * * MON\"\n").run("next", "-", "--count", "1");
     assertThat(next.err()).isEmpty();
@@ -79,7 +79,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void followExitsAsTheRunDid() {
+  void followExitCodeReflectsTheRunOutcome() {
     server.run(run("r1", "RUNNING").addTasks(Task.newBuilder().setName("a")).build());
     server.page(RUNNING, out("a", "one")).page(CANCELLED, state("", 0, "CANCELLED", 5));
     var ended = sessions.run("fetch", "--follow", "t0");
@@ -114,7 +114,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void statusAsJsonHasWhatScriptsRead() {
+  void statusJsonIncludesTheFieldsThatScriptsUse() {
     server.run(run("r7", "SUCCEEDED").addTasks(task("a", "SUCCEEDED", 0)).build());
     assertThat(sessions.run("status", "r7", "--json").out())
         .contains(
@@ -127,7 +127,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void thePlainFormOfStatusMeansWhatTheParsedOneDoes() {
+  void statusFastPathMatchesTheFullParser() {
     server.run(run("r7", "SUCCEEDED").addTasks(task("a", "SUCCEEDED", 0)).build());
     String address = server.address();
     assertThat(sessions.run("status", "--server", address, "r7", "--json"))
@@ -138,7 +138,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aNarrowTerminalShowsTheTimeTheWholeErrorAndWhatToTypeNext() {
+  void narrowTerminalShowsTimeFullErrorAndNextSteps() {
     String error = "task load: statement 1 failed at line 1, column 8: column custmer not found";
     server.run(run("r2", "FAILED").setName("nightly-customer-report").setMessage(error).build());
     server.run(run("r1", "SUCCEEDED").build());
@@ -150,7 +150,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void listGoesThroughThePages() {
+  void listFetchesAllPages() {
     for (int i = 1; i <= 5; i++) {
       server.run(run("r" + i, "SUCCEEDED").build());
     }
@@ -199,7 +199,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void millisecondsAreNoDifference() {
+  void diffIgnoresSmallDurationDifferences() {
     server.run(run("r1", "SUCCEEDED").setEndTime(at(1).toBuilder().setNanos(20_000_000)).build());
     server.run(run("r2", "SUCCEEDED").setEndTime(at(1).toBuilder().setNanos(90_000_000)).build());
     server.run(run("r3", "SUCCEEDED").build());
@@ -208,7 +208,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void rerunIsRetry() {
+  void rerunIsAnAliasOfRetry() {
     assertThat(sessions.run("rerun", "--help")).isEqualTo(sessions.run("retry", "--help"));
   }
 
@@ -230,7 +230,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void cancelSaysWhatHappens() {
+  void cancelReportsItsOutcome() {
     server.run(run("r1", "RUNNING").build());
     assertThat(sessions.run("cancel", "r1", "--reason", "wrong day").out())
         .isEqualTo("r1 is being cancelled\n");
@@ -251,7 +251,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aServerThatIsNotThereIsExitCodeThree() {
+  void unreachableServerExitsWithCodeThree() {
     server.close();
     var ended = sessions.run("list");
     assertThat(ended.code()).isEqualTo(3);
@@ -260,7 +260,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void ofSeveralServersAnyThatAnswersIsUsed() {
+  void failsOverToAnyRespondingServer() {
     server.run(run("r1", "SUCCEEDED").build());
     FakeServer gone = new FakeServer();
     String servers = gone.address();
@@ -276,7 +276,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aSubmissionThatIsLostWithItsServerIsRepeatedAtTheNextUnderItsRequestId() {
+  void lostSubmissionIsResentToTheNextServerWithTheSameRequestId() {
     try (FakeServer losing = new FakeServer()) {
       losing.loseAnswers(1);
       var ended =
@@ -287,7 +287,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aSubmissionThatOneServerMayHaveTakenIsNotCalledRefusedByTheOthers() {
+  void unknownSubmissionOutcomeIsNotMaskedByALaterRejection() {
     Status full = Status.RESOURCE_EXHAUSTED.withDescription("SB-RUN-429: too many live runs");
     server.refuse(full);
     try (FakeServer losing = new FakeServer()) {
@@ -302,7 +302,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void usageProblemsSayWhatWasMeant() {
+  void usageErrorsSuggestCorrections() {
     assertThat(sessions.run("stauts", "r1"))
         .isEqualTo(
             new Sessions.Ended(
@@ -325,7 +325,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aFileThatIsNotThereIsGuessed() throws IOException {
+  void missingFileErrorSuggestsASimilarName() throws IOException {
     Files.createDirectory(directory.resolve("jobs"));
     Files.writeString(directory.resolve("jobs/weather.sql"), "select 1");
     assertThat(sessions.run("run", "jobs/wether.sql"))
@@ -367,7 +367,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void outputThatCannotBeWrittenIsToldUnlessItsReaderLeft() {
+  void writeFailureIsReportedUnlessThePipeWasClosed() {
     server.run(run("r1", "SUCCEEDED").build());
     assertThat(sessions.runInto("No space left on device", "status", "r1"))
         .isEqualTo(
@@ -378,7 +378,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void validateNamesThePlaces() throws IOException {
+  void validateReportsProblemPositions() throws IOException {
     Files.writeString(directory.resolve("job.yaml"), "tasks:\n  a: {comand: [x]}\n");
     var ended = sessions.run("validate", "job.yaml");
     assertThat(ended.code()).isEqualTo(2);

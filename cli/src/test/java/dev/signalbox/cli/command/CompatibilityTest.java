@@ -68,7 +68,7 @@ class CompatibilityTest extends ServerFixture {
         "list --namespace team",
         "job list"
       })
-  void whatAnOldServerWouldIgnoreIsNotSent(String line) {
+  void requestsThatAnOldServerWouldPartlyIgnoreAreNotSent(String line) {
     server.firstRelease();
     assertTooOld(line);
     assertThat(server.submitted()).isEmpty();

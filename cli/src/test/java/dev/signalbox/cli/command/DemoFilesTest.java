@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** The job files that {@code ./dev up --demo} loads. */
 class DemoFilesTest {
   @Test
-  void allAreValidWithoutHints() {
+  void demoFilesAreValidWithoutHints() {
     var ended =
         new Sessions(Path.of("..").toAbsolutePath().normalize()).run("validate", "examples/demo");
     assertThat(ended.err()).isEmpty();

@@ -42,7 +42,7 @@ class DiffDefinitionsTest extends ServerFixture {
   }
 
   @Test
-  void anImageAloneEqualsTheImageOfAMap() {
+  void containerImageShorthandEqualsItsMapForm() {
     server.run(run("r1", "{'x-nested-tasks':{'a.b':{'container':'alpine'}}}").build());
     server.run(
         run("r2", "{'x-nested-tasks':{'a.b':{'container':{'image':'alpine','cpus':'2'}}}}")

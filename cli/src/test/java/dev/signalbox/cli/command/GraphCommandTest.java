@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class GraphCommandTest extends ServerFixture {
   @Test
-  void aTaskThatNeedsManyDoesNotWidenEveryLine() throws IOException {
+  void taskWithManyDependenciesDoesNotWidenEveryLine() throws IOException {
     Files.writeString(
         directory.resolve("wide.yaml"),
         """
@@ -19,7 +19,8 @@ class GraphCommandTest extends ServerFixture {
     var ended = sessions.run("graph", "wide.yaml");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out().lines().mapToInt(String::length).max().orElseThrow()).isLessThan(200);
-    // Each has its own line, and all but the one that the end is drawn below are named again.
+    // Each task has its own line. All but the final task's parent in the tree are also listed as
+    // its dependencies.
     assertThat(ended.out().split("part", -1)).hasSize(2 * 1000);
   }
 }

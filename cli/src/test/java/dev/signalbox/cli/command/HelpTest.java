@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Help is an interface, too: it changes only as a reviewed diff of the golden files. */
+/** Compares the help with golden files, so that every change to it is reviewed. */
 class HelpTest {
   /** The width that remains beside the names in the list of commands. */
   private static final int SUMMARY_CHARS_MAX = 77;
@@ -73,7 +73,7 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("reviewed")
-  void helpIsAsReviewed(String command) throws IOException {
+  void helpMatchesTheGoldenFiles(String command) throws IOException {
     Sessions sessions = new Sessions(directory);
     var ended = command.isEmpty() ? sessions.run("--help") : sessions.run(command, "--help");
     assertThat(ended.code()).as(ended.err()).isZero();
@@ -109,7 +109,7 @@ class HelpTest {
   }
 
   @Test
-  void theCompletionScriptIsGoodBash() throws IOException, InterruptedException {
+  void completionScriptIsValidBash() throws IOException, InterruptedException {
     var ended = new Sessions(directory).run("completion", "bash");
     Path script = Files.writeString(directory.resolve("completion.bash"), ended.out());
     Process bash =

@@ -89,7 +89,7 @@ class ImportAirflowTest {
   }
 
   @Test
-  void theReportGroupsMessagesAndHasNoValues() throws IOException {
+  void reportGroupsMessagesAndOmitsExportedValues() throws IOException {
     dag("a", ONE);
     add("notes").put("dag", "a").put("task", "").put("message", "no SLA");
     add("needs")

@@ -24,7 +24,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void aLineWhoseFileIsTakenMakesTheImportFail() {
+  void importFailsIfALinesTargetFileAlreadyExists() {
     assertThat(crontab("0 3 * * * /a/backup").code()).isZero();
     assertThat(crontab("0 3 * * * /a/backup").code()).isZero();
     Sessions.Ended other = crontab("0 4 * * * /b/backup");

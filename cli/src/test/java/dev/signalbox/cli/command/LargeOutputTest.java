@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** After a large page, the CLI reads on from a stream. */
+/** After a large page, the CLI switches from polling to a stream. */
 class LargeOutputTest extends ServerFixture {
   private static final int LARGE_PAGE_CHARS = 300_000;
 

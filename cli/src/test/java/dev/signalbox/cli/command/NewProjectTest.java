@@ -14,7 +14,7 @@ class NewProjectTest {
   @TempDir Path directory;
 
   @Test
-  void theProjectIsTheExampleAndPassesItsCiStep() throws IOException {
+  void newProjectMatchesTheExampleAndPassesItsCiStep() throws IOException {
     Sessions cli = new Sessions(directory);
     assertThat(cli.run("init").out()).contains("created .gitignore");
     try (Stream<Path> files = Files.walk(directory)) {
@@ -31,7 +31,7 @@ class NewProjectTest {
   }
 
   @Test
-  void existingFilesStay() throws IOException {
+  void existingFilesAreNotOverwritten() throws IOException {
     Path own = Files.writeString(directory.resolve("requirements.txt"), "pandas");
     assertThat(new Sessions(directory).run("init").err()).contains("already has requirements.txt");
     assertThat(directory.resolve("jobs")).doesNotExist();

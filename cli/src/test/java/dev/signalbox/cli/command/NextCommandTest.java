@@ -27,7 +27,7 @@ class NextCommandTest {
   }
 
   @Test
-  void skippedTimesAreToldWithTheirReasons() {
+  void skippedTimesAreShownWithReasons() {
     var ended =
         next(
             "cron: 30 2 * * *, dst: exact, except: [2026-03-30, 2026-04-01]",
@@ -49,7 +49,7 @@ class NextCommandTest {
   }
 
   @Test
-  void aRuleOfNothingButSkippedTimesHasNone() {
+  void reportsNoTimesIfDstSkipsAllOfThem() {
     assertThat(next("cron: 30 2 * 3 0L, dst: exact", "2026-01-01", "2026-12-31").out())
         .contains("no scheduled times in this range");
   }

@@ -71,21 +71,21 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void aServerAtTheEndOfATunnelGetsNoDirectoryOfThisMachine() {
+  void localDirectoryIsNotSentToATunnelledServer() {
     server.dataDir("/srv/elsewhere").page(SUCCEEDED);
     assertThat(sessions.run("run", "--", "true").code()).isZero();
     assertThat(server.submitted().getFirst().getSpec().getTasks(0).getWorkdir()).isEmpty();
   }
 
   @Test
-  void quietSaysNothingUnlessTheRunFails() {
+  void quietPrintsNothingUnlessTheRunFails() {
     server.page(SUCCEEDED);
     assertThat(sessions.run("run", "--quiet", "--", "true"))
         .isEqualTo(new Sessions.Ended(0, "", ""));
   }
 
   @Test
-  void aSubmissionWhoseAnswerIsLostIsRepeatedUnderItsRequestId() {
+  void submissionWithLostResponseIsResentWithTheSameRequestId() {
     server.page(SUCCEEDED).loseAnswers(1);
     var ended = sessions.run("run", "--", "true");
     assertThat(ended.code()).as(ended.err()).isZero();
@@ -111,7 +111,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void linesOfSeveralTasksAreWholeAndNamed() throws IOException {
+  void linesOfSeveralTasksAreCompleteAndPrefixed() throws IOException {
     Files.writeString(
         directory.resolve("job.yaml"),
         "tasks:\n  a: {command: [x]}\n  long: {command: [y], needs: a}\n");
@@ -122,7 +122,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void statementsWithoutRowsShareALineUpToTheNextResult() throws IOException {
+  void consecutiveStatementsWithoutRowsShareOneLine() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "x");
     server
         .page(RUNNING, statementEnd("q", 1), statementEnd("q", 1), statementEnd("q", 3))
@@ -136,7 +136,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void aPlanIsShownAsItIs() throws IOException {
+  void queryPlanIsPrintedVerbatim() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "x");
     server.page(
         SUCCEEDED,
@@ -147,7 +147,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void resultsForProgramsAreAloneOnStandardOutput() throws IOException {
+  void machineReadableResultsAreAloneOnStdout() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "select 1");
     server
         .page(RUNNING, out("q", "a log line"), head("q", "city", "days"), row("q", "Seattle", 365))
@@ -159,7 +159,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void programsGetTheRowsOfOneAttemptAlone() throws IOException {
+  void machineReadableOutputHasOnlyTheLastAttemptsRows() throws IOException {
     Files.writeString(
         directory.resolve("job.yaml"),
         "tasks:\n  q: {sql: select 1, retries: {count: 2, delay: 1s}}\n");
@@ -174,7 +174,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void rowsOfAnAttemptThatNoOtherFollowsAreThere() throws IOException {
+  void rowsOfACancelledLastAttemptArePrinted() throws IOException {
     Files.writeString(directory.resolve("job.yaml"), "tasks:\n  q: {sql: select 1, retries: 2}\n");
     server
         .page(RUNNING, state("q", 1, "ASSIGNED", 1), head("q", "n"), row("q", 1))
@@ -183,7 +183,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void rowsThatComeAgainFromAnAdoptedPodAreLeftOut() throws IOException {
+  void rowsReplayedByAnAdoptedPodAreSkipped() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "select 1");
     Response.Builder lost = state("q", 1, "LOST", 2).toBuilder();
     lost.getStatusBuilder().setMessage(Adoption.handedOver(new WorkerId("n1")).message());
@@ -193,13 +193,13 @@ class RunCommandTest extends ServerFixture {
     assertThat(sessions.run("run", "q.sql", "-o", "csv").out()).isEqualTo("n\n1\n2\n");
   }
 
-  /** The same of the second attempt. */
+  /** Returns a copy of the response for attempt 2. */
   private static Response again(Response response) {
     return response.toBuilder().setAttempt(2).build();
   }
 
   @Test
-  void aLimitIsOfEachResultAndSaysWhatIsMissing() throws IOException {
+  void limitAppliesPerResultAndReportsOmittedRows() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "select 1");
     server
         .page(RUNNING, head("q", "n"), row("q", 1), row("q", 2), row("q", 3))
@@ -219,7 +219,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void resultsOfSeveralTasksAtOnceNeedTheirNames() throws IOException {
+  void concurrentResultsOfSeveralTasksAreRejectedForCsv() throws IOException {
     Files.writeString(
         directory.resolve("job.yaml"), "tasks:\n  a: {sql: select 1}\n  b: {sql: select 2}\n");
     server.page(SUCCEEDED, head("a", "n"), head("b", "n"), row("b", 1), row("a", 1));
@@ -229,7 +229,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void outputsThatDoNotExistOrDoNotGoTogetherAreRefusedBeforeAnythingRuns() throws IOException {
+  void invalidOrConflictingOutputOptionsAreRejectedBeforeSubmission() throws IOException {
     Files.writeString(directory.resolve("q.sql"), "select 1");
     assertThat(sessions.run("run", "q.sql", "-o", "xml").err())
         .contains(
@@ -277,7 +277,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void aFailedRunExitsWithOneAndSaysWhereToLook() {
+  void failedRunExitsWithCodeOneAndSuggestsNextSteps() {
     server.page(FAILED, state("false", 0, "FAILED", 2));
     var ended = sessions.run("run", "--", "false");
     assertThat(ended.code()).isEqualTo(1);
@@ -288,7 +288,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void theReasonOfAFailureIsSaidOnce() {
+  void failureReasonIsPrintedOnce() {
     server.page(
         FAILED,
         state("load", 1, "RUNNING", 1),
@@ -314,7 +314,7 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void jsonIsOnePageALine() {
+  void jsonPrintsOnePagePerLine() {
     server.page(RUNNING, out("echo", "one")).page(SUCCEEDED);
     var ended = sessions.run("run", "--json", "--", "echo");
     assertThat(ended.out().lines())
@@ -326,14 +326,14 @@ class RunCommandTest extends ServerFixture {
   }
 
   @Test
-  void aRestartedServerIsFollowedOn() throws Exception {
+  void followingContinuesAfterAServerRestart() throws Exception {
     var ended = acrossARestart("run", "--", "echo");
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out().lines()).hasSize(200).doesNotHaveDuplicates();
   }
 
   @Test
-  void aQuietRunSaysNothingOfARestart() throws Exception {
+  void quietRunDoesNotReportARestart() throws Exception {
     assertThat(acrossARestart("run", "--quiet", "--", "echo"))
         .isEqualTo(new Sessions.Ended(0, "", ""));
   }

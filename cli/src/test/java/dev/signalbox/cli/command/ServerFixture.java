@@ -7,7 +7,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands in a directory of their own that find a scripted server. */
+/** Runs commands in a temporary directory against a {@link FakeServer}. */
 public abstract class ServerFixture {
   @TempDir Path directory;
   public FakeServer server;

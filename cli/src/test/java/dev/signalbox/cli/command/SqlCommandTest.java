@@ -51,7 +51,7 @@ class SqlCommandTest extends ServerFixture {
   }
 
   @Test
-  void aFailureIsToldAndIsTheExitCode() {
+  void failureIsReportedAndSetsTheExitCode() {
     server.page(FAILED);
     var ended = sessions.run("sql", "-e", "select");
     assertThat(ended.code()).isEqualTo(1);
@@ -59,7 +59,7 @@ class SqlCommandTest extends ServerFixture {
   }
 
   @Test
-  void anErrorIsToldOnceAndByTheProgram() {
+  void errorIsReportedOnceByTheSqlProgram() {
     server.page(
         FAILED,
         Response.newBuilder()
@@ -73,7 +73,7 @@ class SqlCommandTest extends ServerFixture {
   }
 
   @Test
-  void whatDoesNotGoTogetherIsRefused() {
+  void conflictingOptionsAreRejected() {
     assertThat(sessions.run("sql", "-e", "x", "-f", "y.sql").code()).isEqualTo(2);
     assertThat(sessions.run("sql", "-e", "x", "--json").err())
         .contains("sql does not support --json");

@@ -33,7 +33,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aTestPassesThatExpectsWhatHappens() throws IOException {
+  void passesWhenExpectationsAreMet() throws IOException {
     var ended =
         test(
             """
@@ -58,7 +58,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aVariableHasItsOwnNameAsItsValue() throws IOException {
+  void unsetVariableDefaultsToItsName() throws IOException {
     Files.writeString(
         directory.resolve("v.yaml"),
         "{namespace: team-a, tasks: {a: {if: vars.mode == \"mode\", script: x}}}");
@@ -70,7 +70,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aTestNamesJobsOfItsNamespaceShortly() throws IOException {
+  void jobNamesInATestMayOmitTheNamespace() throws IOException {
     Files.writeString(
         directory.resolve("rates.yaml"), "{namespace: team-a, schedule: '@daily', script: x}");
     Files.writeString(
@@ -98,7 +98,7 @@ class TestCommandTest {
   }
 
   @Test
-  void tasksOfAJobWithinTheRunAreGivenAndExpectedByTheirNames() throws IOException {
+  void nestedJobTasksAreStubbedAndCheckedByName() throws IOException {
     Files.writeString(
         directory.resolve("all.yaml"),
         """
@@ -132,7 +132,7 @@ class TestCommandTest {
   }
 
   @Test
-  void whatTakesLongerThanItsTimeoutIsTimedOut() throws IOException {
+  void taskThatExceedsItsTimeoutTimesOut() throws IOException {
     Files.writeString(
         directory.resolve("waits.yaml"),
         """
@@ -158,7 +158,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aYearOfAScheduleTakesAMoment() throws IOException {
+  void simulatesAYearOfAScheduleQuickly() throws IOException {
     var ended =
         test(
             """
@@ -182,7 +182,7 @@ class TestCommandTest {
   }
 
   @Test
-  void whatIsNotAsExpectedIsToldAndReported() throws IOException {
+  void unmetExpectationsArePrintedAndReported() throws IOException {
     var ended =
         test(
             """
@@ -214,7 +214,7 @@ class TestCommandTest {
   }
 
   @Test
-  void aFileThatIsNoneIsRefusedWithItsPlaces() throws IOException {
+  void invalidTestFileIsRejectedWithPositions() throws IOException {
     var ended =
         test(
             """
@@ -270,7 +270,7 @@ class TestCommandTest {
   }
 
   @Test
-  void coverageNamesWhatNoTestReaches() throws IOException {
+  void coverageListsUntestedTasks() throws IOException {
     String fails = "tests:\n  a: {run: nightly, given: {load: fail}, expect: {state: failed}}\n";
     assertThat(test(fails, "--coverage").out())
         .contains("2 of 3 tasks, 1 of 2 branches; never run: report; never skipped: clean\n");
@@ -297,7 +297,7 @@ class TestCommandTest {
   }
 
   @Test
-  void whatIsGivenCountsForEachItemAndOnlyTheTimesOfTheTestRun() throws IOException {
+  void stubAppliesToEachLoopItemAndOnlyTimesInTheTestRangeRun() throws IOException {
     Files.writeString(
         directory.resolve("shops.yaml"),
         """

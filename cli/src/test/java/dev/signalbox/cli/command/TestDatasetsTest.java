@@ -126,7 +126,7 @@ class TestDatasetsTest {
   }
 
   @Test
-  void otherCommandsDescribeTheKeys() throws IOException {
+  void otherCommandsDescribeTheDatasetKeys() throws IOException {
     assertThat(run(WAIT, "graph", "j.yaml"))
         .contains("waits for dataset rates", "reads rates produces prices");
     String job = "on: {all: [a, b]}\ncommand: [echo, '${params.window_date}', '${run.updates}']";

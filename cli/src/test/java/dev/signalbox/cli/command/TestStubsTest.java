@@ -60,7 +60,7 @@ class TestStubsTest {
   }
 
   @Test
-  void approvalsAreAnsweredAsGiven() throws IOException {
+  void approvalsAreAnsweredByTheirStubs() throws IOException {
     passes(
         APPROVAL,
         """

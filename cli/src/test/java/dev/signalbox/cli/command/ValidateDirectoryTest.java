@@ -34,7 +34,7 @@ class ValidateDirectoryTest {
   }
 
   @Test
-  void aJobThatReadsWhatAnotherWritesIsToldToComeAfterIt() throws IOException {
+  void hintsAtAMissingDependencyBetweenTableReaderAndWriter() throws IOException {
     daily("load", "sql: insert into Orders select 1");
     daily("report", "sql: select * from orders");
     daily("waits", "after: load, sql: select * from orders");
@@ -49,7 +49,7 @@ class ValidateDirectoryTest {
   }
 
   @Test
-  void eachDocumentOfAFileIsAJobWithTheLinesOfTheFile() throws IOException {
+  void eachYamlDocumentIsAJobWithFileRelativeLineNumbers() throws IOException {
     Files.writeString(directory.resolve("data.yaml"), "not: a job");
     Files.writeString(
         directory.resolve("all.yaml"),

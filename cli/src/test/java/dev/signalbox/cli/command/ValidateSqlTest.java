@@ -24,7 +24,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void statementsAreShownForPeople() throws IOException {
+  void statementsAreListedAsText() throws IOException {
     write("q.sql", "select 'é';\n\n-- make it\ncreate table t(\n  a int);\n");
     assertThat(sessions.run("validate", "q.sql").out())
         .isEqualTo(
@@ -38,7 +38,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void bytesOfTheStatementsAreTheFile() throws IOException {
+  void statementByteRangesCoverTheWholeFile() throws IOException {
     String text = "\uFEFF-- é\nselect '😀;';\r\n/* b; */ drop table t; ;\n-- the end\n";
     write("q.sql", text);
     byte[] file = text.getBytes(StandardCharsets.UTF_8);
@@ -66,7 +66,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void eachInvalidExtendedStatementIsShownWithItsPlace() throws IOException {
+  void eachInvalidExtendedStatementIsShownWithItsPosition() throws IOException {
     write("q.sql", "select 1;\nselect 2 to explain m with sed=1;\nshow train a b;");
     var ended = sessions.run("validate", "q.sql");
     assertThat(ended.code()).isEqualTo(2);
@@ -91,7 +91,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void theDialectIsAskedFor() throws IOException {
+  void dialectCanBeSelected() throws IOException {
     write("q.sql", "select 1 # it's;\n; select 2;");
     assertThat(sessions.run("validate", "q.sql").code()).isEqualTo(2);
     assertThat(sessions.run("validate", "q.sql", "--dialect", "MySQL").out())
@@ -107,7 +107,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void whatIsNeverClosedIsNamedByItsPlace() throws IOException {
+  void unterminatedConstructIsReportedWithItsPosition() throws IOException {
     write("q.sql", "select 1;\nselect 'é', 'oops;\n");
     var ended = sessions.run("validate", "q.sql");
     assertThat(ended.code()).isEqualTo(2);
@@ -178,7 +178,7 @@ class ValidateSqlTest {
   }
 
   @Test
-  void optionsOfSqlDoNotGoWithAJobFile() throws IOException {
+  void sqlOptionsAreRejectedForAJobFile() throws IOException {
     write("job.yaml", "tasks:\n  a: {command: [x]}\n");
     assertThat(sessions.run("validate", "--graph", "job.yaml").err())
         .isEqualTo("SB-CLI-403: --graph applies only to SQL programs\n");

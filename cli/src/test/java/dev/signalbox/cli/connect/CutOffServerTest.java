@@ -77,7 +77,7 @@ class CutOffServerTest {
   }
 
   @Test
-  void itLeavesAServerThatLosesItsLeaderAndAvoidsItFromTheStart() throws Exception {
+  void clientLeavesAndAvoidsAServerWithoutALeader() throws Exception {
     try (Member a = new Member("a");
         Member b = new Member("b");
         Link early = link(a, b);
@@ -91,7 +91,7 @@ class CutOffServerTest {
   }
 
   @Test
-  void itTakesAStaleAnswerIfThereIsNoOther() throws Exception {
+  void clientAcceptsAStaleResponseAsALastResort() throws Exception {
     try (Member a = new Member("a");
         Member b = new Member("b");
         Link link = link(a, b)) {

@@ -32,7 +32,10 @@ class LinkTest {
 
   private final AtomicLong nanos = new AtomicLong();
 
-  /** Calls a server that fails so, each time after so long, and then answers. */
+  /**
+   * Makes a call that fails with each given status, taking {@code each} every time, and then
+   * succeeds.
+   */
   private String call(Duration each, Status... failures) {
     Queue<Status> left = new ArrayDeque<>(List.of(failures));
     try (Link link = new Link(NOWHERE, notice -> {}, nanos::get)) {
@@ -50,12 +53,12 @@ class LinkTest {
   }
 
   @Test
-  void theTimeInWhichTheClientWasStoppedTakesNoPatience() {
+  void timeWhileSuspendedDoesNotCountTowardsTheRetryPeriod() {
     assertThat(call(Duration.ofHours(1), Status.DEADLINE_EXCEEDED)).isEqualTo("answer");
   }
 
   @Test
-  void patienceEnds() {
+  void givesUpAfterTheRetryPeriod() {
     Duration deadline = Duration.ofSeconds(30);
     Status none = Status.DEADLINE_EXCEEDED;
     assertThat(call(deadline, none)).isEqualTo("answer");
@@ -65,7 +68,7 @@ class LinkTest {
   }
 
   @Test
-  void aConnectionThatEndsAsACallBeginsIsMadeAgain() {
+  void reconnectsIfTheConnectionClosesAsACallBegins() {
     Status closed = Status.UNKNOWN.withDescription("channel closed");
     assertThat(call(Duration.ZERO, closed.withCause(new ClosedChannelException())))
         .isEqualTo("answer");

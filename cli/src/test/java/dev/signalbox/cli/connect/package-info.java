@@ -1,3 +1,3 @@
-/** Tests. */
+/** Tests of connections and retries. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.connect;

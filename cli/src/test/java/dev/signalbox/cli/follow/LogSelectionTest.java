@@ -52,7 +52,7 @@ class LogSelectionTest {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  /** A finished log, of which a window has at most three pieces. Positions are indexes. */
+  /** Serves a finished log in windows of at most three entries, with list indexes as positions. */
   private static LogWindow window(List<Line> log, ReadLogRequest request) {
     int size = Math.min(3, request.getLimit());
     int end = request.getBefore().isEmpty() ? log.size() : Integer.parseInt(request.getBefore());
@@ -95,7 +95,7 @@ class LogSelectionTest {
   }
 
   @Test
-  void aFollowerWaitsOnTheServerAndPrintsAnUnfinishedLineOnceItIsWhole() {
+  void followLongPollsAndPrintsAPartialLineOnceComplete() {
     LogWindow.Builder idle = LogWindow.newBuilder().setNext("1").setAtEnd(true);
     Function<ReadLogRequest, LogWindow> server =
         request ->

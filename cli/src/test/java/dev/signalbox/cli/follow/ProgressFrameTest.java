@@ -32,7 +32,7 @@ class ProgressFrameTest {
   }
 
   @Test
-  void whatMovesComesFirstWhenThereIsNoRoom() {
+  void runningTasksAreShownFirstWhenSpaceIsShort() {
     RunProgress progress = new RunProgress(IntStream.range(0, 100).mapToObj(i -> "t" + i).toList());
     progress.apply(state("t99", 0, "RUNNING", 1));
     List<String> lines =

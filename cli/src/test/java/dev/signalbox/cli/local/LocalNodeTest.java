@@ -24,7 +24,7 @@ class LocalNodeTest {
   private ServerSocket listening;
   private final List<String> notices = new ArrayList<>();
 
-  /** Starts nothing; does what a script says instead. */
+  /** Runs scripted actions instead of starting a server. */
   private static final class ScriptedStarter implements NodeStarter {
     private final List<Runnable> script;
     private int starts;
@@ -83,7 +83,7 @@ class LocalNodeTest {
 
   @Test
   @Tag("slow")
-  void aLivingNodeIsUsed() {
+  void runningServerIsUsed() {
     ready(listening.getLocalPort());
     ScriptedStarter starter = new ScriptedStarter();
     assertThat(node(starter).address().getPort()).isEqualTo(listening.getLocalPort());
@@ -91,7 +91,7 @@ class LocalNodeTest {
   }
 
   @Test
-  void aDeadNodesAddressIsNotBelieved() throws IOException {
+  void deadServersAddressIsIgnored() throws IOException {
     try (ServerSocket dead = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       ready(dead.getLocalPort());
     }
@@ -108,7 +108,7 @@ class LocalNodeTest {
   }
 
   @Test
-  void aNodeThatCannotStartIsTriedThriceAndQuoted() {
+  void failedStartIsTriedThreeTimesAndItsLogIsQuoted() {
     ScriptedStarter starter = new ScriptedStarter();
     assertThatThrownBy(() -> node(starter).address())
         .isInstanceOf(CliException.class)
@@ -119,20 +119,20 @@ class LocalNodeTest {
   }
 
   @Test
-  void onlyTheNodeOfTheSameDirectoryIsAccepted() {
+  void onlyTheServerOfTheSameDirectoryIsAccepted() {
     LocalNode node = node(new ScriptedStarter());
     assertThat(node.accepts(dataDir.resolve(".").toString())).isTrue();
     assertThat(node.accepts("/somewhere/else")).isFalse();
   }
 
   @Test
-  void withoutALauncherTheUserIsToldWhatToDo() {
+  void missingLauncherErrorExplainsTheFix() {
     assertThatThrownBy(() -> node(new LauncherStarter("", Map.of())).address())
         .hasMessageStartingWith("SB-NODE-501");
   }
 
   @Test
-  void whatAnswersForADirectoryThatNobodyHoldsIsNotItsNode() throws IOException {
+  void addressIsIgnoredIfNoServerLocksTheDirectory() throws IOException {
     ready(listening.getLocalPort());
     Files.createFile(dataDir.resolve("server.lock"));
     assertThat(AddressFile.alive(dataDir)).isEmpty();

@@ -1,3 +1,3 @@
-/** Tests of what tests jobs. */
+/** Tests of the job test runner. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.pipeline;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TaskTreeTest {
   @Test
-  void eachTaskIsBelowTheLastThatItWaitsFor() {
+  void eachTaskIsBelowItsDeepestDependency() {
     Map<String, List<String>> needs = new LinkedHashMap<>();
     needs.put("end", List.of("load", "check", "fetch", "copy"));
     needs.put("fetch", List.of());
@@ -29,7 +29,7 @@ class TaskTreeTest {
   }
 
   @Test
-  void aLongChainContinuesAtTheLeftAndNamesTheTaskBefore() {
+  void longChainRestartsItsIndentationAndNamesThePreviousTask() {
     Map<String, List<String>> needs = new LinkedHashMap<>();
     for (int i = 9_999; i >= 0; i--) {
       needs.put("t" + i, i == 0 ? List.of() : List.of("t" + (i - 1)));

@@ -42,7 +42,7 @@ class RowFormatTest {
     return new Text(Kind.DECIMAL, decimal);
   }
 
-  /** One result with one row. */
+  /** Returns the output for a result with one row. */
   private static String written(Format format, List<String> names, Value... values) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     RowFormat writer = format.writer(bytes, Typing.STATIC);
@@ -86,7 +86,7 @@ class RowFormatTest {
   }
 
   @Test
-  void csvQuotesWhatItMustAndTellsNullFromNothing() {
+  void csvQuotesWhereNeededAndDistinguishesNullFromEmpty() {
     assertThat(written(Format.CSV, List.of("a", "b,c", "d\"e"), text(""), NULL, text("x")))
         .isEqualTo("a,\"b,c\",\"d\"\"e\"\n\"\",,x\n");
     assertThat(cell(Format.CSV, text("one\ntwo"))).isEqualTo("\"one\ntwo\"");
@@ -94,7 +94,7 @@ class RowFormatTest {
   }
 
   @Test
-  void valuesLoseNothing() {
+  void valuesAreWrittenLosslessly() {
     Value bytes = new Value.Bytes(new byte[] {0, -1});
     Value array = new Value.Array(List.of(number(1), NULL));
     Value zoned = new Text(Kind.TIMESTAMP_TZ, "2026-01-31T00:00:00.5Z");
@@ -152,7 +152,7 @@ class RowFormatTest {
   }
 
   @Test
-  void columnsOfOneNameAreToldApart() {
+  void duplicateColumnNamesAreMadeUnique() {
     assertThat(
             written(
                 Format.JSONL, List.of("n", "n", "n_2", "n"), text("a"), text("b"), text("c"), NULL))

@@ -1,3 +1,3 @@
-/** Tests of what programs read. */
+/** Tests of the machine-readable result formats. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.rows;

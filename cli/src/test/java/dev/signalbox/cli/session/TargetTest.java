@@ -89,7 +89,7 @@ class TargetTest {
   }
 
   @Test
-  void theVariablesTokenWinsAndABadOneIsNotShown() {
+  void environmentTokenTakesPrecedenceAndAnInvalidOneIsNotEchoed() {
     sessions.with("SIGNALBOX_TOKEN", OTHER + "\r\n");
     assertThat(target()).isEqualTo("a:1,b:1 " + OTHER);
 
@@ -98,7 +98,7 @@ class TargetTest {
     assertThat(cut.err()).startsWith("SB-AUTH-400: SIGNALBOX_TOKEN").doesNotContain("dddd");
   }
 
-  /** As when {@code SIGNALBOX_TOKEN=$(cat FILE)} has failed. */
+  /** The variable is empty if {@code SIGNALBOX_TOKEN=$(cat FILE)} has failed. */
   @Test
   void anEmptyVariableMeansNoTokenAndNotTheSavedOne() {
     sessions.with("SIGNALBOX_TOKEN", "");

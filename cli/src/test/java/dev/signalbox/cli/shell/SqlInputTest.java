@@ -25,18 +25,18 @@ class SqlInputTest {
         "select $$;$$;",
         "begin; insert into t values (1);"
       })
-  void whatIsWholeIsSent(String text) {
+  void completeInputIsSent(String text) {
     assertThat(of(text).complete()).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"select 1", "select ';", "select 1; select 2", "/* ;", "select $$;"})
-  void whatIsNotWholeWaitsForMore(String text) {
+  void incompleteInputWaitsForMore(String text) {
     assertThat(of(text).complete()).isFalse();
   }
 
   @Test
-  void aDelimiterHoldsUntilTheSemicolonIsBack() {
+  void customDelimiterKeepsInputOpenUntilTheSemicolonIsRestored() {
     String routine = "delimiter //\ncreate procedure p() begin select 1; end//\n";
 
     assertThat(SqlInput.of("delimiter //", Dialect.MARIADB).complete()).isFalse();

@@ -50,7 +50,7 @@ class SqlShellTest {
   }
 
   @Test
-  void theTablesAreAskedForOnlyWhenTheyAreNeeded() throws Exception {
+  void catalogIsLoadedLazily() throws Exception {
     type("select 1;\nselect 2;\n");
     assertThat(runner.queries).isZero();
     type("\\d\n");
@@ -58,7 +58,7 @@ class SqlShellTest {
   }
 
   @Test
-  void theTablesAndTheirColumnsCanBeAskedFor() throws Exception {
+  void tablesAndColumnsCanBeListed() throws Exception {
     type("\\d\n\\d city\n\\d none\n\\nonsense\nhelp\n");
     assertThat(runner.said)
         .contains("city", "name", "people", "table none does not exist; \\d lists the tables")

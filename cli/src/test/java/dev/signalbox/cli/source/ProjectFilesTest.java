@@ -80,7 +80,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void theWholeRootLeavesOutJobsAndGit() throws IOException {
+  void sendingTheWholeRootExcludesJobFilesAndGit() throws IOException {
     write("etl/page.j2", "{% if");
     Files.createSymbolicLink(path("etl/link"), path(".git/config"));
     assertThat(sent("assets: {root: .., paths: [.], exclude: ['*.sql', '!build/', '!.git']}"))
@@ -135,7 +135,7 @@ class ProjectFilesTest {
   }
 
   @Test
-  void aListNamesTheIgnoredFilesThatItSends() throws IOException {
+  void explicitAssetListWarnsAboutGitIgnoredFiles() throws IOException {
     AssetFiles files = new AssetFiles(path(""));
     files.read("etl");
     assertThat(files.names()).hasSize(3);

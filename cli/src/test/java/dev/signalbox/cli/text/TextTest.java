@@ -20,7 +20,7 @@ class TextTest {
   }
 
   @Test
-  void onlyASlipIsGuessed() {
+  void onlyCloseMisspellingsGetASuggestion() {
     var words = List.of("command", "script", "sql");
     assertThat(Nearest.to("comand", words)).contains("command");
     assertThat(Nearest.to("scirpt", words)).contains("script");
@@ -52,7 +52,7 @@ class TextTest {
   }
 
   @Test
-  void controlCharactersAreShownNotObeyed() {
+  void controlCharactersAreEscaped() {
     assertThat(Cells.printable("a\nb\u001b[31mc\u009bd")).isEqualTo("a\\nb\\x1b[31mc\\x9bd");
   }
 

@@ -1,3 +1,3 @@
-/** Tests. */
+/** Tests of text formatting. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.cli.text;

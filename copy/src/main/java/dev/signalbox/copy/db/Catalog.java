@@ -12,7 +12,7 @@ public final class Catalog {
   /** SQLFlow's programs use this schema without creating it. */
   public static final String MODEL_SCHEMA = "sqlflow_models";
 
-  /** Only a model's table starts with this column. */
+  /** The first column of a table that stores a trained model. No other table starts with it. */
   public static final String MODEL_COLUMN = "signalbox_model_format";
 
   private static final String POSTGRES_TABLE =
@@ -32,7 +32,7 @@ public final class Catalog {
     this.session = session;
   }
 
-  /** An identifier as the database reads it without quotes. */
+  /** Folds an identifier's case as the database does for unquoted names. */
   public String fold(String identifier) {
     if (session.product() != Product.POSTGRES) {
       return identifier;

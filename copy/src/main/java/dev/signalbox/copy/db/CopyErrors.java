@@ -7,7 +7,7 @@ import dev.signalbox.sql.extended.ExtendedException;
 public final class CopyErrors {
   private CopyErrors() {}
 
-  /** The copy cannot be done as the job describes it. */
+  /** The error for a copy that cannot be done as the job describes it. */
   public static ExtendedException invalid(String problem) {
     return new ExtendedException(ErrorCode.COPY_INVALID, problem);
   }
@@ -18,7 +18,9 @@ public final class CopyErrors {
             + ", so a failure could leave the table half written, and a retry could double rows. To accept that, set \"atomic: false\" in \"into\"");
   }
 
-  /** A value does not fit its column, which another type might mend. */
+  /**
+   * The error for a value that does not fit its column. A different column type might accept it.
+   */
   public static ExtendedException unfit(String problem) {
     ExtendedException error = failed(problem);
     error.initCause(new IllegalArgumentException());
@@ -29,7 +31,7 @@ public final class CopyErrors {
     return error.getCause() instanceof IllegalArgumentException;
   }
 
-  /** The target failed. */
+  /** The error for a failure of the copy's target. */
   public static ExtendedException failed(String problem) {
     return new ExtendedException(ErrorCode.COPY_FAILED, problem);
   }

@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Values as SQL, for the databases whose drivers only imitate binding, and damage some values. */
+/**
+ * Renders values as SQL literals, for drivers that only emulate parameter binding and corrupt some
+ * values.
+ */
 public final class DriverLiterals {
   private static final Pattern PLAIN = Pattern.compile("[\\w .:+-]*");
   private static final Pattern WRAPPERS = Pattern.compile("^((LowCardinality|Nullable)\\()+");
@@ -54,7 +57,7 @@ public final class DriverLiterals {
                 .typeName()
                 .replaceFirst("Nullable\\((.*)\\)", "$1")
                 .replaceFirst("^LowCardinality\\((.*)\\)", "$1");
-    // Its cast from text is not exact for doubles.
+    // ClickHouse's cast from text is not exact for doubles.
     return (engine == Dialect.CLICKHOUSE && value instanceof Double real && Double.isFinite(real))
         ? "reinterpretAsFloat64(toInt64(" + Double.doubleToLongBits(real) + "))"
         : "cast(" + text + " as " + type + ")";

@@ -14,10 +14,9 @@ import java.util.regex.Pattern;
 
 /**
  * What a copy must know about a table before it replaces its rows.
- *
- * @param marked whether a copy has created it
- * @param plain whether its columns' names and types, and {@code companions}, are all there is to it
- * @param dependents whether a view, an index or a trigger may name its columns
+ * @param marked whether a copy created the table
+ * @param plain whether column names, column types and {@code companions} fully define the table
+ * @param dependents whether a view, an index or a trigger may refer to its columns
  * @param defaulted the columns with a default or another attribute
  * @param companions the statements that create the indexes and triggers of a marked SQLite table
  */
@@ -46,7 +45,10 @@ public record ExistingTable(
       and not exists (select from pg_inherits where inhrelid = c.oid)
       """;
 
-  /** The comment of a table that a copy has created. A renamed table belongs to its user. */
+  /**
+   * The comment that marks a table as created by a copy. It depends on the name, so a renamed table
+   * no longer counts as marked.
+   */
   public static String mark(TableName table) {
     byte[] name = table.table().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
     return "Created by a Signalbox copy " + UUID.nameUUIDFromBytes(name).toString().substring(0, 8);
@@ -123,7 +125,7 @@ public record ExistingTable(
 
   private static boolean hasDesign(String definition, Session session) {
     boolean mysql = session.product() == Product.MYSQL;
-    // MariaDB's JSON is text with this check.
+    // Ignore the check that MariaDB adds to implement JSON columns as text.
     String own =
         mysql ? definition.replaceAll("CHECK \\(json_valid\\(`[^`]+`\\)\\)", "") : definition;
     return (mysql && !own.contains("ENGINE=InnoDB"))
@@ -133,7 +135,9 @@ public record ExistingTable(
             .anyMatch(word -> DESIGN.matcher(word).matches() || (!mysql && word.equals("COLLATE")));
   }
 
-  /** On PostgreSQL, a table with views is not plain. */
+  /**
+   * Whether a view may refer to the table. For PostgreSQL, {@code PLAIN_IN_POSTGRES} covers this.
+   */
   private static boolean hasViews(Session session, TableName table) throws SQLException {
     List<String> views =
         switch (session.product()) {
@@ -152,7 +156,7 @@ public record ExistingTable(
         .anyMatch(name -> name.getLast().equalsIgnoreCase(table.table()));
   }
 
-  /** Whether a plain PostgreSQL table that is created again gets no new grants or subscribers. */
+  /** Whether a recreated PostgreSQL table is sure to gain no default grants or publications. */
   public static boolean isRecreatedAlike(Session session) throws SQLException {
     return session
         .string("select 1 from pg_default_acl union all select 1 from pg_publication")

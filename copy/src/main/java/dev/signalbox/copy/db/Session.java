@@ -31,7 +31,7 @@ public final class Session {
     SQLITE,
     POSTGRES,
     MYSQL,
-    /** A drop-in driver, which only {@link DriverLoad} writes to. */
+    /** Any database with a user-installed JDBC driver. Only {@link DriverLoad} writes to it. */
     OTHER
   }
 
@@ -57,7 +57,7 @@ public final class Session {
     this.product = productOf(database);
   }
 
-  /** Those of the job that copies. */
+  /** The release-specific rules of the job that runs the copy. */
   public JobRules rules() {
     return rules;
   }
@@ -73,7 +73,7 @@ public final class Session {
     return product;
   }
 
-  /** The zone in which the session reads local times, when it is first asked. Empty for UTC. */
+  /** The session's time zone, cached on first use. Empty for UTC. */
   public String timeZone() throws SQLException {
     if (timeZone == null) {
       String name =
@@ -106,7 +106,9 @@ public final class Session {
         };
   }
 
-  /** The database's own dialect, if it is known, whichever one splits its programs. */
+  /**
+   * The database's actual dialect if known, which may differ from the one used to split statements.
+   */
   public Dialect engine() {
     return (database instanceof DropIn driver && driver.engine() != Dialect.GENERIC)
         ? driver.engine()
@@ -219,7 +221,10 @@ public final class Session {
     database.control(sql);
   }
 
-  /** Cleans up after a failure, which stays the one that is reported. */
+  /**
+   * Runs a cleanup statement after a failure. A cleanup error is added to that failure as
+   * suppressed.
+   */
   public void undo(String sql, Throwable failure) {
     try {
       control(sql);

@@ -20,7 +20,8 @@ public record TableName(List<String> parts) {
   }
 
   /**
-   * The parts of a name, of which those without double quotes are folded. Empty if it is malformed.
+   * Splits a qualified name, and folds the case of unquoted parts. Returns an empty list if it is
+   * malformed.
    */
   public static List<String> split(String name, UnaryOperator<String> fold) {
     List<MatchResult> found = PART.matcher(name).results().toList();

@@ -21,11 +21,10 @@ import java.util.stream.IntStream;
 
 /**
  * A column of an existing table.
- *
- * @param typeName as the database calls it
- * @param limit the characters of a text, or the digits of a fraction of a second
- * @param declaration its type as CREATE TABLE would have it
- * @param required whether it is known to be NOT NULL
+ * @param typeName the database's name for the type
+ * @param limit the maximum length of text, or the number of fractional-second digits
+ * @param declaration the type as written in CREATE TABLE
+ * @param required whether the column is known to be NOT NULL
  */
 public record TargetColumn(
     String name,
@@ -140,7 +139,7 @@ public record TargetColumn(
         false);
   }
 
-  /** SQLite's rules for what it converts a value to. */
+  /** Applies SQLite's type affinity rules to a declared type. */
   private static ColumnType affinity(String declared) {
     if (declared.contains("INT")) {
       return ColumnType.of(TypeId.BIGINT);
@@ -164,7 +163,7 @@ public record TargetColumn(
         .or(() -> columns.stream().filter(each -> each.name.equalsIgnoreCase(name)).findFirst());
   }
 
-  /** For each column of a result, the table's. */
+  /** Returns the matching table column for each result column. */
   public static List<TargetColumn> match(List<String> result, List<TargetColumn> table) {
     return result.stream()
         .map(

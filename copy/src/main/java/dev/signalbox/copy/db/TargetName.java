@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds the table that the name in {@code into} means. */
+/** Resolves the table name in a task's {@code into}. */
 public final class TargetName {
   /** PostgreSQL cuts longer names, so two of them could mean one table. */
   private static final int POSTGRES_NAME_BYTES = 63;
@@ -52,7 +52,8 @@ public final class TargetName {
   private static List<List<String>> searchPath(Session session) throws SQLException, IOException {
     List<List<String>> schemas = new ArrayList<>();
     switch (session.product()) {
-      // As one of the program's statements, so that its settings apply behind a pooler too.
+      // Run this like a statement of the program, so that the program's settings also apply behind
+      // a connection pooler.
       case POSTGRES ->
           session.query(
               "select s::text from unnest(current_schemas(false)) s where s not like 'pg!_temp%' escape '!'",
@@ -82,7 +83,10 @@ public final class TargetName {
     return schemas;
   }
 
-  /** Release 0.4 ignored the program's settings, and all but the first schema of a search path. */
+  /**
+   * Warns if release 0.4 would have chosen another table. It ignored the program's settings, and
+   * all but the first schema of a search path.
+   */
   public static void warnIfMoved(Session target, String name, TableName chosen)
       throws SQLException {
     if (target.rules() != JobRules.UNKNOWN) {
@@ -98,7 +102,7 @@ public final class TargetName {
                 + target.quote(old));
       }
     } catch (ExtendedException e) {
-      // Without a default schema, that release failed.
+      // No warning is needed: without a default schema, release 0.4 failed.
     }
   }
 }

@@ -48,7 +48,7 @@ public final class TransactionalReplacement implements Replacement {
     lock(staging.table());
   }
 
-  /** The other two databases allow only one writer at a time. */
+  /** Locks only on PostgreSQL, because DuckDB and SQLite allow only one writer at a time. */
   public void lock(String name) throws SQLException {
     if (session.product() == Product.POSTGRES) {
       long key =
@@ -83,7 +83,10 @@ public final class TransactionalReplacement implements Replacement {
     }
   }
 
-  /** PostgreSQL's views and grants belong to the table and not its name, so it stays if it can. */
+  /**
+   * Keeps the existing table if possible, because PostgreSQL ties views and grants to the table and
+   * not to its name.
+   */
   private void swapInPostgres() throws SQLException {
     Catalog catalog = new Catalog(session);
     String column = "attname || ' ' || pg_catalog.format_type(atttypid, atttypmod)";

@@ -52,7 +52,10 @@ final class Warehouse {
     return exists(name) ? TargetColumn.names(TargetColumn.of(session, name)) : List.of();
   }
 
-  /** Works even if the program is cancelled. Empty if the table is just being dropped. */
+  /**
+   * Returns the first column's name, or empty if the table is being dropped. Works even after
+   * cancellation.
+   */
   String firstColumn(TableName name) throws SQLException {
     return rows("describe " + session.quote(name)).stream()
         .map(List::getFirst)

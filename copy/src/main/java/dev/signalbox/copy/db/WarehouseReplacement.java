@@ -21,7 +21,7 @@ final class WarehouseReplacement implements Replacement {
   private final TableName lock;
   private final String id = UUID.randomUUID().toString().replace("-", "");
 
-  /** The column of this writer's lock; empty until it has tried to take it. */
+  /** The column name in this writer's lock table; empty until it has tried to take the lock. */
   private String claim = "";
 
   WarehouseReplacement(Session session, TableName target) {
@@ -103,7 +103,9 @@ final class WarehouseReplacement implements Replacement {
     }
   }
 
-  /** Empty if there is no lock, or it is dropped while it is read. */
+  /**
+   * Returns the lock holder's claim; empty if there is no lock, or it is dropped while being read.
+   */
   private String holder(Throwable failure) {
     try {
       return warehouse.exists(lock) ? warehouse.firstColumn(lock) : "";

@@ -27,7 +27,8 @@ public final class CsvWriter implements Closeable {
   /** Release 0.4 put quotes around every name that is not one ASCII word. */
   public CsvWriter(Path file, List<String> names, boolean asRelease04) throws IOException {
     out = Files.newBufferedWriter(file);
-    // Quotes around every field of a file would say nothing about which are text.
+    // Quote header names only where needed: if every field were quoted, quotes would no longer
+    // identify text.
     line(
         names.stream()
             .map(

@@ -38,7 +38,7 @@ public final class ParquetFile {
   private final Session duckDb;
   private final String path;
 
-  /** One of the file's columns, with what its leaves need. */
+  /** A top-level column, and whether it contains INT96 timestamps at any depth. */
   private record Part(String name, boolean int96) {}
 
   public ParquetFile(Session duckDb, Path file) {
@@ -50,7 +50,10 @@ public final class ParquetFile {
     return path.replaceAll("[*?\\[]", "[$0]");
   }
 
-  /** The query for the file's rows. It corrects or refuses what DuckDB's reader would change. */
+  /**
+   * Builds the query for the file's rows. Values that DuckDB's reader would change are corrected or
+   * rejected.
+   */
   public String query() throws SQLException, IOException {
     List<Part> parts = parts();
     TypedRows.requireDistinctNames(parts.stream().map(Part::name).toList());
@@ -72,7 +75,7 @@ public final class ParquetFile {
         .formatted(pattern(), int96);
   }
 
-  /** The schema lists each field before its children. */
+  /** Returns the top-level columns. The flattened schema lists each field before its children. */
   private List<Part> parts() throws SQLException {
     List<Part> parts = new ArrayList<>();
     List<String> fields =
@@ -111,7 +114,10 @@ public final class ParquetFile {
             .isEmpty();
   }
 
-  /** Parquet has no durations, so Arrow's writers store integers and note the unit beside them. */
+  /**
+   * Reads the units of duration columns. Parquet has no such type, so Arrow stores integers and
+   * puts the unit in the metadata.
+   */
   private Map<String, String> durationUnits() throws SQLException, IOException {
     String encoded =
         duckDb.string(
@@ -158,7 +164,7 @@ public final class ParquetFile {
         : "to_microseconds(" + micros.replace("#", column) + ") as " + column;
   }
 
-  /** Writes complete rows. */
+  /** Writes the file from a source whose rows have all been read. */
   public void write(RowSource rows) throws SQLException, IOException {
     TableName table = duckDb.temporary("result");
     List<String> definitions = new ArrayList<>();

@@ -18,10 +18,9 @@ import javax.xml.stream.XMLStreamReader;
 import org.dhatim.fastexcel.reader.CellRangeAddress;
 
 /**
- * What a workbook says about a sheet outside of its cells.
- *
+ * A sheet's metadata.
  * @param uncalculated whether a program wrote the formulas, with 0 in place of their values
- * @param merged by their first row, from 1, the merged cells that span several rows
+ * @param merged the merged ranges that span several rows, by their first row, from 1
  */
 record SheetSettings(boolean uncalculated, Map<Integer, List<CellRangeAddress>> merged) {
   static SheetSettings read(Path file, String sheetId) throws IOException {

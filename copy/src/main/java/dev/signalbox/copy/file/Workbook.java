@@ -51,7 +51,7 @@ final class Workbook implements Lines {
   private static final Pattern LITERALS =
       Pattern.compile("(?i)\"[^\"]*\"|[\\\\_*].|\\[(?![hms]+\\])[^\\]]*\\]|general");
 
-  /** How a workbook stores the characters that XML lacks. */
+  /** Matches Excel's escape sequence for characters that XML cannot represent. */
   private static final Pattern ESCAPE = Pattern.compile("_x(\\p{XDigit}{4})_");
 
   private final ReadableWorkbook book;

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records each append in its own transaction, so that a later attempt knows whether it has
+ * Records each append within the append's transaction, so that a later attempt knows whether it has
  * committed.
  */
 final class AppendLog {
@@ -59,7 +59,7 @@ final class AppendLog {
     }
     String where = " from " + session.quote(table) + " where id = ?";
     for (String outputs : session.strings("select outputs" + where, List.of(id))) {
-      // A retry may have dropped or emptied the table first.
+      // Trust the record only if the table has rows: the retry may have dropped or emptied it.
       if (targetExists
           && !session.string("select 1 from " + session.quote(target) + " limit 1").isEmpty()) {
         earlier = new ByteReader(Base64.getDecoder().decode(outputs)).map();
@@ -86,7 +86,10 @@ final class AppendLog {
     }
   }
 
-  /** The task outputs of the attempt that has committed. A new watermark would skip rows. */
+  /**
+   * The task outputs of an earlier attempt that has committed. They are reused, because a newer
+   * watermark would skip rows.
+   */
   Optional<Map<String, String>> earlier() {
     return Optional.ofNullable(earlier);
   }

@@ -38,7 +38,7 @@ final class BackgroundInsert implements BulkInsert {
   private List<@Nullable Object[]> batch = new ArrayList<>();
   private long batchBytes;
 
-  /** Only the thread uses it, as DuckDB's appender requires. */
+  /** Used only on the background thread, as DuckDB's appender requires. */
   private @Nullable BulkInsert insert;
 
   BackgroundInsert(Session session, TableName table, List<TargetColumn> columns) {
@@ -85,7 +85,7 @@ final class BackgroundInsert implements BulkInsert {
               + (cell instanceof byte[] bytes ? bytes.length : 0);
     }
     if (batchBytes >= BATCH_BYTES) {
-      // A row of many megabytes must not wait beside others.
+      // Drain the queue after a very large row, to limit memory use.
       int remaining = batchBytes > 4L * BATCH_BYTES ? 0 : BATCHES_MAX;
       send();
       await(remaining);

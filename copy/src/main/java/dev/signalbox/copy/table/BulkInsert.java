@@ -30,11 +30,14 @@ public interface BulkInsert extends AutoCloseable {
   /** Sends the last rows, and waits until the database has accepted all. */
   void finish() throws SQLException;
 
-  /** Without {@link #finish}, the transaction must be rolled back. */
+  /**
+   * Releases the connection. If {@link #finish} was not called, the transaction must be rolled
+   * back.
+   */
   @Override
   void close() throws SQLException;
 
-  /** Converts and inserts all rows. A value that does not fit fails it, with its place. */
+  /** Converts and inserts all rows. A value that does not fit causes an error with its position. */
   static void copy(RowSource rows, boolean again, Conversion conversion, BulkInsert insert)
       throws SQLException, IOException {
     long[] count = {0};

@@ -21,12 +21,15 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a table through a drop-in driver, with plain statements and without a transaction. */
+/**
+ * Writes a table through a user-installed JDBC driver, with plain statements and without a
+ * transaction.
+ */
 public final class DriverLoad implements BulkInsert {
   /** Below SQL Server's limits of 2,100 parameters and 1,000 rows. */
   private static final int BATCH_VALUES = 1_000;
 
-  /** ClickHouse takes statements of 256 KiB. */
+  /** ClickHouse limits statements to 256 KiB. */
   private static final int BATCH_CHARS = 100_000;
 
   private final Session session;
@@ -38,7 +41,7 @@ public final class DriverLoad implements BulkInsert {
   private long chars;
   private boolean checked;
 
-  /** Whether names without quotes mean upper case. */
+  /** Whether the database folds unquoted names to upper case. */
   private final boolean upper;
 
   private DriverLoad(Session session, String name) throws SQLException {
@@ -79,7 +82,7 @@ public final class DriverLoad implements BulkInsert {
             sources.stream().map(SourceColumn::name).toList(), load.prepare(mode, sources));
     Conversion conversion = new Conversion(session, sources, load.columns);
     conversion.notes(sources).forEach(session::log);
-    // A value that does not fit fails before the first row is written.
+    // The first pass only validates, so that a bad value fails before any row is written.
     BulkInsert.copy(rows, true, conversion, load);
     load.checked = true;
     BulkInsert.copy(rows, false, conversion, load);
@@ -96,7 +99,8 @@ public final class DriverLoad implements BulkInsert {
     try {
       return TargetColumn.of(session, table);
     } catch (SQLException e) {
-      // Drivers have no common error for a missing table. If it exists, creating it fails.
+      // Assume that the table is missing, because drivers have no common error for that. If it
+      // exists, creating it fails.
       session.log(
           "Creating the table, because it cannot be read: "
               + session.database().failure(e, "").message().lines().findFirst().orElse(""));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * pass through a temporary table, one batch at a time.
  */
 final class DuckDbInsert implements BulkInsert {
-  /** Each flush of the appender plans and runs a statement. */
+  /** Batches are large, because each flush of the appender plans and runs a statement. */
   private static final int BATCH_BYTES = 16 << 20;
 
   private static final int NUMBER_BYTES = 12;
@@ -133,7 +133,7 @@ final class DuckDbInsert implements BulkInsert {
     }
   }
 
-  /** Of an infinity. */
+  /** The sign of an "infinity" or "-infinity" cell. */
   private static int sign(Object cell) {
     return cell.equals("-infinity") ? -1 : 1;
   }
@@ -163,7 +163,9 @@ final class DuckDbInsert implements BulkInsert {
     batchBytes = 0;
   }
 
-  /** A failed cast would name neither the row nor the column. */
+  /**
+   * Checks the cast in advance, because DuckDB's own error names neither the row nor the column.
+   */
   private void checkCast(TargetColumn column) throws SQLException {
     if (isAppendable(column) || !column.type().fields().isEmpty()) {
       return;

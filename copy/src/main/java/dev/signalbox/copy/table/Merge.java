@@ -21,17 +21,20 @@ import java.util.stream.Collectors;
 
 /** Updates and adds rows by their keys. Unlike an upsert, it needs no unique index. */
 final class Merge {
-  /** What follows the seconds of a timestamp in SQLite, without the fraction. */
+  /** A SQLite expression for the zone offset of the timestamp {@code #}. */
   private static final String OFFSET = "ltrim(substr(#, 20), '.0123456789')";
 
-  /** The same for all usual spellings of one time. SQLite's own functions round the fraction. */
+  /**
+   * A SQLite expression that normalizes the usual spellings of a timestamp. SQLite's own functions
+   * would round the fraction.
+   */
   private static final String TIME =
       "coalesce(datetime(substr(#, 1, 19) || %1$s) || rtrim(rtrim(replace(substr(#, 20), %1$s, ''), '0'), '.'), #)"
           .formatted(OFFSET);
 
   private static final String UUID = "lower(replace(#, '-', ''))";
 
-  /** A column without a type may hold a number, or its text. */
+  /** Compares keys as text, because an untyped column may hold a number or its text. */
   private static final String DIGITS = "cast(# as text)";
 
   private final Session session;
@@ -41,10 +44,14 @@ final class Merge {
   private final List<String> keys;
   private final List<String> others;
 
-  /** SQLite compares spellings, so it has an expression that is the same for all, by key. */
+  /**
+   * A normalizing expression for each key column that needs one, because SQLite compares values by
+   * their spelling.
+   */
   private final Map<String, String> normalForms = new LinkedHashMap<>();
 
   /**
+   * Prepares a merge.
    * @param types for each column, its types in the source and in the table
    */
   Merge(
@@ -113,7 +120,9 @@ final class Merge {
     return normalForms.getOrDefault(key, "#").replace("#", alias + session.quote(key));
   }
 
-  /** A key that the table lacks takes the spelling of the same value there. */
+  /**
+   * Rewrites staged keys without an exact match to the target table's spelling of the same value.
+   */
   private void respell(String key) throws SQLException {
     String index = session.quote(staged.sibling("_signalbox_spelling"));
     session.execute(

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Creates a table for complete rows, within a transaction or a database that its caller owns. */
+/**
+ * Creates a table for a fully read source, within a transaction or a database that the caller owns.
+ */
 public final class NewTable {
   private NewTable() {}
 

@@ -12,11 +12,13 @@ import java.util.List;
  */
 record Plan(Route route, List<String> statements, boolean needsAllRows, List<String> notes) {
   enum Route {
-    /** Into the table itself. */
+    /** Writes into the target table itself. */
     DIRECT,
-    /** Into a staging table, which then takes the table's name. */
+    /** Writes into a staging table, which then takes the target's name. */
     SWAP,
-    /** From a temporary table, so that PostgreSQL's readers wait only at the end. */
+    /**
+     * Refills the target from a temporary table, so that PostgreSQL's readers wait only at the end.
+     */
     REFILL,
     MERGE
   }

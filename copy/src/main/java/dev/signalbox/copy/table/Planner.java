@@ -41,7 +41,7 @@ final class Planner {
   private final TableName target;
   private final boolean exists;
 
-  /** Only for a replace. */
+  /** The existing table; set only in replace mode. */
   private final @Nullable ExistingTable old;
 
   /** Whether a staging table can take the old one's place without a loss. */
@@ -111,6 +111,7 @@ final class Planner {
   }
 
   /**
+   * Plans the load.
    * @param unfit the table's columns that cannot hold all values
    */
   Plan plan(List<SourceColumn> result, Set<String> unfit) {
@@ -157,7 +158,10 @@ final class Planner {
     return "comment on table " + session.quote(table) + " is '" + ExistingTable.mark(target) + "'";
   }
 
-  /** A table without a key, an index or a trigger always gets the columns of the result. */
+  /**
+   * Plans a replace by release 0.4's rule: a table without a key, an index or a trigger always gets
+   * the result's columns.
+   */
   private Plan replaceAsRelease04(ExistingTable table, List<SourceColumn> result) {
     boolean untypedFile =
         spec.loads() && !spec.load().toLowerCase(Locale.ROOT).endsWith(".parquet");
@@ -196,7 +200,7 @@ final class Planner {
     List<TargetColumn> missing = new ArrayList<>(table.columns());
     result.forEach(each -> column(table, each).ifPresent(missing::remove));
     boolean recreatable = table.plain() && (missing.isEmpty() || !table.dependents());
-    // A copy's own table follows the result, as long as nothing else uses it.
+    // A table that a copy created takes on the result's columns, as long as nothing else uses it.
     boolean follows = table.marked() && recreatable;
     boolean recreated = recreatable && (!added.isEmpty() || (follows && !missing.isEmpty()));
     List<SourceColumn> changed = new ArrayList<>();
@@ -213,7 +217,8 @@ final class Planner {
       return recreate(table, result, changed);
     }
     changed.removeIf(each -> !canAlter(table, each));
-    // A renamed column would leave the old one empty for those who read it.
+    // Do not widen if columns are both added and missing: after a rename, readers would find the
+    // old column empty.
     boolean widens =
         (table.marked() || (disposable && changed.isEmpty()))
             && (added.isEmpty() ? !changed.isEmpty() : missing.isEmpty())
@@ -279,7 +284,7 @@ final class Planner {
         Route.SWAP, table.marked() ? List.of(like, comment(staging)) : List.of(like), false, notes);
   }
 
-  /** The columns whose values fit keep their types. */
+  /** Plans to recreate the table. Columns whose values still fit keep their types. */
   private Plan recreate(
       ExistingTable table, List<SourceColumn> result, List<SourceColumn> changed) {
     List<String> items = new ArrayList<>();

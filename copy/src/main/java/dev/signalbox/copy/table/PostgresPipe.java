@@ -63,7 +63,7 @@ public final class PostgresPipe {
   /** Returns false, without having run the query, if its values need to be converted or checked. */
   public boolean transfer(String query) throws SQLException, IOException {
     List<Column> result = describe(query);
-    // Task outputs must be decoded.
+    // Columns that set task outputs must be decoded, so they rule out the binary path.
     if (result.isEmpty()
         || result.stream().anyMatch(column -> column.name().startsWith("values."))) {
       return false;
@@ -93,7 +93,7 @@ public final class PostgresPipe {
       load.close();
       return false;
     }
-    // Behind a pooler, this also sets the run's parameters.
+    // Behind a connection pooler, beginning a transaction also sets the run's parameters.
     source.control("begin");
     pump(
         "copy (select %s from (\n%s\n) q) to stdout (format binary)"
@@ -129,7 +129,10 @@ public final class PostgresPipe {
         : column;
   }
 
-  /** Empty if it fails as a subquery. Running it alone then reports the error at its place. */
+  /**
+   * Returns the query's columns, or none if it fails as a subquery. Running it directly then
+   * reports the error at the right position.
+   */
   private List<Column> describe(String query) throws SQLException, IOException {
     List<Column> columns = new ArrayList<>();
     if (SUBQUERY.matcher(query).lookingAt() && !source.database().inTransaction()) {
@@ -157,7 +160,10 @@ public final class PostgresPipe {
     };
   }
 
-  /** The select item whose bytes the column stores without loss. */
+  /**
+   * Returns a select expression whose binary form the target column stores without loss, if there
+   * is one.
+   */
   private Optional<String> item(Column from, TargetColumn to) {
     String name = source.quote(from.name());
     String type = plain(to.typeName());

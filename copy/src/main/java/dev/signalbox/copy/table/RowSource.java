@@ -27,13 +27,13 @@ public interface RowSource {
   /** Whether all rows have been seen, so that the types are final. */
   boolean isComplete();
 
-  /** Reads what is left, so that it is complete. */
+  /** Reads the remaining rows, so that the types are final. */
   void complete() throws SQLException, IOException;
 
-  /** The number of rows, once it is complete. */
+  /** The number of rows. Valid once all have been read. */
   long count();
 
-  /** Roughly the size of all rows, once it is complete. */
+  /** The approximate size of all rows. Valid once all have been read. */
   long bytes() throws IOException;
 
   /**
@@ -49,7 +49,7 @@ public interface RowSource {
     return false;
   }
 
-  /** Where a row is, for a message. */
+  /** Describes a row's position for an error message. */
   default String place(long row) {
     return "row " + row;
   }

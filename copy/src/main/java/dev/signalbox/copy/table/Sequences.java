@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 final class Sequences {
   private static final Pattern NEXT_VALUE = Pattern.compile("(?s)nextval\\(('[^']+'|`.+`)\\)");
 
-  /** DuckDB can only count a sequence up. */
+  /** Limits the work on DuckDB, which can only advance a sequence one step at a time. */
   private static final long STEPS_MAX = 100_000_000;
 
   private static final String SEQUENCE_IN_POSTGRES =
@@ -41,7 +41,7 @@ final class Sequences {
     this.table = table;
   }
 
-  /** Returns a warning for each sequence that stays behind. */
+  /** Advances the sequences, and returns a warning for each one that could not be advanced. */
   List<String> advance(List<TargetColumn> written) throws SQLException {
     List<String> sequences = sequences();
     List<String> names = sequences.isEmpty() ? List.of() : new Catalog(session).columns(table);
@@ -91,7 +91,7 @@ final class Sequences {
       return advanceInDuckDb(sequence, new BigInteger(value));
     }
     try {
-      // It never goes back.
+      // MariaDB's setval never moves a sequence backwards.
       session.execute("select setval(" + sequence + ", " + new BigInteger(value) + ")");
       return true;
     } catch (SQLException e) {
@@ -120,7 +120,7 @@ final class Sequences {
   }
 
   private boolean advanceInDuckDb(String sequence, BigInteger greatest) throws SQLException {
-    // A sequence's position is not in the catalog after a restart, so this costs one number.
+    // Consume one value to learn the sequence's position, which the catalog lacks after a restart.
     BigInteger next = new BigInteger(session.string("select nextval(" + sequence + ")"));
     BigInteger steps = greatest.subtract(next);
     if (steps.signum() <= 0) {

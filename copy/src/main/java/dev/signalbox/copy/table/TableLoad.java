@@ -108,9 +108,9 @@ public final class TableLoad implements AutoCloseable {
   }
 
   /**
-   * Writes the rows as they come, with the table that their first rows suggest. Returns false if
-   * all rows must be known to choose the table: then close this load, and use {@link
-   * #writeComplete} of another.
+   * Streams the rows into a table whose types are inferred from the first rows. Returns false if
+   * choosing the table needs all rows. The caller must then close this load and call {@link
+   * #writeComplete} on a new one.
    */
   public boolean write(RowSource rows) throws SQLException, IOException {
     Planner planner = begin();
@@ -133,7 +133,9 @@ public final class TableLoad implements AutoCloseable {
     return planner.plan(columnsOf(rows, planner), Set.of()).equals(plan);
   }
 
-  /** Writes complete rows, after checking which of the table's columns can hold them. */
+  /**
+   * Writes a fully read source, after checking which of the table's columns can hold its values.
+   */
   public void writeComplete(RowSource rows) throws SQLException, IOException {
     Planner planner = begin();
     if (!isRepeat()) {
@@ -166,7 +168,7 @@ public final class TableLoad implements AutoCloseable {
           "the file's first line names none of the table's columns. If it is not the header, set \"skip\" or \"names\" in \"load\". If it is, set \"skip: 0\"");
     }
     for (SourceColumn column : sources) {
-      // A guess would decide the type of all later rows.
+      // Do not guess a type without any rows, because all later copies would be stuck with it.
       if (grows
           && !planner.exists()
           && rows.isComplete()
@@ -203,7 +205,7 @@ public final class TableLoad implements AutoCloseable {
     requireNames();
     route = plan.route();
     boolean mysql = session.product() == Product.MYSQL;
-    // MySQL's DDL would commit the transaction, which a DELETE must be part of.
+    // On MySQL, defer the DELETEs: they belong in the transaction, which DDL would commit.
     List<String> deletes =
         plan.statements().stream().filter(sql -> mysql && sql.startsWith("delete ")).toList();
     for (String statement : plan.statements()) {
@@ -286,7 +288,7 @@ public final class TableLoad implements AutoCloseable {
       session.control("set @signalbox_zone = @@time_zone, time_zone = '+00:00'");
     }
     try {
-      // PostgreSQL's COPY does not wait for the server anyway.
+      // PostgreSQL needs no background thread, because COPY does not wait for the server.
       BulkInsert.copy(
           rows,
           again,
@@ -307,7 +309,7 @@ public final class TableLoad implements AutoCloseable {
     return appends.earlier().isPresent();
   }
 
-  /** Whether the table has the types that this or an earlier copy has found in its rows. */
+  /** Whether the table's column types were inferred from the rows, by this or an earlier copy. */
   public boolean choosesTypes() {
     return choosesTypes;
   }
@@ -328,7 +330,10 @@ public final class TableLoad implements AutoCloseable {
     notes.addAll(lines);
   }
 
-  /** Returns the task outputs of the attempt that has committed. */
+  /**
+   * Commits, and returns the task outputs. If an earlier attempt has already appended, returns that
+   * attempt's outputs.
+   */
   public Map<String, String> commit(Map<String, String> outputs) throws SQLException, IOException {
     if (isRepeat()) {
       session.log("An earlier attempt has appended its rows already, so this one adds none.");

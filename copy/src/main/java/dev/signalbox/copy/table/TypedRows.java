@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public final class TypedRows implements RowSource, AutoCloseable {
   private static final int BATCH_BYTES = 128 * 1024;
 
-  /** Unlike a channel, it survives the interrupt of a cancellation. */
+  /** Unlike a FileChannel, this file stays open when a cancellation interrupts the thread. */
   private final RandomAccessFile file;
 
   private final Path directory;
@@ -54,12 +54,12 @@ public final class TypedRows implements RowSource, AutoCloseable {
     try {
       file = new RandomAccessFile(path.toFile(), "rw");
     } finally {
-      // Now, so that a kill leaves no file.
+      // Unlink the open file now, so that a killed process leaves nothing behind.
       Files.delete(path);
     }
   }
 
-  /** In the temporary directory. */
+  /** Stores the rows in the system's temporary directory. */
   public TypedRows() throws IOException {
     this(Path.of(System.getProperty("java.io.tmpdir")));
   }
@@ -88,7 +88,9 @@ public final class TypedRows implements RowSource, AutoCloseable {
     add(row, row);
   }
 
-  /** Stores a row of text, whose types are those of the values that it stands for. */
+  /**
+   * Stores a row of text, and infers the column types from its parsed values in {@code meanings}.
+   */
   public void add(List<Value> row, List<Value> meanings) {
     for (int i = 0; i < row.size(); i++) {
       profiles.get(i).add(meanings.get(i));

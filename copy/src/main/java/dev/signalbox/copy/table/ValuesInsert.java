@@ -101,7 +101,10 @@ final class ValuesInsert implements BulkInsert {
     return statement;
   }
 
-  /** MySQL counts the rows of one statement. */
+  /**
+   * Finds the failing row and column from MySQL's error, whose row number is relative to the
+   * statement.
+   */
   private void locate(SQLException error) {
     Matcher place = REJECTED.matcher(String.valueOf(error.getMessage()));
     int column = place.matches() ? TargetColumn.names(columns).indexOf(place.group(2)) : -1;

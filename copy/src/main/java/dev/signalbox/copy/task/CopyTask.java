@@ -73,12 +73,15 @@ public final class CopyTask implements Copy {
   private @Nullable RowSource rows;
   private @Nullable PostgresPipe pipe;
 
-  /** Has all rows, and waits for its commit. */
+  /** The load that has written all rows and waits for its commit. */
   private @Nullable TableLoad load;
 
   private boolean tried;
 
-  /** Of the target while the query ran. It is reported afterwards, because the query is right. */
+  /**
+   * A failure of the target while the query ran. It is reported afterwards, so that it is not
+   * blamed on the query.
+   */
   private @Nullable RefusedException failure;
 
   public CopyTask(Copy.Context context) {
@@ -207,8 +210,8 @@ public final class CopyTask implements Copy {
 
   private void read(Session source, String query, UnaryOperator<Rows> withoutOutputs)
       throws SQLException, IOException {
-    // Two database files are not held at once: copies in opposite directions would deadlock. The
-    // source's own transaction could hold locks that the target waits for.
+    // Do not stream between two database files, because copies in opposite directions would
+    // deadlock. Nor from an open transaction, which could hold locks that the target needs.
     boolean streams =
         spec.artifact().isEmpty()
             && spec.atomic()
@@ -344,14 +347,17 @@ public final class CopyTask implements Copy {
     }
   }
 
-  /** Prefers the current reader, and uses that of release 0.4 for a file that only it accepts. */
+  /**
+   * Loads with the current reader, and falls back to release 0.4's reader for files that only that
+   * one accepts.
+   */
   private Map<String, String> loadByEitherRules(Map<String, String> outputs)
       throws SQLException, IOException, RefusedException, InterruptedException {
     try {
       rows = openFile();
       return write(rows, outputs);
     } catch (TableFileException | ExtendedException e) {
-      // Without a transaction, some rows may have been written.
+      // Do not fall back without a transaction, because some rows may already have been written.
       if (!Release04Files.isAboutFile(e, rows) || !spec.atomic()) {
         throw e;
       }

@@ -36,7 +36,6 @@ import java.util.stream.IntStream;
  * gets its offset, and PostgreSQL's money becomes a number.
  */
 final class ExactQuery {
-  /** Reads the result. */
   @FunctionalInterface
   interface Reader {
     void read(Rows rows, List<Origin> origins) throws SQLException, IOException;
@@ -50,16 +49,20 @@ final class ExactQuery {
   private final String query;
   private final boolean offsets;
 
-  /** Release 0.4 copied money and the times of SQLite as a query shows them. */
+  /**
+   * Whether to use release 0.4's rules, which copied money and SQLite's times as a query displays
+   * them.
+   */
   private final boolean old;
 
-  /** The TIMESTAMP columns whose seconds since 1970 follow the query's own columns. */
+  /** The TIMESTAMP columns for which extra columns with epoch seconds are appended to the query. */
   private final List<String> timestamps = new ArrayList<>();
 
   private int moneyScale;
 
   /**
-   * @param offsets whether MySQL's TIMESTAMP gets its offset
+   * Prepares the query.
+   * @param offsets whether MySQL's TIMESTAMP values get their zone offset
    */
   ExactQuery(Session source, String query, boolean offsets) throws SQLException {
     this.offsets = offsets;
@@ -67,8 +70,8 @@ final class ExactQuery {
     this.source = source;
     this.mysql = source.product() == Product.MYSQL;
     if (mysql) {
-      // The server waits for its reader while the target is busy.
-      // In MySQL 8, greatest() of an unsigned and a signed number is a DECIMAL, which SET rejects.
+      // Raise the write timeout, because reading pauses while the target is busy. In MySQL 8,
+      // greatest() of an unsigned and a signed number is a DECIMAL, which SET rejects.
       source.control(
           "set net_write_timeout = cast(greatest(@@net_write_timeout, 86400) as unsigned)");
     } else if (source.product() == Product.POSTGRES && PostgresPipe.supports(source)) {
@@ -77,7 +80,10 @@ final class ExactQuery {
     this.query = (mysql && offsets && !source.timeZone().isEmpty()) ? withEpochs(query) : query;
   }
 
-  /** The session's zone must stay as it is, because the query's own expressions depend on it. */
+  /**
+   * Appends the epoch seconds of each TIMESTAMP column. Switching the session to UTC instead would
+   * change the query's own expressions.
+   */
   private String withEpochs(String own) throws SQLException {
     if (!SUBQUERY.matcher(own).lookingAt()) {
       return own;
@@ -90,7 +96,7 @@ final class ExactQuery {
         }
       }
     } catch (SQLException e) {
-      return own; // Running it reports the error at its place.
+      return own; // Running the query reports the error with its position.
     }
     if (timestamps.isEmpty()) {
       return own;
@@ -120,7 +126,8 @@ final class ExactQuery {
   }
 
   /**
-   * @param withoutOutputs takes the task outputs out of the result
+   * Runs the query.
+   * @param withoutOutputs removes the task output columns from the result
    */
   void run(UnaryOperator<Rows> withoutOutputs, Reader reader) throws SQLException, IOException {
     source.query(
@@ -202,7 +209,7 @@ final class ExactQuery {
 
     private Value withOffset(Value.Text local, int at, List<Value> all) throws SQLException {
       if (local.kind() != Kind.TIMESTAMP) {
-        return local; // The zero date.
+        return local; // MySQL's zero date has no instant.
       }
       if (source.timeZone().isEmpty()) {
         return new Value.Text(Kind.TIMESTAMP_TZ, local.value() + "Z");
@@ -221,7 +228,10 @@ final class ExactQuery {
     }
   }
 
-  /** Every locale shows all digits, with a minus sign or parentheses for a negative amount. */
+  /**
+   * Parses formatted money. Every locale shows all digits, with a minus sign or parentheses for a
+   * negative amount.
+   */
   private Value amount(String shown) {
     BigInteger units = new BigInteger(shown.replaceAll("[^0-9]", ""));
     boolean negative = shown.contains("-") || shown.contains("(") || shown.contains("\u2212");

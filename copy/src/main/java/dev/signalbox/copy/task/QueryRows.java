@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * others pass straight through unless they may be needed again.
  */
 final class QueryRows implements RowSource {
-  /** The source has failed, and not the target that was reading from it. */
+  /** Marks an error as coming from the source rather than from the target. */
   static final class SourceFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -34,7 +34,7 @@ final class QueryRows implements RowSource {
     }
   }
 
-  /** A smaller result is read to its end before the target is opened. */
+  /** A result with fewer rows is read completely before the target is opened. */
   private static final int FIRST_ROWS = 10_000;
 
   private final Session source;

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class Release04Files {
   private Release04Files() {}
 
-  /** Whether that release could run this load. It had no other text format, and no keys for one. */
+  /**
+   * Whether release 0.4 could run this load. CSV was its only text format, and it had no format
+   * options.
+   */
   static boolean covers(CopyOrder order) {
     return order.rules().mayBeOld()
         && order.format().equals(FileFormat.NONE)
@@ -61,7 +64,7 @@ final class Release04Files {
     }
   }
 
-  /** Whether the current reader has refused the file, and not the target its rows. */
+  /** Whether the error comes from reading the file rather than from writing to the target. */
   static boolean isAboutFile(RuntimeException error, @Nullable RowSource rows) {
     return error instanceof TableFileException
         || (rows != null
@@ -69,7 +72,10 @@ final class Release04Files {
                 .anyMatch(column -> !column.doubt().isEmpty()));
   }
 
-  /** Another type of number holds the same values, so it is reported only when it is chosen. */
+  /**
+   * Warns about column types that differ from release 0.4. Numeric types hold the same values, so a
+   * change between them is reported only for a new table.
+   */
   static void warnOfTypes(Session target, List<SourceColumn> now, TypedRows old, boolean created) {
     for (Column before : old.columns()) {
       TypeId was = before.logicalType().id();

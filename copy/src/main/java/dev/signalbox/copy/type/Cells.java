@@ -13,7 +13,7 @@ import java.util.HexFormat;
  * database parses.
  */
 public final class Cells {
-  /** SQL that computes the value, for MySQL. It holds no text of a user. */
+  /** SQL that computes the value, for MySQL. It contains no user-supplied text. */
   public record Expression(String sql) {}
 
   private Cells() {}
@@ -52,7 +52,10 @@ public final class Cells {
     }
   }
 
-  /** The cell as a JDBC parameter. Drivers would apply time zones to the objects of dates. */
+  /**
+   * Converts the cell to a JDBC parameter. Dates become text, because drivers would apply time
+   * zones to date objects.
+   */
   public static Object parameter(Object cell, Product product) {
     boolean plain =
         cell instanceof Boolean

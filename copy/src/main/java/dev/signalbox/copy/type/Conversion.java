@@ -34,7 +34,7 @@ public final class Conversion {
   private final Origin[] origins;
   private final @Nullable KeySpellings[] spellings;
 
-  /** It asks the database about its settings, so no rows may be under way on the connection. */
+  /** Queries the database's settings, so the connection must not be streaming rows. */
   public Conversion(Session session, List<SourceColumn> sources, List<TargetColumn> columns)
       throws SQLException {
     this.columns = columns;
@@ -61,7 +61,7 @@ public final class Conversion {
     }
   }
 
-  /** What a file's fields should be read as. */
+  /** The types as which a file's fields should be parsed. */
   public List<TypeId> targets() {
     return Stream.of(types)
         .map(

@@ -36,7 +36,8 @@ final class ConversionTable {
   }
 
   /**
-   * @param condition for the reference: which values are stored, and how
+   * A conversion rule.
+   * @param condition text for the reference page on which values are stored, and how
    */
   record Entry(TargetKind to, List<SourceKind> from, Rule rule, String condition) {}
 

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Spells the values that a merge writes to a text key as the table does. Release 0.4 wrote {@code
- * 1001.0} and Base64, where 0.5 writes {@code 1001} and UTF-8 text, so a merge would otherwise add
- * each row again.
+ * Formats a merge's text keys in the spelling that the table already uses. Release 0.4 wrote {@code
+ * 1001.0} and Base64, where 0.5 writes {@code 1001} and UTF-8 text, so a merge would otherwise
+ * duplicate each row.
  */
 final class KeySpellings {
   private final boolean old;
@@ -50,8 +50,8 @@ final class KeySpellings {
   }
 
   /**
-   * The text of one binary value can be the Base64 of another, so a cluster without old jobs does
-   * not look for both.
+   * Whether keys of this type may have two spellings. Binary keys count only in a cluster with old
+   * jobs, because one value's text can be another's Base64.
    */
   static boolean differFor(TypeId source, JobRules rules) {
     return source == TypeId.DOUBLE || (source == TypeId.BLOB && rules != JobRules.UNSET);
@@ -87,10 +87,13 @@ final class KeySpellings {
     return asRelease04 ? Double.toString(number) : Doubles.text(number);
   }
 
-  /** The other release's text if the table uses it, and otherwise the value itself. */
+  /**
+   * Returns the key in the other release's spelling if the table uses that, and otherwise
+   * unchanged.
+   */
   Value match(Value key) {
     if (keys.length > 0 && key instanceof Value.Real(double number)) {
-      // A new key follows the table, if that has only one spelling.
+      // If the table uses only one spelling, new keys get that spelling too.
       String other = text(number, !old);
       return (!hasOwnFloats || hasOnly(other, text(number, old))) ? Value.Text.of(other) : key;
     }
@@ -127,7 +130,7 @@ final class KeySpellings {
     return ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8))).getLong();
   }
 
-  /** For the log, if an earlier merge has doubled a row, or if a match is not certain. */
+  /** A warning if an earlier merge has duplicated a row, or if a match is uncertain. */
   Optional<String> warning() {
     return Optional.of(warning).filter(text -> !text.isEmpty());
   }

@@ -7,15 +7,14 @@ import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A date or a timestamp, read from ISO 8601 by hand because a copy reads millions of them.
- *
+ * A date or a timestamp. It has its own fast ISO 8601 parser, because a copy reads millions.
  * @param offset null for a local time
  */
 record Moment(LocalDateTime local, @Nullable ZoneOffset offset) {
   private static final String MALFORMED =
       "is not in ISO 8601, such as 2026-01-31 or 2026-01-31 14:30:00";
 
-  /** Throws {@link Unfit}. */
+  /** Parses ISO 8601, or throws {@link Unfit}. */
   static Moment parse(String text) {
     int start = (text.startsWith("-") || text.startsWith("+")) ? 1 : 0;
     int dash = text.indexOf('-', start);
@@ -78,7 +77,7 @@ record Moment(LocalDateTime local, @Nullable ZoneOffset offset) {
     return c >= '0' && c <= '9';
   }
 
-  /** A local time is unchanged. */
+  /** Converts to UTC. A time without an offset is unchanged. */
   LocalDateTime utc() {
     return (offset == null || offset.getTotalSeconds() == 0)
         ? local

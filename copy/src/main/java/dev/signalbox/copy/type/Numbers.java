@@ -52,7 +52,7 @@ final class Numbers {
     if (to.type.id() == TypeId.BOOLEAN && word(value).isPresent()) {
       return word(value).get() ? 1L : 0L;
     }
-    // A large double is a whole number, of which its shortest text shows only the first digits.
+    // Use a double's exact value: its shortest text has only the leading digits of a large integer.
     BigDecimal number =
         (value instanceof Value.Real(double real) && Double.isFinite(real))
             ? new BigDecimal(real)
@@ -133,7 +133,7 @@ final class Numbers {
     BigDecimal number = number(value);
     Unfit.unless(to.kind != TargetKind.DECIMAL || hasScale(number, to.scale), Unfit.ROUNDED);
     if (to.product == Product.SQLITE) {
-      // It has only 64-bit integers and doubles.
+      // SQLite has only 64-bit integers and doubles.
       if (hasScale(number, 0) && number.toBigInteger().bitLength() < Long.SIZE) {
         return number.longValue();
       }

@@ -19,7 +19,10 @@ public final class Release04Types {
 
   private Release04Types() {}
 
-  /** Whether a replace kept this column, for a source that a new table would declare as given. */
+  /**
+   * Whether a replace in release 0.4 kept this column. The {@code declaration} is the source's type
+   * in a new table.
+   */
   public static boolean suits(ColumnType source, ColumnType column, String declaration) {
     TypeId from = SqlTypes.family(source.id());
     TypeId to = SqlTypes.family(column.id());
@@ -37,7 +40,10 @@ public final class Release04Types {
         };
   }
 
-  /** MySQL's TIMESTAMP was a local time. Its values keep their offset for a column of instants. */
+  /**
+   * Release 0.4 treated MySQL's TIMESTAMP as a local time. The values still keep their offset for a
+   * target column with a time zone.
+   */
   public static SourceColumn column(SourceColumn now) {
     return (now.origin() == Origin.SESSION_TIME && now.type().id() == TypeId.TIMESTAMPTZ)
         ? new SourceColumn(
@@ -85,7 +91,7 @@ public final class Release04Types {
     };
   }
 
-  /** SQLite stores the text, whose time kept the digits that it came with. */
+  /** Formats a timestamp as release 0.4 stored it in SQLite: as text, with its original digits. */
   private static @Nullable String inSqlite(String text, TargetType to) {
     String spelled = text.replace('T', ' ').replace("Z", "+00:00");
     boolean zoned = to.kind == TargetKind.INSTANT;

@@ -8,11 +8,10 @@ import dev.signalbox.rows.output.TypeId;
 
 /**
  * A column of the rows that are copied.
- *
- * @param typeName as the source calls it
- * @param type holds all values that have been read
- * @param declaration for a new table, if it is not the usual one of the type; otherwise empty
- * @param doubt why the type must not decide a new column; empty if it may
+ * @param typeName the source's name for the type
+ * @param type a type that holds all values read so far
+ * @param declaration overrides the type's usual declaration in a new table; may be empty
+ * @param doubt why the type is too uncertain to create a column from; empty if it is certain
  */
 public record SourceColumn(
     String name,
@@ -23,10 +22,10 @@ public record SourceColumn(
     String declaration,
     String doubt) {
 
-  /** What the values mean, where their type does not say it all. */
+  /** Source-specific meaning of the values that their type does not capture. */
   public enum Origin {
     ORDINARY,
-    /** SQLite compares the spelling of a date, so another SQLite table must get the same. */
+    /** SQLite compares dates as text, so a copy into SQLite must preserve their spelling. */
     SQLITE,
     /** MySQL's TIMESTAMP: an instant, with the offset of the session that has read it. */
     SESSION_TIME,
@@ -34,10 +33,10 @@ public record SourceColumn(
     BITS
   }
 
-  /** What the type rests on. */
+  /** How the column's type was determined. */
   public enum Evidence {
     DECLARED,
-    /** The values of a file, or those that contradict the declared type. */
+    /** Inferred from a file's values, or from values that contradict the declared type. */
     GUESSED,
     /** There are only NULLs, which fit any column. */
     NO_VALUES

@@ -29,7 +29,7 @@ enum SourceKind {
     this.label = label;
   }
 
-  /** Each value has its own kind, because SQLite and files do not enforce a column's type. */
+  /** Classifies a single value, because SQLite and files do not enforce column types. */
   static SourceKind of(Value value, Origin origin) {
     if (value instanceof Value.Text text) {
       return switch (text.kind()) {

@@ -17,7 +17,7 @@ public final class SqlTypes {
 
   private SqlTypes() {}
 
-  /** The type that stands for all widths of this one. */
+  /** Maps all widths of a type to one representative, such as BIGINT for integers. */
   public static TypeId family(TypeId id) {
     return switch (id) {
       case TINYINT, SMALLINT, INTEGER, UTINYINT, USMALLINT, UINTEGER, UBIGINT -> TypeId.BIGINT;
@@ -73,7 +73,10 @@ public final class SqlTypes {
     return decimal.precision() > 0 && decimal.precision() <= digits;
   }
 
-  /** Parquet has no offsets, and its intervals are unsigned milliseconds. */
+  /**
+   * Returns DuckDB's column type. For Parquet, TIMETZ and INTERVAL become text, because it has no
+   * offsets and its intervals are unsigned milliseconds.
+   */
   public static String duckDb(ColumnType type, boolean parquet) {
     return switch (type.id()) {
       case ANY, OTHER -> TEXT;
@@ -113,7 +116,7 @@ public final class SqlTypes {
   private static String sqlite(ColumnType type) {
     return switch (family(type.id())) {
       case BOOLEAN, BIGINT, DOUBLE, BLOB, DATE, TIME, TIMESTAMP, UUID -> family(type.id()).name();
-      // SQLite stores them as doubles.
+      // SQLite stores decimals as doubles, which hold 15 digits.
       case DECIMAL -> within(type, 15) ? type.toString() : TEXT;
       default -> TEXT;
     };
@@ -156,7 +159,8 @@ public final class SqlTypes {
           case TIMESTAMP, TIMESTAMPTZ -> {
             boolean zoned = type.id() == TypeId.TIMESTAMPTZ;
             yield switch (dialect) {
-              // The server's zone would skip an hour of local times each year.
+              // Use UTC, because DST in the server's zone would skip an hour of local times each
+              // year.
               case CLICKHOUSE -> "DateTime64(" + digits + ", 'UTC')";
               case SPARK -> zoned ? "TIMESTAMP" : "TIMESTAMP_NTZ";
               case HIVE -> "TIMESTAMP";

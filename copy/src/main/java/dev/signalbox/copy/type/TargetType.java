@@ -34,7 +34,9 @@ final class TargetType {
 
   final TargetKind kind;
 
-  /** Of text in characters, of binary values in bytes, and of bit strings in bits. */
+  /**
+   * The maximum length: in characters for text, bytes for binary values, and bits for bit strings.
+   */
   final int length;
 
   /** The digits after the point, of a decimal or of seconds. It may be negative for a decimal. */
@@ -52,7 +54,7 @@ final class TargetType {
   /** The decimal separator that PostgreSQL expects in money; empty for other types. */
   final String moneyPoint;
 
-  /** A local time that was stored although it occurs twice in that zone. */
+  /** A stored local time that is ambiguous in {@code zone}, if there was one. */
   @Nullable LocalDateTime repeated;
 
   TargetType(Session session, TargetColumn column) throws SQLException {

@@ -44,7 +44,7 @@ final class Temporals {
 
   private Temporals() {}
 
-  /** MySQL's TIME can also be a duration. */
+  /** Whether the text is a time of day. MySQL's TIME can also be a duration. */
   static boolean isTime(String text) {
     return TIME.matcher(text).matches();
   }
@@ -65,7 +65,7 @@ final class Temporals {
     return text.replace("Z", "+00:00");
   }
 
-  /** Whether it is a value that only some databases have, and that they take as text. */
+  /** Whether the text is a special value, such as infinity, that only some databases accept. */
   private static boolean isSpecial(String text, TargetType to) {
     if (text.endsWith("infinity") && text.matches("-?infinity")) {
       Unfit.unless(
@@ -145,19 +145,22 @@ final class Temporals {
 
   private static Object inZone(LocalDateTime time, TargetType to) {
     if (!to.zone.contains("/") && to.product == Product.POSTGRES) {
-      return time; // The offsets in PostgreSQL's other names have the opposite sign.
+      return time; // PostgreSQL's POSIX-style zone names invert the offset's sign.
     }
     ZoneId zone = ZoneId.of(to.zone, ZoneId.SHORT_IDS);
     int readings = zone.getRules().getValidOffsets(time).size();
     Unfit.unless(readings > 0, "does not exist in the time zone " + to.zone);
     to.repeated = readings > 1 ? time : to.repeated;
-    // A repeated hour is read as standard time, as both databases do.
+    // An ambiguous DST hour is read as standard time, as the databases do.
     return to.product == Product.POSTGRES
         ? time
         : time.atZone(zone).withLaterOffsetAtOverlap().toInstant().atOffset(ZoneOffset.UTC);
   }
 
-  /** Only the server knows its system zone. The session is in UTC while it takes the rows. */
+  /**
+   * Converts a local time to UTC in SQL, because only MySQL knows its system zone. The session is
+   * in UTC during the insert.
+   */
   private static Cells.Expression inMySqlZone(LocalDateTime time, TargetType to) {
     String local = "'" + Cells.text(time, to.product) + "'";
     String zone = "'" + to.zone.replaceAll("[^\\w/:+-]", "") + "'";
@@ -221,7 +224,10 @@ final class Temporals {
     return to.product == Product.DUCKDB ? words.toString() : iso;
   }
 
-  /** PostgreSQL's {@code interval hour to minute} drops the seconds. */
+  /**
+   * The index of the smallest unit that the column keeps. PostgreSQL's {@code interval hour to
+   * minute} drops the seconds.
+   */
   private static int lastField(TargetType to) {
     return IntStream.range(0, UNITS.size())
         .filter(unit -> to.product == Product.POSTGRES && to.declared.endsWith(UNITS.get(unit)))

@@ -22,7 +22,7 @@ final class Texts {
 
   private Texts() {}
 
-  /** A value as people would write it. Bytes are in hexadecimal, for messages. */
+  /** Formats a value as plain text. Bytes are in hexadecimal, for messages. */
   static String of(Value value) {
     if (value instanceof Value.Text text) {
       return text.value();
@@ -39,7 +39,7 @@ final class Texts {
     }
     if (to.product == Product.POSTGRES) {
       Unfit.unless(text.indexOf('\0') < 0, "has the character NUL, which PostgreSQL cannot store");
-      // These two count bytes, and cut off the rest.
+      // PostgreSQL's name and "char" types are limited in bytes, and truncate silently.
       int bytes = to.declared.equals("name") ? 63 : to.declared.equals("\"char\"") ? 1 : 0;
       Unfit.unless(
           bytes == 0 || text.getBytes(StandardCharsets.UTF_8).length <= bytes, "is too long");
@@ -57,7 +57,10 @@ final class Texts {
     }
   }
 
-  /** MySQL would take a number as a label's position, and ignore case. */
+  /**
+   * Requires exact ENUM or SET labels. MySQL would take a number as a label's position, and ignore
+   * case.
+   */
   static Object label(Value value, TargetType to) {
     String text = of(value);
     List<String> given = List.of(text.split(",", -1));
@@ -90,7 +93,7 @@ final class Texts {
           "is not a bit string of the column's length");
       return text;
     }
-    // No number that fits has as many decimal digits as the column has bits.
+    // Text with one digit per bit is a bit string: a decimal number of that length would not fit.
     BigInteger number;
     if (digits && text.length() == to.length) {
       number = new BigInteger(text, 2);
@@ -143,7 +146,7 @@ final class Texts {
     };
   }
 
-  /** The digits stay text if neither of SQLite's kinds of number holds them. */
+  /** Converts digits to a long or a double, or keeps the text if neither holds them exactly. */
   private static Object sqliteNumber(String digits) {
     if (digits.matches("-?\\d{1,18}")) {
       return Long.valueOf(digits);

@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a type that holds all values of a column. It is the declared one, if that does. */
+/** Infers a type that holds all values of a column, preferring the declared type. */
 public final class TypeProfile {
   private static final int DECIMAL_DIGITS = 38;
   private static final Set<TypeId> NUMBERS =
       EnumSet.of(TypeId.BOOLEAN, TypeId.BIGINT, TypeId.DOUBLE, TypeId.DECIMAL);
 
-  /** What PostgreSQL gives most quotients and averages. */
+  /** The scale that PostgreSQL gives most quotients and averages. */
   private static final int QUOTIENT_SCALE = 20;
 
   private final ColumnType declared;
@@ -76,7 +76,7 @@ public final class TypeProfile {
     }
     int point = decimal.indexOf('.');
     if (declared.id() == TypeId.DECIMAL && point > 0 && decimal.indexOf('E', point) < 0) {
-      // A database's own decimals are plain, and a copy can have millions of them.
+      // A fast path for plain decimals as databases send them, because a copy can have millions.
       int start = decimal.startsWith("-") ? 1 : 0;
       wholeDigits = Math.max(wholeDigits, decimal.charAt(start) == '0' ? 0 : point - start);
       scale = Math.max(scale, decimal.length() - point - 1);
@@ -94,13 +94,13 @@ public final class TypeProfile {
     return !seen.isEmpty();
   }
 
-  /** Whether values that are not text become text. */
+  /** Whether non-text values must be stored as text. */
   public boolean isDegraded() {
     return type().id() == TypeId.VARCHAR
         && (seen.size() > 1 || (declared.id() != TypeId.VARCHAR && declared.id() != TypeId.ANY));
   }
 
-  /** It stays ANY only if all values are NULL. */
+  /** Returns the inferred type, which is ANY only if all values are NULL. */
   public ColumnType type() {
     if (seen.isEmpty()) {
       return declared.equals(ColumnType.of(TypeId.DECIMAL))
@@ -119,7 +119,7 @@ public final class TypeProfile {
     return ColumnType.of(seen.iterator().next());
   }
 
-  /** SQLite's name of a type, which it does not enforce, fills in what the values leave open. */
+  /** Infers the type, using SQLite's unenforced type name where the values are inconclusive. */
   public ColumnType type(String name) {
     ColumnType found = type();
     if (declared.id() != TypeId.ANY) {
@@ -128,7 +128,7 @@ public final class TypeProfile {
     if (name.startsWith("DECIMAL") && fitsDouble && Set.of(TypeId.BIGINT).containsAll(seen)) {
       return ColumnType.of(TypeId.DOUBLE);
     }
-    // The driver calls a computed column NUMERIC.
+    // Do not trust NUMERIC, which the driver reports for computed columns.
     ColumnType named = ColumnType.parse(name);
     return (seen.isEmpty() && named.id() != TypeId.DECIMAL && named.id() != TypeId.OTHER)
         ? named
@@ -145,7 +145,7 @@ public final class TypeProfile {
       return Optional.empty();
     }
     if (product == Product.SQLITE) {
-      // It has 64-bit integers and doubles.
+      // SQLite has only 64-bit integers and doubles.
       return Optional.of("NUMERIC").filter(_ -> wholeDigits + scale <= (scale == 0 ? 18 : 15));
     }
     boolean hasRoom = scale <= QUOTIENT_SCALE && wholeDigits <= DECIMAL_DIGITS - QUOTIENT_SCALE;

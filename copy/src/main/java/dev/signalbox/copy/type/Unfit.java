@@ -1,6 +1,9 @@
 package dev.signalbox.copy.type;
 
-/** A value would change in its column. The message completes a sentence about the value. */
+/**
+ * Thrown if a column cannot store a value exactly. The message completes a sentence about the
+ * value.
+ */
 final class Unfit extends RuntimeException {
   static final String ROUNDED = "would be rounded";
   static final String OUT_OF_RANGE = "is out of range";

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /** The column types of each built-in database, with boundary values and random ones. */
 final class ColumnTypes {
   /**
+   * A column type with sample values.
    * @param read SQL that gives the text of a {@link Datum} for the column {@code #}
    * @param values SQL literals
    */
@@ -56,7 +57,7 @@ final class ColumnTypes {
           "10.0.0.1",
           "123e4567-e89b-12d3-a456-426614174000");
 
-  /** Both sides of the hours that Berlin and New York repeat, and those that they skip. */
+  /** Times in the hours that DST repeats (both occurrences) or skips in Berlin and New York. */
   private static final List<String> MOMENTS =
       List.of(
           "2026-10-25 00:30:00",
@@ -396,7 +397,7 @@ final class ColumnTypes {
     add("time", Meaning.TIME, text, List.of("14:30:00", "-838:59:59", "100:00:00"));
   }
 
-  /** A value's own storage class decides its meaning, unless it is text. */
+  /** Adds SQLite's types. Except for text, a value's storage class determines its meaning. */
   private void sqlite() {
     add("boolean", Meaning.TEXT, "#", List.of("0", "1"));
     add("integer", Meaning.TEXT, "#", integers(64, true));

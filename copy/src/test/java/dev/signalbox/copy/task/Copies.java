@@ -51,7 +51,7 @@ final class Copies implements AutoCloseable {
   private final StderrLog log =
       new StderrLog(new PrintStream(logged, true, StandardCharsets.UTF_8));
 
-  /** For the next loads. */
+  /** The file format for subsequent loads. */
   FileFormat format = FileFormat.NONE;
 
   JobRules rules = JobRules.UNSET;
@@ -177,7 +177,7 @@ final class Copies implements AutoCloseable {
     return all;
   }
 
-  /** Of the last copy. */
+  /** The log of the last copy. */
   String log() {
     return logged.toString(StandardCharsets.UTF_8);
   }

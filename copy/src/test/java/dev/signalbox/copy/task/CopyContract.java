@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a copy does in each built-in database. */
+/** Contract tests for copies, run against each built-in database. */
 abstract class CopyContract {
   private static final long SEED = Long.getLong("signalbox.seed", 52);
 
@@ -123,7 +123,7 @@ abstract class CopyContract {
   }
 
   @Test
-  void repeatedAppendAddsNothingAndHasTheFirstOutputs() throws Exception {
+  void repeatedAppendAddsNothingAndReturnsTheFirstAttemptsOutputs() throws Exception {
     CopySpec spec = into(url, "t", Mode.APPEND);
     copies.copy(url, "select 1 n", spec, "one", Map.of("last", "1"));
     assertThat(copies.copy(url, "select 1 n union select 2", spec, "one", Map.of("last", "2")))
@@ -162,7 +162,7 @@ abstract class CopyContract {
     assertThat(sql("select i, d from t")).containsExactly("[2,1.23]");
   }
 
-  /** The timing only spreads the kills: the assertions hold wherever they fall. */
+  /** Timing only varies when the copy is killed. The assertions hold at any point. */
   @ParameterizedTest
   @EnumSource(Mode.class)
   void killedCopyLeavesTheOldTableOrTheNewOne(Mode mode) throws Exception {
@@ -206,7 +206,7 @@ abstract class CopyContract {
   }
 
   @Test
-  void emptyFirstDayDoesNotMakeNumbersText() throws Exception {
+  void emptyFirstLoadDoesNotTurnNumericColumnsIntoText() throws Exception {
     String source = TestDatabase.SQLITE.createUrl(dir);
     CopySpec spec = into(url, "t", Mode.APPEND);
     copies.sql(source, "create table s (price decimal(10,2), born date, note text)");
@@ -286,7 +286,7 @@ abstract class CopyContract {
     assertThat(sql("select * from v")).containsExactly("[1]");
   }
 
-  /** The first rows choose the table while the others are still to come. */
+  /** The table's types are first inferred from the initial rows, before the rest have been read. */
   @ParameterizedTest
   @EnumSource(Mode.class)
   void lateValuesStillDecideTheTypesOfANewTable(Mode mode) throws Exception {
@@ -338,7 +338,7 @@ abstract class CopyContract {
   }
 
   @Test
-  void columnOfOutputsSetsThemAndIsNotCopied() throws Exception {
+  void outputColumnSetsTaskOutputsAndIsNotCopied() throws Exception {
     SqlChild.Setup setup =
         SqlChild.Setup.in(dir)
             .env(

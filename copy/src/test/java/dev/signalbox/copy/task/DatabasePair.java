@@ -161,7 +161,8 @@ final class DatabasePair {
         int[] cell = {Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2))};
         assertThat(refused).as(message).doesNotContain(cell);
         refused.add(cell);
-        // The database itself has rejected it, as it would most values of this column.
+        // If the database itself rejected the value, it would reject most of the column, so clear
+        // the remaining rows too.
         boolean column = !create && message.matches("(?s).*(is rejected|not a value of).*");
         source.execute(
             "update work set c%d = null where id %s %d"

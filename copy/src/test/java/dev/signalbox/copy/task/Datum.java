@@ -104,7 +104,10 @@ record Datum(Meaning meaning, String text) {
     return meaning == Meaning.NUMBER || meaning == Meaning.FLOAT || meaning == Meaning.DOUBLE;
   }
 
-  /** A float stands for its shortest digits, and for its exact value. */
+  /**
+   * The numbers that this value may equal. A float matches both its shortest text and its exact
+   * value.
+   */
   private Set<String> numbers() {
     String word = text.strip().toLowerCase(Locale.ROOT).replace("infinity", "inf");
     if (word.matches("-?inf|nan")) {
@@ -188,7 +191,7 @@ record Datum(Meaning meaning, String text) {
         : LocalDateTime.parse(iso);
   }
 
-  /** Seconds, and the offset if both have one. */
+  /** Normalizes a time to seconds, plus the offset if both values have one. */
   private String time(Datum other) {
     if (meaning == Meaning.INTERVAL || other.meaning == Meaning.INTERVAL) {
       return interval();
@@ -213,7 +216,7 @@ record Datum(Meaning meaning, String text) {
     return (time.startsWith("-") ? seconds.negate() : seconds).stripTrailingZeros().toPlainString();
   }
 
-  /** Months, days and seconds. */
+  /** Normalizes an interval to months, days and seconds. */
   private String interval() {
     if (meaning == Meaning.INTERVAL) {
       String[] fields = text.split(" ", -1);

@@ -90,7 +90,7 @@ class DuckDbCopyTest extends CopyContract {
   }
 
   @Test
-  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+  void targetNameResolvesAsInTheQuery() throws Exception {
     sql(
         "create schema trial; create schema other; create table t as select 1 n; create table other.t (n int)");
     copies.copy(url, "set search_path = 'trial,other'; select 2 n", into(url, "t", Mode.REPLACE));

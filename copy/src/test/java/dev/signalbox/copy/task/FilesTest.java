@@ -57,7 +57,7 @@ class FilesTest {
     copies.close();
   }
 
-  /** The types and the rows of a new table. */
+  /** Loads the file into a new table, and returns its column types and rows. */
   private String load(String file) throws Exception {
     copies.sql(URL, "drop table if exists t");
     copies.load(file, URL, "t", Mode.REPLACE);
@@ -92,7 +92,7 @@ class FilesTest {
           a.tsv => k\tn/'Big' deal\t1 => ['k VARCHAR, n BIGINT'] ['\\'Big\\' deal',1]
           a.jsonl => {'id':1,'zip':'10115'}//{'id':2,'tags':[1.50],'on':true} => ['id BIGINT, zip VARCHAR, tags JSON, on BOOLEAN'] [1,'10115',null,null] [2,null,[1.50],true]
           """)
-  void newTableGetsWhatTheTextMeans(String file, String text, String table) throws Exception {
+  void newTableGetsTypesInferredFromTheText(String file, String text, String table) throws Exception {
     assertThat(load(file, text)).isEqualTo(table);
   }
 
@@ -122,12 +122,12 @@ class FilesTest {
           a.jsonl => {'a':1,'A':2} => the keys "a" and "A" differ only in case
           a.xlsx => k,n => is not an .xlsx workbook
           """)
-  void unclearFileIsRefusedWithItsRemedy(String file, String text, String message) {
+  void ambiguousFileIsRejectedWithASuggestedFix(String file, String text, String message) {
     assertThatThrownBy(() -> load(file, text)).hasMessageContainingAll("SB-COPY-400", message);
   }
 
   @Test
-  void keysSettleWhatTheFileLeavesOpen() throws Exception {
+  void formatOptionsResolveAmbiguousFiles() throws Exception {
     copies.format =
         new FileFormat(
             ";",
@@ -192,7 +192,7 @@ class FilesTest {
   }
 
   @Test
-  void workbookOfAProgramIsReadAsASpreadsheetWouldShowIt() throws Exception {
+  void generatedWorkbookIsReadAsASpreadsheetWouldShowIt() throws Exception {
     copies.format = FileFormat.NONE.withSheet("Data");
     afterRows = "<mergeCells><mergeCell ref='A2:A3'/></mergeCells>";
     workbook(
@@ -217,7 +217,7 @@ class FilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Exported,today/name,city/b,y", "b,y/c,z"})
-  void headerWithNoneOfTheTablesNamesIsRefused(String second) throws Exception {
+  void headerThatMatchesNoTableColumnIsRejected(String second) throws Exception {
     load("a.csv", "name,city/a,x");
 
     assertThatThrownBy(() -> reload("a.csv", second, Mode.REPLACE))

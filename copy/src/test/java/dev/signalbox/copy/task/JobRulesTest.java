@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tables that both releases write. JobCorpusTest compares whole jobs with each release. */
+/**
+ * Tests tables that are written under both release 0.4's rules and the current ones. JobCorpusTest
+ * compares whole jobs with each release.
+ */
 @Tag("slow")
 @ParameterizedClass
 @EnumSource(TestDatabase.class)
@@ -87,7 +90,7 @@ final class JobRulesTest {
   }
 
   @Test
-  void suchAFileAlsoCreatesItsTable() throws Exception {
+  void fileThatOnlyRelease04AcceptsAlsoCreatesItsTable() throws Exception {
     load("id\tkg\n1\t1.234\n", Mode.REPLACE);
     assertThat(rows()).containsExactly("[1,1.234]");
   }

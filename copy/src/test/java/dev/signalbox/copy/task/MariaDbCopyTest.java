@@ -23,7 +23,7 @@ class MariaDbCopyTest extends CopyContract {
   }
 
   @Test
-  void engineWithoutTransactionsMustBeAccepted() throws Exception {
+  void nonTransactionalEngineRequiresAtomicFalse() throws Exception {
     sql("create table t (n int) engine = MyISAM");
     assertThatThrownBy(() -> copy("select error('it ran')", Mode.APPEND))
         .hasMessageContaining("atomic: false");
@@ -32,7 +32,9 @@ class MariaDbCopyTest extends CopyContract {
     assertThat(sql("select * from t")).containsExactly("[1]");
   }
 
-  /** The server counts the rows that it scans, so a nested loop shows at any speed. */
+  /**
+   * Uses the server's count of scanned rows, so detecting a nested loop does not depend on timing.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"bigint", "varchar(10)", "varchar(2000)", "text", "tinytext"})
   void mergeDoesNotScanOneTableForEachRowOfTheOther(String keyType) throws Exception {
@@ -96,7 +98,7 @@ class MariaDbCopyTest extends CopyContract {
   }
 
   @Test
-  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+  void targetNameResolvesAsInTheQuery() throws Exception {
     String other = url.substring(url.lastIndexOf('/') + 1) + "_trial";
     sql("create table t as select 1 n; create database " + other);
     copies.copy(url, "use " + other + "; select 2 n", into(url, "t", Mode.REPLACE));
@@ -120,7 +122,7 @@ class MariaDbCopyTest extends CopyContract {
   }
 
   @Test
-  void zeroDateStaysInMariaDbAndIsNamedElsewhere() throws Exception {
+  void zeroDateIsKeptInMariaDbAndRejectedElsewhere() throws Exception {
     sql(
         "set sql_mode = ''; create table s (born date); create table t (born date); insert into s values ('0000-00-00')");
     copies.copy(url, "select * from s", into(url, "t", Mode.REPLACE));

@@ -62,7 +62,7 @@ final class OwnDriver {
     }
   }
 
-  /** The test server comes without time zones. */
+  /** Returns SQL that fills the time zone tables, which are empty on the test server. */
   private String zoneTables() {
     int id = zone.getId().hashCode() >>> 8;
     int standard = zone.getRules().getOffset(Instant.EPOCH).getTotalSeconds();

@@ -34,7 +34,7 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
-  void ownTypesPassWhateverTheSessionSettings() throws Exception {
+  void postgresTypesAreCopiedExactlyRegardlessOfSessionSettings() throws Exception {
     sql(
         "create type mood as enum ('ok'); create table s as select 0.1::float8 + 0.2 x, '::1'::inet i, '{}'::jsonb j, 'ok'::mood m, 'a'::char(3) c, 1 / 3.0 n");
     copies.copy(
@@ -46,7 +46,7 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
-  void ownTypesStayIfTheRowsAreDecoded() throws Exception {
+  void postgresTypesAreKeptWhenRowsAreDecoded() throws Exception {
     sql(
         "create table s as select '{}'::jsonb j, '::1'::inet i, int4range(1, 3) r, 1.50::numeric n, '{{1},{2}}'::int[] a");
     copies.copy(url, "select * from s", into(url, "piped", Mode.APPEND));
@@ -58,7 +58,7 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
-  void repeatedHourIsLogged() throws Exception {
+  void ambiguousDstHourIsLogged() throws Exception {
     sql(
         "create table t (at timestamptz); do $$ begin execute format('alter database %I set timezone = %L', current_database(), 'America/New_York'); end $$");
     copy("select timestamp '2026-11-01 01:30:00' \"at\"", Mode.APPEND);
@@ -116,7 +116,7 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
-  void nameMeansTheTableThatTheQueryWouldRead() throws Exception {
+  void targetNameResolvesAsInTheQuery() throws Exception {
     sql(
         "create schema trial; create table t as select 1 n; create table trial.t (n int); create table u (n int)");
     copies.copy(url, "set search_path = trial; select 2 n", into(url, "t", Mode.REPLACE));
@@ -153,7 +153,7 @@ class PostgresCopyTest extends CopyContract {
         .containsExactly("[3000000000,true]");
   }
 
-  /** The test server is older than negative scales. */
+  /** The test server's version does not support negative scales. */
   @Test
   void decimalWithANegativeScaleIsChecked() throws Exception {
     TargetColumn hundreds =

@@ -97,7 +97,7 @@ class SqliteCopyTest extends CopyContract {
   }
 
   @Test
-  void dateMatchesTheKeyOfItsMidnight() throws Exception {
+  void dateMatchesAMidnightTimestampKey() throws Exception {
     sql("create table t (k text, n int); insert into t values ('2026-01-01 00:00:00', 1)");
     copy("select date '2026-01-01' k, 2 n", Mode.MERGE, "k");
     assertThat(sql("select n from t")).containsExactly("[2]");

@@ -40,7 +40,7 @@ class TypeMatrixTest {
                 Arrays.toString(pair.get()).matches(System.getProperty("signalbox.pair", ".*")));
   }
 
-  /** The sources share the target's column types between them. */
+  /** Each source database tests a different subset of the target's column types. */
   @ParameterizedTest
   @MethodSource("pairs")
   void eachCellIsEqualOrRefused(TestDatabase from, TestDatabase to) throws Exception {

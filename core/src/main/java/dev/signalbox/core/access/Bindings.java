@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public final class Bindings {
   private Bindings() {}
 
-  /** The job with the tasks from this index on adapted; the same object if none changes. */
+  /** Adapts the tasks from index {@code from} on. Returns the same object if none changes. */
   public static JobSpec apply(
       JobSpec job, int from, Map<String, String> params, SharedValues values, FeatureLevel level) {
     if (!level.has(Feature.ENVIRONMENTS)) {
@@ -48,14 +48,15 @@ public final class Bindings {
     return job.withTasks(tasks);
   }
 
-  /** The same for a new run. */
+  /** Adapts all tasks of a new run. */
   public static Run apply(Run run, SharedValues values, FeatureLevel level) {
     JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, level);
     return bound.equals(run.spec()) ? run : run.with(bound);
   }
 
   /**
-   * A server has already pinned the database files that it could see when the job was submitted.
+   * Substitutes variables, and pins a task to the default database's server if its data source
+   * resolves to a file. Tasks with a literal file URL were pinned at submission.
    */
   private static TaskSpec bind(
       TaskSpec written, String job, Map<String, String> params, SharedValues values) {

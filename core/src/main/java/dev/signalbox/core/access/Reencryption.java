@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 public final class Reencryption {
   private Reencryption() {}
 
-  /** Whether some of it is encrypted with a key older than this generation. */
+  /** Whether any part of the value is encrypted with a key older than this generation. */
   public static boolean isDue(SharedValue value, int generation) {
     return (value.kind() == SharedValue.Kind.SECRET
             || value.kind() == SharedValue.Kind.RETIRED_SECRET)
@@ -29,14 +29,14 @@ public final class Reencryption {
   }
 
   /**
-   * Tells whether a value has changed since it was read. It goes into the log, so it must not
-   * depend on the ciphertext: whoever has the old key could test guesses even against a hash of it.
+   * A version that detects changes to the value. It goes into the log, so it must not depend on the
+   * ciphertext: an attacker with the old key could test guesses even against a hash of it.
    */
   public static String version(SharedValue value) {
     return value.timeMs() + " " + text(value, part -> "g" + SecretSeal.generation(part));
   }
 
-  /** A line of {@link RetiredSecrets} starts with a fence and a space. */
+  /** Strips the fence number and the space that start a line of {@link RetiredSecrets}. */
   private static String ciphertext(String line) {
     return line.substring(line.indexOf(' ') + 1);
   }

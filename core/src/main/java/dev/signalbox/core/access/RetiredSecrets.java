@@ -19,21 +19,20 @@ import java.util.stream.Collectors;
 /**
  * Former values of secrets that running tasks may still have. They stay in the state, encrypted, so
  * that any worker that recovers or adopts such a task can mask them.
- *
  * <p>Each secret has one {@link Kind#RETIRED_SECRET} with a line for each former value, oldest
- * first: the next unused fence when the value was replaced, a space, and the sealed value. Only an
- * attempt with a lower fence can have it.
+ * first: the next unused fencing number when the value was replaced, a space, and the encrypted
+ * value. Only an attempt with a lower fence can have that value.
  */
 public final class RetiredSecrets {
   /**
-   * An attempt normally has the first value that is replaced after its assignment. The others cover
-   * a start that is delayed past further changes.
+   * How many former values to keep for a task. It normally has the first one replaced after its
+   * assignment. The others cover a start that is delayed past further changes.
    */
   private static final int PER_TASK_MAX = 3;
 
   private RetiredSecrets() {}
 
-  /** The sealed former values of a secret that a task may have. */
+  /** The encrypted former values of a secret that a task may have. */
   static List<String> of(SharedValues values, String fullName, Task task) {
     List<String> sealed = new ArrayList<>();
     firstFence(task)
@@ -45,10 +44,9 @@ public final class RetiredSecrets {
   }
 
   /**
-   * What to store when a secret is set or deleted. This also removes the former values of any
-   * secret that no task needs any more.
-   *
-   * @param text the secret's new sealed value; empty if it is deleted
+   * Computes what to store when a secret is set or deleted. This also removes the former values of
+   * any secret that no task needs any more.
+   * @param text the secret's new encrypted value; empty if it is deleted
    * @return the entries that change; one with an empty text is to be removed
    */
   public static List<SharedValue> changes(

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record SecretLocation(String store, String path, String field) {
   public static final String FORM = "STORE:PATH#FIELD, such as vault:kv/team/db#password";
 
-  /** Encrypted values have another prefix. */
+  /** The prefix that distinguishes a stored location from an encrypted value. */
   private static final String STORED = "from:";
 
   private static final Pattern TEXT =
@@ -34,7 +34,7 @@ public record SecretLocation(String store, String path, String field) {
         : Optional.empty();
   }
 
-  /** Empty if the state's text for a secret is an encrypted value. */
+  /** Parses a secret's stored text. Returns empty if that is an encrypted value. */
   public static Optional<SecretLocation> ofStored(String text) {
     return text.startsWith(STORED) ? parse(text.substring(STORED.length())) : Optional.empty();
   }

@@ -8,12 +8,10 @@ import java.util.Optional;
 
 /**
  * A value that all jobs of a namespace may use.
- *
- * @param kind what it is
- * @param name its full name, with the namespace
- * @param text the value; of a secret its sealed form, or its {@link SecretLocation}
- * @param author who has set it last, as they say
- * @param timeMs and when
+ * @param name the full name, with the namespace
+ * @param text the value; for a secret, its encrypted form or its {@link SecretLocation}
+ * @param author who last set it, as reported by the client
+ * @param timeMs when it was last set
  */
 public record SharedValue(Kind kind, String name, String text, String author, long timeMs) {
   private static final long ENTRY_BYTES = 150;
@@ -38,7 +36,7 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
     return kind == Kind.SECRET ? SecretLocation.ofStored(text) : Optional.empty();
   }
 
-  /** What it takes in the state budget. Its name is also the key of a map. */
+  /** The size charged to the state budget. The name counts twice, because it is also a map key. */
   public long bytes() {
     return ENTRY_BYTES + HeapSize.of(List.of(name, name, text, author));
   }

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class SharedValues {
   public static final SharedValues NONE = new SharedValues(new TreeMap<>(), 0);
 
-  /** Of both kinds together. */
+  /** The limit on all values together, except retired secrets. */
   public static final int COUNT_MAX = 10_000;
 
-  /** They are in memory on every server, and a change copies none of their texts. */
+  /** Limits the total text, which every server holds in memory. A change copies none of it. */
   public static final long CHARS_MAX = 64L * 1024 * 1024;
 
-  /** By kind and name: {@code SECRET team-a/db-password}. */
+  /** The values, keyed by kind and name, as in {@code SECRET team-a/db-password}. */
   private final SortedMap<String, SharedValue> all;
 
   private final long chars;
@@ -41,9 +41,9 @@ public final class SharedValues {
     return get(Kind.VARIABLE, fullName).map(SharedValue::text);
   }
 
-  /** In the order of their names. */
+  /** Returns the values of one kind, sorted by name. */
   public Collection<SharedValue> all(Kind kind) {
-    // What comes next after a space.
+    // "!" is the character after the keys' space separator, so it ends the range.
     return Collections.unmodifiableCollection(all.subMap(key(kind, ""), kind + "!").values());
   }
 
@@ -67,7 +67,7 @@ public final class SharedValues {
     return value == null || value.kind() == Kind.RETIRED_SECRET ? 0 : value.text().length();
   }
 
-  /** Whether these are more than a cluster keeps. Retired secrets do not count. */
+  /** Whether the values exceed the cluster's limits. Retired secrets do not count. */
   public boolean tooMany() {
     return all.size() - all(Kind.RETIRED_SECRET).size() > COUNT_MAX || chars > CHARS_MAX;
   }

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 
 /**
  * How a task connects to its data source. The state supplies what the namespace stores. A server
- * then adds its configuration, and decrypts.
- *
- * @param url before that, it may be a name or encrypted; empty if the task has no data source
- * @param password before that, the name of its secret
+ * then resolves it, by adding its configuration and decrypting.
+ * @param url may be a name or encrypted until resolved; empty if the task has no data source
+ * @param password the name of its secret until resolved
  * @param policyEntries the namespace's policy must allow one of them
- * @param problem why the task cannot connect, with its code; empty if it can
+ * @param problem why the task cannot connect, with an error code; empty if it can
  * @param options further settings of the SQL process
  */
 public record SourceLogin(
@@ -66,7 +65,7 @@ public record SourceLogin(
         "");
   }
 
-  /** What the task would get in a run that began now; none if a variable is missing. */
+  /** The login that the task would get in a run started now; none if a variable is missing. */
   public static SourceLogin expected(TaskSpec task, JobSpec job, SharedValues values) {
     String namespace = FullName.namespace(job.name());
     String given = Datasource.of(task);
@@ -78,7 +77,7 @@ public record SourceLogin(
     return EarlyVariables.areIn(given) ? NONE : of(given, namespace, values);
   }
 
-  /** The same for the target of a copy. */
+  /** Like {@link #expected}, but for the target of a copy. */
   public static SourceLogin expectedTarget(TaskSpec task, JobSpec job, SharedValues values) {
     return expected(Datasource.replace(task, Datasource.target(task)), job, values);
   }
@@ -97,7 +96,7 @@ public record SourceLogin(
     return new SourceLogin("", "", "", policyEntries, why);
   }
 
-  /** For the SQL process: see {@code dev.signalbox.sql.database.Source}. */
+  /** The settings for the SQL process, which {@code dev.signalbox.sql.database.Source} reads. */
   public Map<String, String> settings() {
     Map<String, String> all = new TreeMap<>(options);
     all.put("SIGNALBOX_SQL_URL", url);
@@ -121,7 +120,7 @@ public record SourceLogin(
             in.string(), in.string(), in.string(), in.strings(), in.string(), in.map());
   }
 
-  /** Without the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return "the login of " + policyEntries;

@@ -8,11 +8,10 @@ import java.util.Optional;
 
 /**
  * A data source that belongs to a namespace. No field contains a line break.
- *
  * @param url without a password
  * @param passwordSecret a secret of the same namespace; empty for none
- * @param byClusterAdmin only then does its name count in a policy: a team could give an allowed
- *     name any URL
+ * @param byClusterAdmin whether a cluster admin set it. Policies trust its name only then, because
+ * a team could point an allowed name at any URL
  */
 public record StoredSource(String url, String user, String passwordSecret, boolean byClusterAdmin) {
   /** Never finds a data source of another namespace, whatever the name is. */

@@ -21,24 +21,24 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The secrets that a task names, as they are when it starts.
- *
- * @param namespace where they are looked for
- * @param values by name, without the namespace; those that do not exist are not among them. Sealed
- *     as long as they are part of the state. Former values, which are only there to be masked, are
- *     under {@code NAME~1}, {@code NAME~2} and so on
- * @param source the data source of the task; for a container of TO RUN, that of its program
+ * The secrets that a task uses, as of its start.
+ * @param namespace where they are looked up
+ * @param values by unqualified name, without missing secrets. They are encrypted while part of the
+ * state. Former values, kept only for masking, are under {@code NAME~1}, {@code NAME~2} and so on
+ * @param source the task's data source; for a TO RUN container, that of its SQL program
  * @param target the data source that a SQL task copies into. Only servers run SQL, so separate
- *     workers do not get it
+ * workers do not get it
  */
 public record TaskSecrets(
     String namespace, Map<String, String> values, SourceLogin source, SourceLogin target) {
   public static final TaskSecrets NONE = new TaskSecrets(FullName.DEFAULT, Map.of());
 
-  /** Of one task; Linux takes 2 MiB for all of its variables and arguments. */
+  /**
+   * The limit on one task's secrets. Linux allows 2 MiB for a process's environment and arguments.
+   */
   public static final int BYTES_MAX = 512 * 1024;
 
-  /** No secret's name contains it. */
+  /** Marks the keys of former values. No secret's name can contain it. */
   private static final char RETIRED = '~';
 
   public TaskSecrets {
@@ -84,7 +84,8 @@ public record TaskSecrets(
   }
 
   /**
-   * The SQL task of a TO RUN container. Anybody can claim to be one, so it must be in the same job.
+   * Finds the SQL task that a TO RUN container belongs to. Any task can claim to be such a
+   * container, so both must be in the same job.
    */
   public static Optional<TaskSpec> programOf(Run run, int index) {
     TaskSpec task = run.taskSpec(index);
@@ -119,7 +120,9 @@ public record TaskSecrets(
         "secret " + fullName + " does not exist; set it with: signalbox secret set " + fullName);
   }
 
-  /** The secrets that are in external stores, by name. Only for values that are still sealed. */
+  /**
+   * The secrets that are in external stores, by name. Valid only before the values are decrypted.
+   */
   public Map<String, SecretLocation> locations() {
     Map<String, SecretLocation> all = new TreeMap<>();
     values.forEach(
@@ -127,7 +130,7 @@ public record TaskSecrets(
     return all;
   }
 
-  /** With these values too. */
+  /** Returns a copy with additional values. */
   public TaskSecrets with(Map<String, String> more) {
     Map<String, String> all = new TreeMap<>(values);
     all.putAll(more);
@@ -160,7 +163,7 @@ public record TaskSecrets(
     return FullName.namespace(TaskDatasets.job(run, task));
   }
 
-  /** Why a task cannot start with these; empty if it can. */
+  /** Why the task cannot start with these secrets; empty if it can. */
   public Optional<String> problem(TaskSpec task) {
     for (String name : SecretReferences.names(task)) {
       if (!values.containsKey(name)) {
@@ -183,20 +186,20 @@ public record TaskSecrets(
                     + "; move long secrets to separate tasks"));
   }
 
-  /** What the task finds in files, by the variables that name these. */
+  /** The contents of the task's secret files, keyed by the variable that holds each file's path. */
   public Map<String, String> files(TaskSpec task) {
     Map<String, String> files = new TreeMap<>(SecretReferences.files(task));
     files.replaceAll((variable, name) -> Objects.requireNonNull(values.get(name)));
     return files;
   }
 
-  /** Without the values. */
+  /** Omits the secret values. */
   @Override
   public String toString() {
     return "secrets of " + namespace + ": " + values.keySet();
   }
 
-  /** Adds what the SQL process may use at the cluster's feature level. */
+  /** Enables the SQL process options that the cluster's feature level allows. */
   public TaskSecrets at(FeatureLevel level) {
     return (level.has(Feature.COLUMN_BATCHES) && !source.url().isEmpty())
         ? new TaskSecrets(

@@ -48,7 +48,10 @@ public final class ValueDecisions {
     return step.accepted();
   }
 
-  /** Whether the namespace of this full name may not change the values to these. */
+  /**
+   * Whether changing the values to {@code after} would exceed a limit for the namespace of {@code
+   * name}.
+   */
   static boolean isTooMany(ValueView state, String name, SharedValues after) {
     int added = after.all().size() - state.values().all().size();
     return state.level().has(Feature.STATE_BUDGET)

@@ -4,6 +4,6 @@ import dev.signalbox.core.machine.StateView;
 
 /** The part of the state that this package reads. */
 public interface ValueView extends StateView {
-  /** Any thread may read them. */
+  /** The secrets, variables and data sources. Safe to read from any thread. */
   SharedValues values();
 }

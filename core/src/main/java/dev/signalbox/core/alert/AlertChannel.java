@@ -8,17 +8,15 @@ import dev.signalbox.core.registry.JobAlerts;
 import java.util.List;
 
 /**
- * A way to people, as far as it matters to what they are told; where it leads is a setting of each
- * server.
- *
- * @param on what it tells of jobs that do not name it themselves
- * @param namespaces whose jobs it tells of though they do not name it; {@link #ALL} for all
- * @param everyRun whether it tells of runs that are of no kept job, too
- * @param everyMs there are at least so many milliseconds from one message to the next
+ * The rules for which alerts a channel receives. Its destination is configured on each server.
+ * @param on the events reported for jobs that do not name this channel
+ * @param namespaces whose jobs are reported without naming this channel; {@link #ALL} for all
+ * @param everyRun whether runs of unregistered jobs are reported too
+ * @param everyMs the minimum interval between messages
  */
 public record AlertChannel(
     String name, List<AlertEvent> on, List<String> namespaces, boolean everyRun, long everyMs) {
-  /** What stands for all namespaces. */
+  /** The wildcard for all namespaces. */
   public static final String ALL = "all";
 
   public AlertChannel {
@@ -42,7 +40,7 @@ public record AlertChannel(
     return on.contains(event) && namespaces.contains(ALL);
   }
 
-  /** Whether it tells this of a kept job. */
+  /** Whether the channel reports this event of a registered job. */
   boolean wants(AlertEvent event, String job, JobAlerts own) {
     if (own.to().contains(name)) {
       return event.isIn(own.on());

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The bytes of channels, of what they are owed, and of jobs that fail. */
+/** Encodes alert channels, their pending messages, and failing jobs. */
 public final class AlertCodec {
   private static final Extensions.Schema ALERT_FIELDS = new Extensions.Schema();
   private static final Extensions.Field SERVER = ALERT_FIELDS.field(1, Feature.SERVER_ALERTS);
@@ -86,7 +86,7 @@ public final class AlertCodec {
     for (int count = in.count(in.remaining()); count > 0; count--) {
       counts.add(in.count(Integer.MAX_VALUE));
     }
-    // An earlier version may have had fewer kinds.
+    // Pad the counts, because an earlier version may have had fewer event kinds.
     while (counts.size() < Digest.COUNTS_MIN) {
       counts.add(0);
     }
@@ -116,7 +116,7 @@ public final class AlertCodec {
     out.varint(failing.runs()).varint(failing.toldMs());
   }
 
-  /** The whole, from the bytes of its parts. */
+  /** Decodes the alert state from its encoded outboxes and failing jobs. */
   public static Alerts read(Collection<byte[]> outboxes, Collection<byte[]> failing) {
     try {
       return Alerts.restored(

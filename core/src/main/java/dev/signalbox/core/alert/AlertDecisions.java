@@ -23,7 +23,7 @@ public final class AlertDecisions {
     return step.accepted();
   }
 
-  /** Closes the alert messages that are due, so that the leader can send them. */
+  /** Finalizes the alert messages that are due, so that the leader can send them. */
   public static void close(Step<? extends AlertView> step) {
     Alerts alerts = step.state().alerts();
     if (alerts.nextDueMs() <= step.state().timeMs()) {

@@ -4,6 +4,6 @@ import dev.signalbox.core.registry.RegistryView;
 
 /** The part of the state that this package reads. */
 public interface AlertView extends RegistryView {
-  /** Any thread may read them. */
+  /** The alert state. Safe to read from any thread. */
   Alerts alerts();
 }

@@ -30,19 +30,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which channel is owed which message, and which jobs fail. Immutable. A job is news when it begins
- * to fail, and when it works again; in between it is told of now and then only. Without a channel
- * nothing is remembered.
+ * The immutable alert state: each channel's pending messages, and the failing jobs. A job alerts
+ * when it starts to fail and when it recovers, with occasional reminders in between. Nothing is
+ * recorded if there is no channel.
  */
 public final class Alerts {
   public static final Alerts NONE = new Alerts(List.of(), ByName.empty(), List.of());
 
   private static final int DETAIL_CHARS_MAX = 500;
 
-  /** An approval has a question, and after it the command that answers it. */
+  /**
+   * An approval's detail is longer, because it has the question and the command that answers it.
+   */
   private static final int APPROVAL_CHARS_MAX = 2_000;
 
-  /** Of one job. Beyond it the oldest is forgotten, so its next failure alerts again. */
+  /**
+   * The most failure groups tracked per job. Beyond it the oldest is dropped, so its next failure
+   * alerts again.
+   */
   private static final int GROUPS_MAX = 1_000;
 
   private static final String BACKFILL = "backfill ";
@@ -57,7 +62,7 @@ public final class Alerts {
     this.serversDown = List.copyOf(serversDown);
   }
 
-  /** In the order of the channels' names. */
+  /** The outboxes, sorted by channel name. */
   public List<Outbox> outboxes() {
     return outboxes;
   }
@@ -75,7 +80,7 @@ public final class Alerts {
     return failing.after("");
   }
 
-  /** When the next message can be closed, by the time of entries; far away if there is none. */
+  /** When the next message is due, in log entry time; {@code Long.MAX_VALUE} if there is none. */
   public long nextDueMs() {
     long first = Long.MAX_VALUE;
     for (Outbox box : outboxes) {
@@ -84,9 +89,9 @@ public final class Alerts {
     return first;
   }
 
-  // ---- change --------------------------------------------------------------------------------
+  // ---- state transitions ----
 
-  /** These are the channels from now on; what is owed to those that were there stays so. */
+  /** Replaces the channels. Those that remain keep their pending messages. */
   public Alerts configured(List<AlertChannel> channels) {
     if (channels.isEmpty()) {
       return NONE;
@@ -99,7 +104,7 @@ public final class Alerts {
     return new Alerts(List.copyOf(boxes.values()), failing, serversDown);
   }
 
-  /** These jobs are kept no more. */
+  /** Forgets the failures of jobs that are no longer registered. */
   public Alerts without(Collection<String> jobs) {
     return failing.size() == 0 || jobs.isEmpty()
         ? this
@@ -123,9 +128,8 @@ public final class Alerts {
   }
 
   /**
-   * A run has ended, which nobody will try again.
-   *
-   * @param nowMs the time of entries
+   * Records the end of a run that will not be retried.
+   * @param nowMs the current log entry's time
    */
   public Alerts ended(Run run, JobRegistry jobs, long nowMs, FeatureLevel level) {
     if (outboxes.isEmpty() || run.state() == RunState.CANCELLED) {
@@ -138,7 +142,7 @@ public final class Alerts {
     }
     Optional<RegisteredJob> job = jobs.get(run.spec().name());
     if (job.isEmpty()) {
-      // It was deleted or renamed meanwhile, and whom it named is not known any more.
+      // The job was deleted or renamed meanwhile, so its own alert channels are unknown.
       return failed
           ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
           : this;
@@ -151,7 +155,10 @@ public final class Alerts {
     return failed ? failed(run, alone, job.get(), nowMs) : well(run, alone, job.get(), nowMs);
   }
 
-  /** A key is hashed, because it can be as long as a parameter. */
+  /**
+   * The run's failure group: its backfill or its concurrency key. The key is hashed, because it can
+   * be as long as a parameter.
+   */
   private static String group(Run run) {
     long backfill = run.submission().origin().backfill();
     if (backfill > 0) {
@@ -162,7 +169,7 @@ public final class Alerts {
     return key.isEmpty() ? "" : Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A run that goes on, or waits, is late. */
+  /** Records that a running or queued run is late. */
   public Alerts late(Run run, JobRegistry jobs, long nowMs, long clockMs) {
     Incident late = incident(AlertEvent.LATE, run, clockMs, run.message());
     if (run.submission().origin().version() == 0) {
@@ -171,7 +178,7 @@ public final class Alerts {
     return jobs.get(run.spec().name()).map(job -> told(List.of(late), job, nowMs)).orElse(this);
   }
 
-  /** A run that is due is late before it exists. */
+  /** Records that a scheduled run is late although it has not been created yet. */
   public Alerts late(RegisteredJob job, String why, long nowMs, long clockMs) {
     return told(List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job, nowMs);
   }
@@ -188,7 +195,7 @@ public final class Alerts {
         : told(List.of(open), jobs.get(run.spec().name()).orElse(null), nowMs);
   }
 
-  /** Something has happened to a job apart from its runs. */
+  /** Records an incident about a job that concerns none of its runs. */
   public Alerts about(RegisteredJob job, Incident incident, long nowMs) {
     return told(List.of(incident), job, nowMs);
   }
@@ -219,7 +226,7 @@ public final class Alerts {
         : this;
   }
 
-  /** Only some channels tell of runs of no kept job. */
+  /** Reports a run of an unregistered job to the channels that have {@code everyRun} set. */
   private Alerts ofNoJob(Incident incident, long nowMs) {
     return told(
         box ->
@@ -267,8 +274,9 @@ public final class Alerts {
   }
 
   /**
-   * A success ends the failures of its own group. A backfill is about the past, so it counts only
-   * if it repairs the time that failed last. A backfill with several failures never recovers.
+   * Whether a successful run ends the failures in {@code before}. It must be in the same group. A
+   * backfill run counts only if it repairs the scheduled time that failed last. A backfill with
+   * several failures never recovers.
    */
   private static boolean recovers(Run run, Failing alone, Failing before) {
     if (!run.submission().origin().countsForJob() || run.createdMs() < before.sinceMs()) {
@@ -293,7 +301,10 @@ public final class Alerts {
     return new Incident(event, run.spec().name(), run.id().value(), timeMs, some);
   }
 
-  /** Each channel gets the first one that it wants. The job is null if it has been deleted. */
+  /**
+   * Queues for each channel the first incident that it subscribes to. The job is null if it has
+   * been deleted.
+   */
   private Alerts told(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
     JobAlerts own = job == null ? JobAlerts.NONE : job.alerts();
     return told(
@@ -319,16 +330,15 @@ public final class Alerts {
     return changed ? new Alerts(boxes, failing, serversDown) : this;
   }
 
-  /** Closes the messages that are due at this time of entries: from then on they are owed. */
+  /** Finalizes the messages that are due at this log entry time, making them ready to send. */
   public Alerts closed(long nowMs) {
     return changed(box -> box.dueMs() <= nowMs ? box.closed(nowMs) : box);
   }
 
   /**
-   * Somebody has tried to send a message.
-   *
-   * @param number of the message; nothing changes if another one is owed by now
-   * @param error why it was not taken; empty if it was
+   * Records a delivery attempt.
+   * @param number the message's number; nothing changes if another message is pending by now
+   * @param error why delivery failed; empty on success
    */
   public Alerts tried(String channel, long number, String error, long clockMs, FeatureLevel level) {
     return changed(
@@ -342,7 +352,7 @@ public final class Alerts {
     return new Alerts(outboxes.stream().map(change).toList(), failing, serversDown);
   }
 
-  /** Those of a snapshot. */
+  /** Restores the alert state from a snapshot. */
   static Alerts restored(List<Outbox> outboxes, Collection<Failing> failing) {
     Map<String, Failing> byJob = new TreeMap<>();
     failing.forEach(each -> byJob.put(each.name(), each));

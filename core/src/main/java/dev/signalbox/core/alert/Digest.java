@@ -6,18 +6,21 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What goes into one message: how much there was of each kind, and the first few.
- *
- * @param number when it was closed, by the time of entries: a channel's are all different; 0 while
- *     more can come
- * @param sinceMs when its first incident came, by the time of entries
+ * The content of one alert message: the count of each kind of incident, and the first few
+ * incidents.
+ * @param number the log entry time at which it was finalized, unique per channel; 0 while it is
+ * open
+ * @param sinceMs the log entry time of its first incident
  * @param counts by the ordinals of {@link AlertEvent}
  */
 public record Digest(long number, long sinceMs, List<Integer> counts, List<Incident> incidents) {
-  /** More of a kind are only counted. */
+  /** The most incidents listed per kind. Further ones are only counted. */
   public static final int OF_A_KIND_MAX = 5;
 
-  /** The counts of later events are added on first use, so earlier levels keep their bytes. */
+  /**
+   * Counts for newer event kinds are appended on first use, so the encoding at older feature levels
+   * is unchanged.
+   */
   static final int COUNTS_MIN = 4;
 
   static final Digest EMPTY = new Digest(0, 0, Collections.nCopies(COUNTS_MIN, 0), List.of());
@@ -31,7 +34,7 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
     return incidents.isEmpty();
   }
 
-  /** Whether there is more than a message can list. */
+  /** Whether there are more incidents than a message can list. */
   boolean isStorm() {
     return counts.stream().anyMatch(count -> count > OF_A_KIND_MAX);
   }

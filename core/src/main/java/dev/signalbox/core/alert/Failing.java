@@ -1,19 +1,21 @@
 package dev.signalbox.core.alert;
 
 /**
- * Runs of a job that have been failing.
- *
- * @param group tells apart the failures of one job, by concurrency key or backfill; may be empty
- * @param sinceMs when the first one failed, wall time
+ * A series of failed runs of a job.
+ * @param group separates a job's failures by concurrency key or backfill; may be empty
+ * @param sinceMs when the first run failed, wall time
  * @param runs how many have failed since
  * @param toldMs when the last alert was sent, wall time
- * @param tick the scheduled time of the last one; empty if it had none
+ * @param tick the last run's scheduled time; empty if it had none
  */
 public record Failing(String job, String group, long sinceMs, int runs, long toldMs, String tick) {
-  /** A job that fails once a night alerts each time, and one that always fails twice a day. */
+  /**
+   * The reminder interval. A nightly job alerts on every failure, and a constantly failing job
+   * twice a day.
+   */
   private static final long TELL_AGAIN_MS = 12 * 3_600_000;
 
-  /** Sorts the groups of a job next to each other. */
+  /** Builds a map key by which a job's groups sort next to each other. */
   static String name(String job, String group) {
     return group.isEmpty() ? job : job + "\n" + group;
   }

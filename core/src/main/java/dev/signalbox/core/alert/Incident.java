@@ -4,14 +4,13 @@ import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobMetadata;
 
 /**
- * Something that people are told.
- *
+ * An occurrence that an alert reports.
  * @param job empty if it is about a server
- * @param run its number; 0 if it has not begun
- * @param timeMs when, wall time, milliseconds since 1970
- * @param detail for people: why a run failed, or what came before a recovery
- * @param server the id of the server that it is about, or empty
- * @param metadata the job's at that time, so that a message is the same when it is sent again
+ * @param run the run's number; 0 if it has not begun
+ * @param timeMs wall time, in milliseconds since 1970
+ * @param detail why a run failed, or what preceded a recovery
+ * @param server the id of the affected server, or empty
+ * @param metadata the job's metadata at that time, so that a resent message is identical
  */
 public record Incident(
     AlertEvent event,
@@ -22,7 +21,7 @@ public record Incident(
     String server,
     JobMetadata metadata) {
   /**
-   * In place of a server's id, this and a name stand for a duty of the cluster, as in {@code
+   * The prefix that marks {@code server} as a cluster component instead of an id, as in {@code
    * :backup}.
    */
   public static final String COMPONENT = ":";
@@ -40,7 +39,7 @@ public record Incident(
     return new Incident(down ? AlertEvent.FAILURE : AlertEvent.RECOVERY, "", 0, timeMs, detail, id);
   }
 
-  /** The duty of the cluster that it is about, or empty. */
+  /** The affected cluster component, or empty. */
   public String component() {
     return server.startsWith(COMPONENT) ? server.substring(COMPONENT.length()) : "";
   }

@@ -5,14 +5,13 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 
 /**
- * What a channel is owed. A message is closed before it is sent, and stays as it is until somebody
- * has got it: so it is the same each time, and what happens meanwhile goes into the next one.
- *
- * @param gathering what the next message will say
- * @param owed the message to be sent now; empty if there is none
- * @param closedMs when the last message was closed, by the time of entries
- * @param deliveredMs when the last one was taken, wall time; 0 if none was
- * @param error why the message could not be sent so far; may be empty
+ * A channel's pending alerts. A message is closed before it is sent, and stays unchanged until it
+ * is delivered, so retries are identical. New incidents go into the next message.
+ * @param gathering the next message, which is still open
+ * @param owed the message to send now; empty if there is none
+ * @param closedMs when the last message was closed, in log entry time
+ * @param deliveredMs when the last one was delivered, wall time; 0 if none was
+ * @param error why delivery has failed so far; may be empty
  */
 public record Outbox(
     AlertChannel channel,
@@ -22,10 +21,10 @@ public record Outbox(
     long deliveredMs,
     String error) {
 
-  /** What comes within it after the first incident goes into the same message. */
+  /** Incidents within this time of the first one go into the same message. */
   static final long GATHER_MS = 3_000;
 
-  /** A storm is gathered for longer, so that one message tells how large it is. */
+  /** A burst of incidents is collected for longer, so that one message reports its size. */
   private static final long STORM_MS = 60_000;
 
   static Outbox of(AlertChannel channel) {
@@ -40,7 +39,9 @@ public record Outbox(
     return new Outbox(channel, gathering.with(incident, nowMs), owed, closedMs, deliveredMs, error);
   }
 
-  /** When the next message can be closed, by the time of entries; never while one is owed. */
+  /**
+   * When the next message can be closed, in log entry time. Never while another awaits delivery.
+   */
   long dueMs() {
     return gathering.isEmpty() || !owed.isEmpty()
         ? Long.MAX_VALUE

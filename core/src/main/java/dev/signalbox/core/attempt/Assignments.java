@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 
 /** Assigns ready tasks to workers, and starts the kinds of task that need no worker. */
 final class Assignments {
-  /** The most slotless tasks that one log entry assigns. The next entry assigns the rest. */
+  /**
+   * The most tasks without a worker slot, such as waits, that one log entry assigns. The next entry
+   * assigns the rest.
+   */
   private static final int WAITS_MAX = 1_000;
 
   private Assignments() {}
@@ -48,7 +51,8 @@ final class Assignments {
   private static Decision fill(
       Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
     if (step.state().level().has(Feature.STATE_BUDGET)) {
-      // Expired ids must not fill a budget, and this command ends every entry.
+      // Expire request ids here, because this command ends every log entry. They would otherwise
+      // fill the state budget.
       Requests.expire(step);
     }
     Optional<Placement.Choice> next = placement.get();

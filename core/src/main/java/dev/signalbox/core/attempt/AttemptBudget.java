@@ -14,11 +14,17 @@ import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.value.Values;
 import java.util.Optional;
 
-/** Applies the state budget to attempts: before the work if possible, and otherwise after it. */
+/**
+ * Enforces the state's memory budget on attempts: before they start if possible, and otherwise when
+ * they end.
+ */
 final class AttemptBudget {
   private AttemptBudget() {}
 
-  /** Why the task fails instead of starting. Clean-up tasks always start, and pods are adopted. */
+  /**
+   * Returns the error if the budget has no room to start the task. Cleanup tasks and tasks that
+   * adopt a running pod are exempt.
+   */
   static Optional<String> beforeStart(AttemptView state, Run run, int task) {
     String job = run.spec().name();
     TaskSpec spec = run.taskSpec(task);

@@ -49,7 +49,7 @@ public sealed interface AttemptCommand extends Command {
     }
   }
 
-  /** The same as {@link FillSlots} with all other registered workers, sorted by id. */
+  /** Like {@link FillSlots} for all registered workers except the excluded ones, sorted by id. */
   record FillSlotsExcept(List<WorkerId> excluded) implements AttemptCommand {
     private static final int TAG = 39;
 
@@ -173,7 +173,10 @@ public sealed interface AttemptCommand extends Command {
     private static final int TAG = 8;
     private static final int HANDING_OVER = 31;
 
-    /** The form in older logs, whose replay must not change: attempts in pods are also lost. */
+    /**
+     * Creates the legacy form, in which attempts in pods are lost too. Older logs must replay
+     * unchanged.
+     */
     public LoseWorker(WorkerId worker, double random) {
       this(worker, random, false);
     }

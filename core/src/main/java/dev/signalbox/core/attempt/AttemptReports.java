@@ -111,7 +111,7 @@ public final class AttemptReports {
     checked = TaskStateDecisions.checked(step.state(), run, task, checked);
     checked = TaskVariables.set(step, run, task, checked);
     checked = TaskEvents.send(step, run, task, report.events(), checked);
-    // The runs of the events may have changed this one, such as by replacing it.
+    // Look the run up again: runs that its events triggered may have changed or replaced it.
     step.rulesOf(key.run())
         .attemptEnded(
             task,

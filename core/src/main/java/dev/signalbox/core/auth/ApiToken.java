@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the cluster stores of a token.
- *
+ * The stored record of a token.
  * @param hash see {@link Credential#hash}
- * @param createdBy the name of the caller that created it; of a session, {@link SsoProvider#id}
+ * @param createdBy the creator's name; for a session, {@link SsoProvider#id}
  * @param expiresMs wall time; 0 for never
  * @param revokedMs wall time; 0 if it is not revoked
  */
@@ -25,7 +24,7 @@ public record ApiToken(
     implements AuthRecord {
   public static final Kind<ApiToken> KIND = new Kind<>(2, ApiToken.class, ApiToken::read);
 
-  /** For so long after its end, a rejection can still say that a token expired or was revoked. */
+  /** How long an expired or revoked token is kept, so that a rejection can name the cause. */
   private static final long REMEMBERED_MS = 7L * 24 * 3_600 * 1_000;
 
   /** What a token is for. Ordinals are stored. */
@@ -33,7 +32,7 @@ public record ApiToken(
     API,
     JOIN_SERVER,
     JOIN_WORKER,
-    /** The result of single sign-on. */
+    /** A single sign-on session. */
     SESSION;
 
     public String text() {
@@ -42,9 +41,8 @@ public record ApiToken(
   }
 
   /**
-   * Who uses a token.
-   *
-   * @param groups of a session, as the identity provider has reported them
+   * The identity behind a token.
+   * @param groups a session's groups, as the identity provider reported them
    */
   public record Holder(Use use, String name, Grants grants, List<String> groups) {
     public Holder {
@@ -52,7 +50,10 @@ public record ApiToken(
     }
   }
 
-  /** The admins of a namespace can create its tokens. A session must never be refused. */
+  /**
+   * Charges an API token to its namespace's state budget, because namespace admins can create
+   * tokens. Sessions are charged to the cluster, so that they are never rejected.
+   */
   @Override
   public String owner() {
     String first = holder.grants().managedIn().findFirst().orElse(Grants.EVERY);

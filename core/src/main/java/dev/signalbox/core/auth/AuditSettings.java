@@ -9,10 +9,13 @@ public record AuditSettings(long retentionMs, boolean reads) implements AuthReco
   public static final Kind<AuditSettings> KIND =
       new Kind<>(7, AuditSettings.class, AuditSettings::read);
 
-  /** Precedes the retention, which is never 0, if reads are recorded. */
+  /**
+   * Encoded before the retention if reads are recorded. It is unambiguous, because the retention is
+   * never 0.
+   */
   private static final int READS_MARK = 0;
 
-  /** A year, and a month in which to review it. */
+  /** Retains entries for a year, plus a month in which to review them. */
   public static final AuditSettings DEFAULT = new AuditSettings(400L * 24 * 3_600 * 1_000);
 
   public AuditSettings(long retentionMs) {

@@ -25,7 +25,7 @@ public final class AuthState {
     return settings.get(kind, key);
   }
 
-  /** Sorted by key. */
+  /** Returns all records of a kind, sorted by key. */
   public <T extends AuthRecord> Stream<T> all(Setting.Kind<T> kind) {
     return settings.all(kind);
   }
@@ -34,7 +34,7 @@ public final class AuthState {
     return settings.count(kind);
   }
 
-  /** Empty until {@code auth init}. */
+  /** The cluster's CA; empty until {@code auth init}. */
   public Optional<Authority> authority() {
     return get(Authority.KIND, "");
   }

@@ -25,7 +25,7 @@ public record Authority(String certificate, String sealedKey, boolean enforced)
     return versionIn(certificate);
   }
 
-  /** The version is part of the text, so that every copy of the text has it. */
+  /** Reads the CA's version, which is embedded in the PEM text so that every copy has it. */
   public static int versionIn(String pem) {
     Matcher found = VERSION.matcher(pem);
     return found.find() ? Integer.parseInt(found.group(1)) : 0;

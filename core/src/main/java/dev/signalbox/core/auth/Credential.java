@@ -21,7 +21,10 @@ public record Credential(String cluster, String id, String secret) {
   private static final int SECRET_AT = ID_AT + 2 * ID_BYTES + 1;
   private static final int LENGTH = SECRET_AT + 2 * SECRET_BYTES;
 
-  /** Empty if the text does not have the form. Runs on every call, so it uses no pattern. */
+  /**
+   * Parses a token, or returns empty if it is malformed. Avoids a regex, because it runs on every
+   * API call.
+   */
   public static Optional<Credential> parse(String text) {
     if (text.length() != LENGTH || !looksLike(text)) {
       return Optional.empty();
@@ -59,7 +62,7 @@ public record Credential(String cluster, String id, String secret) {
     return PREFIX + cluster + "_" + id + "_" + secret;
   }
 
-  /** Without the secret. */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "token " + id;

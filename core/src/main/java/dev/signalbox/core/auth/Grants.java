@@ -24,7 +24,7 @@ public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow
   public static final int NAMESPACES_MAX = 100;
   public static final Grants NONE = new Grants(new TreeMap<>(), new TreeSet<>());
 
-  /** A narrow role is stored with this in place of a namespace. */
+  /** The placeholder namespace under which a {@link NarrowRole} is encoded. */
   private static final String NARROW = "";
 
   /** The grants of a cluster admin. */
@@ -52,7 +52,7 @@ public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow
     return narrow.isEmpty() ? roles.keySet().stream() : Stream.of(EVERY);
   }
 
-  /** Has the higher of both roles in each namespace. */
+  /** Merges two sets of grants, keeping the higher role in each namespace. */
   public Grants plus(Grants other) {
     SortedMap<String, Role> both = new TreeMap<>(roles);
     other.roles.forEach(
@@ -84,7 +84,7 @@ public record Grants(SortedMap<String, Role> roles, SortedSet<NarrowRole> narrow
     return false;
   }
 
-  /** Whether these allow everything that the others do. */
+  /** Whether these grants allow everything that {@code other} does. */
   public boolean includes(Grants other) {
     return other.roles.entrySet().stream().allMatch(each -> allows(each.getValue(), each.getKey()))
         && other.narrow.stream().allMatch(this::allows);

@@ -19,15 +19,14 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
       new Kind<>(39, IdentityIssuer.class, IdentityIssuer::read);
   public static final long LIFETIME_MS_MAX = 12 * 3_600_000L;
 
-  /** Verifiers read only so many keys. */
+  /** Bounded because verifiers limit the number of keys that they read. */
   public static final int RETIRED_KEYS_MAX = 20;
 
   /**
    * An RSA key pair.
-   *
    * @param publicKey as a JSON Web Key
    * @param sealedPrivateKey encrypted with the key for secrets; empty once it is retired
-   * @param retiredMs when it last could have signed; 0 until then
+   * @param retiredMs when the key stopped signing; 0 until then
    */
   public record Key(String id, String publicKey, String sealedPrivateKey, long retiredMs) {
     private void write(ByteWriter out) {
@@ -50,7 +49,7 @@ public record IdentityIssuer(String url, long lifetimeMs, long rotateEveryMs, Ke
       retired = List.copyOf(retired);
     }
 
-    /** Those whose tokens may still be valid. */
+    /** The retired keys whose tokens may still be valid. */
     public List<Key> retiredAt(long nowMs) {
       return retired.stream().filter(key -> nowMs <= key.retiredMs() + LIFETIME_MS_MAX).toList();
     }

@@ -4,9 +4,8 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
 
 /**
- * Records that something has moved to a new CA. It is written only while a former CA is still
- * trusted.
- *
+ * Records that a token, node or bootstrap directory uses a new CA. It is written only while a
+ * former CA is still trusted.
  * @param key the id of a token or node, or the result of {@link #bootstrapOf}
  * @param ca see {@link Credential#cluster}
  */

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * As which OS user the tasks of a namespace run, and what they may use. {@link #ANY} in a list
- * allows everything.
- *
+ * The OS user that runs a namespace's tasks, and what they may use. {@link #ANY} in a list allows
+ * everything.
  * @param namespace {@link Grants#EVERY} for the default policy
  * @param user an account's name, UID, UID:GID or {@link #SERVER}; empty if nothing may run
  * @param mounts host directories and volumes, each optionally followed by {@code :ro}
@@ -21,7 +20,7 @@ import java.util.Optional;
  * @param containerUsers the allowed values of {@code container.user}
  * @param umask in octal, for tasks that set none; empty for the worker's own
  * @param podTemplates the names that tasks may choose. With {@link #SERVER}, empty allows all
- * @param audiences those of its identity tokens. With {@link #SERVER}, empty allows all
+ * @param audiences allowed in identity tokens. With {@link #SERVER}, empty allows all
  */
 public record NamespacePolicy(
     String namespace,
@@ -63,7 +62,7 @@ public record NamespacePolicy(
     audiences = List.copyOf(audiences);
   }
 
-  /** Without a quota or a umask. */
+  /** Creates a policy without a quota or a umask. */
   public NamespacePolicy(
       String namespace,
       String user,
@@ -116,7 +115,10 @@ public record NamespacePolicy(
         otherAudiences);
   }
 
-  /** The task with this policy's umask, unless it has its own. A container has its runtime's. */
+  /**
+   * Applies this policy's umask, unless the task sets its own or runs in a container, whose runtime
+   * sets it.
+   */
   public TaskSpec applyUmask(TaskSpec task) {
     ResourceLimits own = task.limits();
     if (umask.isEmpty() || !own.umask().isEmpty() || Engines.isInContainer(task)) {
@@ -174,7 +176,7 @@ public record NamespacePolicy(
     return user.equals(SERVER);
   }
 
-  /** Whether a task may use everything, once it has started. */
+  /** Whether the policy restricts nothing, apart from its quota and umask. */
   public boolean isUnrestricted() {
     return equals(unrestricted(namespace).with(quota, umask));
   }

@@ -21,7 +21,7 @@ public enum NarrowRole {
     return Stream.of(values()).filter(role -> role.text().equals(text)).findFirst();
   }
 
-  /** A caller with this role in all namespaces does not need the narrow one. */
+  /** The role that includes this one when it is granted in all namespaces. */
   public Role includedIn() {
     return includedIn;
   }

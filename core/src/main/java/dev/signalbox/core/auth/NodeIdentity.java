@@ -19,7 +19,10 @@ public record NodeIdentity(
               new NodeIdentity(
                   in.string(), in.bool(), in.string(), in.varint(), in.varint(), in.bool()));
 
-  /** Workers come and go, and one whose certificate has expired needs a join token anyway. */
+  /**
+   * How long a worker's identity is kept after its certificate expires. Workers are often
+   * temporary, and need a join token after expiry anyway.
+   */
   private static final long REMEMBERED_MS = 7L * 24 * 3_600 * 1_000;
 
   public NodeIdentity(
@@ -31,7 +34,7 @@ public record NodeIdentity(
     return new NodeIdentity(id, server, publicKey, createdMs, expiresMs, true);
   }
 
-  /** With a certificate that expires at this time. */
+  /** Returns a copy whose expiry is extended to {@code untilMs}. */
   public NodeIdentity certifiedUntil(long untilMs) {
     return new NodeIdentity(
         id, server, publicKey, createdMs, Math.max(expiresMs, untilMs), revoked);

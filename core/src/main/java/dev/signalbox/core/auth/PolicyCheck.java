@@ -19,7 +19,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks namespace policies, and tasks against them. Workers check what depends on a machine. */
+/**
+ * Validates namespace policies, and checks tasks against them. Machine-specific checks are left to
+ * workers.
+ */
 public final class PolicyCheck {
   public static final String PROCESS = "process";
   public static final List<String> DEFAULT_ENGINES = List.of(PROCESS, "sql", Action.Wait.KIND);
@@ -110,7 +113,7 @@ public final class PolicyCheck {
     if (list.size() > ENTRIES_MAX) {
       return Optional.of("a list has " + list.size() + " entries, and the limit is " + ENTRIES_MAX);
     }
-    // The rest of a URL is not repeated, because it may contain a password.
+    // The error omits a URL's details, because they may contain a password.
     return list.stream()
         .filter(each -> !each.equals(NamespacePolicy.ANY))
         .filter(each -> each.length() > ENTRY_CHARS_MAX || !valid.test(each))
@@ -130,10 +133,10 @@ public final class PolicyCheck {
     return problem(policy, task, entries(Datasource.of(task)), entries(Datasource.target(task)));
   }
 
-  /** The same with the entries of its data source and of the target of its copy. */
+  /** Checks a task, given the policy entries that match its data source and its copy target. */
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source, List<String> target) {
-    // A task that loads a file runs none of the user's SQL.
+    // Skip the source check for a task that loads a file, because it runs none of the user's SQL.
     return problem(
             policy,
             task,
@@ -141,7 +144,9 @@ public final class PolicyCheck {
         .or(() -> problem(policy, task, target));
   }
 
-  /** The same for a task whose data source has been looked up: see {@link #allowsSource}. */
+  /**
+   * Checks a task, given the policy entries that match one data source. See {@link #allowsSource}.
+   */
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source) {
 
@@ -224,7 +229,7 @@ public final class PolicyCheck {
     return DEFAULT_ENGINES.contains(task.action().kind()) ? task.action().kind() : PROCESS;
   }
 
-  /** A name, or the kind of a URL with its colon. */
+  /** The policy entry for a data source: its name, or its URL's scheme with the colon. */
   public static String dataSource(String given) {
     if (SecretSeal.isSealed(given)) {
       return SecretSeal.label(given) + ":";
@@ -233,9 +238,8 @@ public final class PolicyCheck {
   }
 
   /**
-   * The innermost directory or volume of the policy that allows a mount.
-   *
-   * @param exact excludes subdirectories, for a machine on which nobody can check for symlinks
+   * Finds the policy's innermost directory or volume that allows a mount.
+   * @param exact excludes subdirectories, for machines on which symlinks cannot be checked
    */
   public static Optional<String> mountRoot(NamespacePolicy policy, String mount, boolean exact) {
     String source = mount.substring(0, Math.max(0, mount.indexOf(':')));

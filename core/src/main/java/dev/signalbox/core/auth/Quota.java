@@ -8,15 +8,14 @@ import dev.signalbox.core.level.Feature;
 import java.util.List;
 
 /**
- * A policy's share of the cluster. A limit of 0 is no limit.
- *
+ * A namespace's limits on cluster resources. A limit of 0 means unlimited.
  * @param tasksMax tasks that occupy a worker slot
  * @param runsMax queued and running runs
  * @param workers labels of the workers that the namespace may use; empty for all
  * @param reservedWorkers labels of workers that only the namespaces that reserve them may use
- * @param resourcesMax the sum of what its live attempts request
- * @param defaultResources for each resource that a task does not name
- * @param stateBytesMax its part of the replicated state
+ * @param resourcesMax the total that its live attempts may request
+ * @param defaultResources the request for each resource that a task does not name
+ * @param stateBytesMax its share of the replicated state
  */
 public record Quota(
     int tasksMax,
@@ -39,7 +38,7 @@ public record Quota(
     reservedWorkers = List.copyOf(reservedWorkers);
   }
 
-  /** Without limits on resources and state. */
+  /** Creates a quota without limits on resources or state size. */
   public Quota(
       int tasksMax,
       int runsMax,

@@ -16,7 +16,7 @@ public record Rate(int count, Period period) {
 
   private static final Pattern TEXT = Pattern.compile("([1-9][0-9]{0,7})/([smh])");
 
-  /** Ordinals are stored. */
+  /** The unit of a rate. Ordinals are persisted. */
   public enum Period {
     SECOND("s", 1),
     MINUTE("m", 60),

@@ -16,13 +16,13 @@ public record RateLimit(String caller, SortedMap<Budget, Rate> rates) implements
   public static final Kind<RateLimit> KIND = new Kind<>(17, RateLimit.class, RateLimit::read);
   public static final String DEFAULT = "*";
 
-  /** What is counted. Ordinals are stored. */
+  /** The kinds of call that are limited separately. Ordinals are persisted. */
   public enum Budget {
     READS,
     CHANGES,
-    /** Per client address. */
+    /** Counted per client address. */
     AUTH_FAILURES,
-    /** Per client address. */
+    /** Counted per client address. */
     LOGINS;
 
     private Rate builtIn() {
@@ -49,7 +49,7 @@ public record RateLimit(String caller, SortedMap<Budget, Rate> rates) implements
     return state.get(KIND, caller).map(limit -> limit.rates.get(budget));
   }
 
-  /** Replaces the rates that the other one has. */
+  /** Returns a copy in which the rates of {@code other} override these. */
   public RateLimit with(RateLimit other) {
     SortedMap<Budget, Rate> both = new TreeMap<>(rates);
     both.putAll(other.rates);

@@ -7,11 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The keys that encrypt secrets, once they have been rotated. Generation 0 is the cluster's key,
- * and is not in here.
- *
- * @param generation of the newest key
- * @param envelopes by a server's public key: all keys, encrypted for that server
+ * The keys that encrypt secrets after a rotation. Generation 0 is the cluster's key, which is not
+ * stored here.
+ * @param generation the newest key's generation
+ * @param envelopes all keys encrypted for each server, by that server's public key
  */
 public record SecretKeyRing(int generation, SortedMap<String, String> envelopes)
     implements AuthRecord {

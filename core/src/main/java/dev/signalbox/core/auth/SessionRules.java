@@ -6,13 +6,15 @@ import java.util.stream.Stream;
 
 /** Limits what the cluster stores of single sign-on sessions. */
 public final class SessionRules {
-  /** Token names have no colon, so a person cannot pass for a token or for a server's owner. */
+  /** Token names have no colon, so an SSO user cannot impersonate a token or a server's owner. */
   public static final String NAME_PREFIX = "sso:";
 
-  /** For each user. */
+  /** The most active sessions per user. */
   public static final int ACTIVE_MAX = 20;
 
-  /** For each user. An ended session is stored only so that a rejection can name the cause. */
+  /**
+   * The most ended sessions per user. They are kept only so that a rejection can name the cause.
+   */
   public static final int ENDED_MAX = 3;
 
   static final int UNBOUND_GROUPS_MAX = 32;
@@ -34,8 +36,8 @@ public final class SessionRules {
   }
 
   /**
-   * The entries of an approval's {@code by} that name the holder. An API token has none, because
-   * its creator chooses its name.
+   * The entries of an approval's {@code by} list that match the holder. An API token matches none,
+   * because its creator can choose any name.
    */
   public static List<String> approverEntries(ApiToken.Holder holder) {
     if (holder.use() != ApiToken.Use.SESSION) {
@@ -67,7 +69,7 @@ public final class SessionRules {
     return token.revokedMs() == 0 && !token.expiredAt(nowMs) && !token.lostProvider(state);
   }
 
-  /** The newest first. */
+  /** Returns the user's sessions, newest first. */
   private static Stream<ApiToken> sessions(String name, AuthState state) {
     return state
         .all(ApiToken.KIND)

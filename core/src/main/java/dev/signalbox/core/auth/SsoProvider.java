@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * The cluster's OpenID Connect provider.
- *
- * @param id recorded as the creator of each session; a session is valid only while it is the same
+ * @param id recorded as the creator of each session; changing it invalidates all sessions
  * @param publicUrl where browsers reach the cluster, without a final slash; may be empty
  */
 public record SsoProvider(String id, Client client, Claims claims, String publicUrl, long sessionMs)
@@ -36,8 +35,8 @@ public record SsoProvider(String id, Client client, Claims claims, String public
   public record Claims(String username, String groups) {}
 
   /**
-   * These settings as the successor of others. Sessions continue unless their names and groups
-   * would now come from another source.
+   * Keeps the previous provider's id, and so its sessions, unless user names or groups would now
+   * come from another source.
    */
   public SsoProvider replacing(SsoProvider before) {
     return client.isSameAs(before.client) && claims.equals(before.claims)

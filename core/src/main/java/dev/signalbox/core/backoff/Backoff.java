@@ -16,7 +16,8 @@ public final class Backoff {
   private int retries;
 
   /**
-   * @param random from 0 to 1, usually {@code Math::random}
+   * Creates a backoff.
+   * @param random supplies values from 0 to 1, usually {@code Math::random}
    */
   public Backoff(long firstMs, long maxMs, DoubleSupplier random) {
     this.firstMs = firstMs;

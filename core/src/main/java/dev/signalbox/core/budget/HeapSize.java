@@ -4,10 +4,11 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Estimates the heap that texts take. Decisions depend on it, so a change needs a feature level.
+ * Estimates the heap size of strings. Replicated decisions depend on it, so a change needs a new
+ * feature level.
  */
 public final class HeapSize {
-  /** A string, its array and a reference to it. */
+  /** The overhead of a string: the object, its array and a reference to it. */
   private static final long TEXT_BYTES = 48;
 
   private static final long MAP_ENTRY_BYTES = 40;
@@ -15,7 +16,10 @@ public final class HeapSize {
 
   private HeapSize() {}
 
-  /** The JVM stores two bytes for each character, unless all of them fit into one. */
+  /**
+   * Estimates a string's size. The JVM uses one byte per character for Latin-1 text, and otherwise
+   * two.
+   */
   public static long of(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > LATIN_1_MAX) {

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * How much state each server has said that it can hold. A server that is down still counts, because
- * it must be able to return. Any thread may read this.
+ * The state capacity that each server has reported. A server that is down still counts, because it
+ * must be able to rejoin. Safe to read from any thread.
  */
 public final class ServerHeaps {
   private final SortedMap<String, Long> bytesByServer = new ConcurrentSkipListMap<>();
@@ -25,7 +25,7 @@ public final class ServerHeaps {
     smallestBytes = bytesByServer.values().stream().min(Long::compare).orElse(0L);
   }
 
-  /** 0 if no server has reported its heap. */
+  /** The smallest reported capacity, or 0 if no server has reported one. */
   public long smallestBytes() {
     return smallestBytes;
   }

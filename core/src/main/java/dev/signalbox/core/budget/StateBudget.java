@@ -13,14 +13,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * What each namespace holds in the replicated state, and how much more it may add.
- *
- * <p>A namespace may use four fifths of what the others leave of the cluster's budget. So one
- * namespace can use most of it, and never all. The figures are derived from the state, and are the
- * same after a restore. Other threads may read them, and may then miss the latest change.
+ * Tracks each namespace's memory in the replicated state, and how much more it may add.
+ * <p>A namespace may use four fifths of what the others leave of the cluster's budget, so one
+ * namespace can use most of it but never all. The figures are derived from the state, and are the
+ * same after a restore. Other threads may read them, but may miss the latest change.
  */
 public final class StateBudget {
-  /** The owner of the cluster's settings, and of request ids that are older than the budget. */
+  /**
+   * The account for the cluster's settings, and for request ids recorded before budgets existed.
+   */
   public static final String CLUSTER = "";
 
   /** At this share of its limit, a namespace gets a warning. */
@@ -35,7 +36,7 @@ public final class StateBudget {
 
     long policyBytes(String namespace);
 
-    /** What the cluster's own records take, such as alerts. */
+    /** The size of the cluster's own records, such as alerts. */
     long overheadBytes();
   }
 
@@ -46,9 +47,9 @@ public final class StateBudget {
   public enum Purpose {
     /** A client adds something. */
     REQUEST(100),
-    /** Something that exists grows, or a task is about to start that will store something new. */
+    /** An existing object grows, or a task that will store new state is about to start. */
     GROWTH(104),
-    /** A window is added to a job's pending updates, without the update's fields. */
+    /** A data window is added to a job's pending dataset updates, without the update's fields. */
     PENDING(106),
     /** A schedule, backfill or trigger creates a run. */
     RUN(108),
@@ -83,7 +84,7 @@ public final class StateBudget {
     this.limits = Optional.of(limits);
   }
 
-  /** One that only counts. */
+  /** Creates a budget that tracks usage without enforcing limits. */
   public StateBudget() {
     this.limits = Optional.empty();
   }
@@ -104,7 +105,7 @@ public final class StateBudget {
     }
   }
 
-  /** Those that hold something, sorted. */
+  /** The namespaces that use any state, sorted. */
   public Set<String> namespaces() {
     return Collections.unmodifiableSet(accounts.tailMap(CLUSTER, false).keySet());
   }
@@ -129,12 +130,12 @@ public final class StateBudget {
     return all.totalBytes + limits.map(Limits::overheadBytes).orElse(0L);
   }
 
-  /** 0 until a server has registered its heap at feature level 5. */
+  /** The cluster's limit, which is 0 until a server has registered its heap at feature level 5. */
   public long clusterLimitBytes() {
     return limits.map(Limits::clusterBytes).orElse(0L);
   }
 
-  /** The namespace's limit as things are now, which is at least 1; 0 if there is none. */
+  /** The namespace's current limit, which is at least 1; 0 if there is none. */
   public long limitBytes(String namespace) {
     long policyBytes = limits.map(each -> each.policyBytes(namespace)).orElse(0L);
     if (clusterLimitBytes() == 0) {
@@ -154,7 +155,10 @@ public final class StateBudget {
     return limitBytes > 0 && bytes(namespace) * 100 >= limitBytes * WARNING_PERCENT;
   }
 
-  /** Whether the owner of this full name may add so much. What adds nothing always fits. */
+  /**
+   * Whether the namespace of {@code fullName} has room for {@code addedBytes}. Adding nothing
+   * always fits.
+   */
   public boolean fits(String fullName, long addedBytes, Purpose purpose) {
     if (addedBytes <= 0) {
       return true;
@@ -165,7 +169,8 @@ public final class StateBudget {
     if (limitBytes == 0 || afterBytes * 100 <= limitBytes * purpose.percent) {
       return true;
     }
-    // A few percent of a small policy's limit would not hold one task's outputs.
+    // Give live runs a minimum of headroom: a few percent of a small limit would not hold one
+    // task's outputs.
     return purpose == Purpose.PROGRESS
         && afterBytes <= limitBytes + PROGRESS_BYTES_MIN
         && (clusterLimitBytes() == 0 || afterBytes <= shareBytes(namespace));
@@ -185,7 +190,8 @@ public final class StateBudget {
   }
 
   /**
-   * The same for a submission. If live runs are in its way, the code tells clients to try again.
+   * Returns the error if a new run does not fit. If it would fit once live runs end, the error code
+   * marks it as retryable.
    */
   public Optional<String> refusalOfRun(String job, long addedBytes) {
     long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
@@ -198,7 +204,7 @@ public final class StateBudget {
                     : why);
   }
 
-  /** Completes "waits for" and "there is no". */
+  /** A phrase for messages that start with "waits for" or "there is no". */
   public String room(String namespace) {
     return "room in the state budget of namespace " + namespace + " (" + summary(namespace) + ")";
   }
@@ -217,7 +223,8 @@ public final class StateBudget {
   }
 
   /**
-   * Whether the objects that the owner of this name adds exceed a count that all namespaces share.
+   * Whether adding objects to the namespace of {@code fullName} would exceed a cluster-wide count
+   * limit.
    */
   public boolean exceedsCount(String fullName, StateKind kind, long added, long countMax) {
     long own = count(FullName.namespace(fullName), kind);
@@ -225,8 +232,8 @@ public final class StateBudget {
   }
 
   /**
-   * A shared limit spares a namespace with at most a tenth of it, so that one namespace cannot lock
-   * the others out. Twice the limit is the end for all.
+   * Checks a shared limit. A namespace that uses at most a tenth of it is exempt, so that one
+   * namespace cannot lock out the others. Twice the limit is a hard cap for all.
    */
   public static boolean exceedsShared(long own, long total, long max) {
     return total > max && (own > max / 10 || total > 2 * max);

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox alerts}: who is told when a job fails. */
+/** {@code signalbox alerts}: shows and tests alert channels. */
 @Command(
     name = "alerts",
     synopsisHeading = "",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox armada}: jobs of Armada that a server answers for. */
+/** {@code signalbox armada}: shows the Armada jobs that a server tracks. */
 @Command(
     name = "armada",
     customSynopsis = {
@@ -60,13 +60,16 @@ import picocli.CommandLine.Parameters;
 public final class ArmadaCommand extends ClientCommand {
   private static final Duration WAIT = Duration.ofSeconds(25);
 
-  /** That Armada is heard again is no change of a job, for which one could wait. */
+  /**
+   * The long-poll timeout during an Armada outage. It is short because only a job change ends a
+   * poll early, not a recovery.
+   */
   private static final Duration SOON = Duration.ofSeconds(1);
 
   private static final Set<String> ENDS =
       Set.of("SUCCEEDED", "FAILED", "CANCELLED", "PREEMPTED", "REJECTED");
 
-  /** For the shell's completion. */
+  /** Shell completion candidates. */
   static final class Actions extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 
@@ -95,7 +98,7 @@ public final class ArmadaCommand extends ClientCommand {
   @Option(names = "--follow", description = "Show each change until all jobs have finished.")
   private boolean follow;
 
-  /** What was told of last. */
+  /** The problem that was reported last. */
   private String problem = "";
 
   public ArmadaCommand(ProcessContext context) {
@@ -182,7 +185,7 @@ public final class ArmadaCommand extends ClientCommand {
         && jobs.values().stream().allMatch(job -> ENDS.contains(job.getState()));
   }
 
-  /** Says once what is wrong. */
+  /** Prints the response's problem, unless it is the same as the previous one. */
   private void warn(ArmadaJobsAnswer answer) {
     if (!answer.getProblem().equals(problem)) {
       problem = answer.getProblem();
@@ -204,7 +207,7 @@ public final class ArmadaCommand extends ClientCommand {
                 .formatted(jobSet, queue, why));
   }
 
-  /** Asks what is new, and remembers it. */
+  /** Fetches the changed jobs into {@code jobs}, and advances the request's token. */
   private ArmadaJobsResponse ask(
       Session session, ArmadaJobsRequest.Builder request, Map<String, ArmadaJob> jobs) {
     ArmadaJobsResponse response = call(session, stub -> stub.getJobs(request.build()));

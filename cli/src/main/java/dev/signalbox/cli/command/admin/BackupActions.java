@@ -284,8 +284,8 @@ abstract class BackupActions extends ClientCommand {
   }
 
   /**
-   * An option before the action belongs to the download, so the action would ignore it, even
-   * --server.
+   * Rejects options before the action. Picocli assigns them to the parent command, so the action
+   * would ignore them, even --server.
    */
   private void requireActionFirst() {
     if (!spec.commandLine().getParseResult().matchedArgs().isEmpty()) {

@@ -158,7 +158,8 @@ public final class BackupCommand extends BackupActions {
                   session.patience(),
                   TRANSFER_TIME,
                   stub -> download(session.link(), stub.getChannel(), request, partial));
-      // The earlier file may be the only copy of what this one lacks.
+      // An incomplete backup must not replace an earlier one, which may hold the only copy of the
+      // missing data.
       boolean complete = summary.getFailuresCount() == 0;
       Path written =
           Files.move(
@@ -190,8 +191,8 @@ public final class BackupCommand extends BackupActions {
   }
 
   /**
-   * An earlier release ignores the newer options. Its response shows that, even behind a load
-   * balancer.
+   * Streams the backup to {@code out}. An older server ignores newer options. That is detected from
+   * the response, which also works behind a load balancer.
    */
   private BackupSummary receive(Link link, Channel channel, BackupRequest request, OutputStream out)
       throws IOException {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The options that name a backup. The server's program reads it, because only that has the
+ * The options that name a backup. The server program reads the backup, because the CLI lacks the
  * libraries.
  */
 final class BackupReader {

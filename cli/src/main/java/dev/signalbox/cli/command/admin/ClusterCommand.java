@@ -46,10 +46,10 @@ import picocli.CommandLine.Parameters;
       "  signalbox cluster upgrade finalize                       after a rolling upgrade"
     })
 public final class ClusterCommand extends ClientCommand {
-  /** A member is asked many times a second. */
+  /** A more recent contact is shown as "now". Members are contacted many times a second. */
   private static final Duration LATELY = Duration.ofSeconds(1);
 
-  /** For the shell's completion. */
+  /** Shell completion candidates. */
   static final class Actions extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 
@@ -160,7 +160,7 @@ public final class ClusterCommand extends ClientCommand {
   private String text(ClusterInfo info) {
     Terminal terminal = context.terminal();
     Style style = terminal.outStyle();
-    // Scripts parse the second list.
+    // Piped output keeps the old role names, because scripts parse them.
     List<String> roles =
         terminal.outIsTerminal()
             ? List.of("leader", "voter", "non-voter")
@@ -183,7 +183,7 @@ public final class ClusterCommand extends ClientCommand {
         + (info.getUpgrade().isEmpty() ? "" : info.getUpgrade() + "\n");
   }
 
-  /** How long ago, for people. */
+  /** Formats the time since the last contact. */
   static String heard(com.google.protobuf.Duration since) {
     Duration silent = Times.duration(since);
     return silent.compareTo(LATELY) < 0 ? "now" : Durations.show(silent) + " ago";

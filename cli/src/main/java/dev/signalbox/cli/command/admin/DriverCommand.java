@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox driver add trino"
     })
 public final class DriverCommand extends CommandGroup {
-  /** The SQL process gives a directory with this file no other jars. */
+  /** A marker file. The SQL process loads a driver directory that has it without any other jars. */
   private static final String ISOLATED = "isolated";
 
   public DriverCommand(ProcessContext context) {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox restore}, for the help only, as {@link ServerCommand}. */
+/** Provides only the help of {@code signalbox restore}. See {@link ServerCommand}. */
 @Command(
     name = "restore",
     customSynopsis = "signalbox restore FILE --data-dir DIR [--identity FILE]",

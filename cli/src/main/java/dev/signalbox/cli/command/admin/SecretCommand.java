@@ -37,7 +37,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox secret}: what tasks are given that nobody else may see. */
+/** {@code signalbox secret}: manages the secrets that tasks receive. */
 @Command(
     name = "secret",
     customSynopsis = {
@@ -192,13 +192,12 @@ public final class SecretCommand extends CommandGroup {
     return table.text(context.terminal());
   }
 
-  // ---- the value -----------------------------------------------------------------------------
 
   private String given(String name) {
     if (TtyCheck.isTerminal(0)) {
       Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
       if (console.isEmpty()) {
-        // Typed without it, the value would be seen.
+        // Without a console, the typed value would be echoed.
         throw CliException.usage(
             ErrorCode.CLI_INVALID_VALUE,
             "cannot prompt for the value because the output is redirected; use standard"
@@ -216,8 +215,8 @@ public final class SecretCommand extends CommandGroup {
   }
 
   /**
-   * The rest of what was pasted is read, for the shell would run it. A console cannot say whether
-   * it holds more, so a thread tries for a moment.
+   * Rejects a multi-line paste, and consumes the remaining lines so that the shell does not run
+   * them. A console cannot report pending input, so a thread reads for a short time.
    */
   private static void refuseMoreLines(Reader console) {
     StringWriter rest = new StringWriter();
@@ -242,7 +241,8 @@ public final class SecretCommand extends CommandGroup {
   }
 
   /**
-   * Editors and {@code echo} end a line, and no password ends so; a key file needs its last end.
+   * Reads a secret. A single line loses the newline that editors and {@code echo} add. Several
+   * lines, such as a key file, are returned unchanged.
    */
   private static String text(InputStream in) throws IOException {
     // UTF-16 takes twice the space. The server checks the length of the text.

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
 /**
- * {@code signalbox server}, for the help only: bin/signalbox starts the server's own program when
- * it sees the word.
+ * Provides only the help of {@code signalbox server}. The launcher, bin/signalbox, runs the server
+ * program for this command.
  */
 @Command(
     name = "server",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox variable}: what the jobs of a namespace have in common. */
+/** {@code signalbox variable}: manages the variables that a namespace's jobs share. */
 @Command(
     name = "variable",
     customSynopsis = {

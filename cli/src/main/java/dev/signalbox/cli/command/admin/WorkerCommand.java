@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Unmatched;
 
-/** {@code signalbox worker}, for the help only, as {@link ServerCommand}. */
+/** Provides only the help of {@code signalbox worker}. See {@link ServerCommand}. */
 @Command(
     name = "worker",
     sortOptions = false,

@@ -12,7 +12,7 @@ import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.wire.ResourceMessages;
 import picocli.CommandLine.Command;
 
-/** {@code signalbox workers}: what runs tasks. */
+/** {@code signalbox workers}: lists the servers and workers that run tasks. */
 @Command(
     name = "workers",
     customSynopsis = "signalbox workers [OPTIONS]",
@@ -73,7 +73,7 @@ public final class WorkersCommand extends ClientCommand {
     return text.toString();
   }
 
-  /** Each has one with its id, which stands there already. */
+  /** Formats the labels without {@code worker=ID}, because the table already shows the id. */
   private static String labels(Worker worker) {
     String own = "worker=" + worker.getId();
     return String.join(

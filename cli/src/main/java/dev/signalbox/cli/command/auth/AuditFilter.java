@@ -32,7 +32,7 @@ final class AuditFilter {
   @Option(names = "--caller", paramLabel = "NAME", description = "Only this caller's entries.")
   private String caller = "";
 
-  // Not $SIGNALBOX_NAMESPACE, which would silently narrow an export.
+  // Does not default to $SIGNALBOX_NAMESPACE, which would silently narrow an export.
   @Option(
       names = {"-n", "--namespace"},
       paramLabel = "NAME",

@@ -128,7 +128,7 @@ final class CaCommand extends ClientCommand {
       if (status.getId().equals(before)) {
         Session.say(context, "the cluster had this key already, so the key has not changed");
       }
-      // A new token can verify only the servers that have switched.
+      // Wait for the switch, because a new token can verify only servers that use the new CA.
       for (int poll = 0; poll < POLLS_MAX && status.getPendingNodesCount() > 0; poll++) {
         Pause.millis(POLL_MS);
         status = fetch(session);

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  */
 record DeviceFlow(
     Supplier<PollDeviceLoginResponse> poll, LongConsumer pause, Consumer<String> notices) {
-  /** As RFC 8628 requires. */
+  /** How much the polling interval grows after slow_down, as RFC 8628 requires. */
   private static final long SLOW_DOWN_MS = 5_000;
 
   /** Returns the session's token. The server reports a denied or expired login as an error. */

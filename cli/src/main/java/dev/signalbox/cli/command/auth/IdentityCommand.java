@@ -149,7 +149,7 @@ public final class IdentityCommand extends CommandGroup {
     }
   }
 
-  /** A web server may be reading the file. */
+  /** Replaces the file atomically, because a web server may be reading it. */
   private static void write(Path directory, String name, Message document) throws IOException {
     Path next = Files.createDirectories(directory).resolve(name + ".next");
     Files.writeString(next, JsonFormat.printer().print(document) + "\n");

@@ -84,7 +84,8 @@ final class InitCommand extends ClientCommand {
     Path dataDir = Session.dataDir(context, target);
     boolean started = remote.isEmpty() && AddressFile.alive(dataDir).isEmpty();
     if (started && Files.exists(dataDir.resolve("server.key"))) {
-      // A server without its configuration would apply the default retention and queues.
+      // Do not start the server here: without its configuration, it would apply the default
+      // retention and queues.
       throw CliException.usage(
           ErrorCode.AUTH_CONFLICT,
           dataDir
@@ -152,7 +153,7 @@ final class InitCommand extends ClientCommand {
     }
   }
 
-  /** Logs in with the new token, because the old way in is about to close. */
+  /** Saves a login with the new token, because unauthenticated access is about to end. */
   private RemoteEndpoint save(Target remote, NewToken admin) {
     var login =
         new Contexts.Context(

@@ -119,7 +119,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
     return ExitCode.SUCCEEDED;
   }
 
-  /** The servers, with the name under which they are to be saved. */
+  /** Returns the servers to log in to, and the name of the context to save them under. */
   private Target target(Contexts saved) {
     if (name != null && (!Bounds.isName(name) || name.equals(Contexts.LOCAL))) {
       throw CliException.invalid(

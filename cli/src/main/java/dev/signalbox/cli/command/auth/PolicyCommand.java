@@ -158,7 +158,7 @@ public final class PolicyCommand extends CommandGroup {
         description = "Reserve the workers with one of these labels for this namespace.")
     List<String> reservedWorkers = new ArrayList<>();
 
-    /** The API takes 0 for no limit, which is not what somebody who writes 0 expects. */
+    /** Rejects an explicit 0, which the API would treat as unlimited. */
     static int limit(String option, @Nullable Integer given) {
       if (given != null && given < 1) {
         throw CliException.invalid(option, given, "a number from 1");

@@ -11,7 +11,7 @@ import dev.signalbox.core.text.Spans;
 import dev.signalbox.wire.GrantMessages;
 import java.time.Duration;
 
-/** Shows tokens to people. */
+/** Formats tokens for display. */
 final class TokenText {
   private TokenText() {}
 

@@ -127,7 +127,7 @@ public final class DatasetCommand extends CommandGroup {
     var response = target.call(context, DatasetServiceGrpc.getUpdateMethod(), request);
     String jobs =
         response.getJobsCount() == 0 ? "no job" : DatasetText.names(response.getJobsList());
-    // With an automatic id, the earlier request was this command's own.
+    // With a generated request id, a duplicate can only be this command's own retry.
     boolean repeated = response.getExisting() && !options.requestId.isEmpty();
     target
         .printer(context)

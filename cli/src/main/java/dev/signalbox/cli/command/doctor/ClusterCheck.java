@@ -36,13 +36,13 @@ import java.util.concurrent.TimeUnit;
 /** Checks a cluster from a client, as far as its servers and the caller's role allow. */
 final class ClusterCheck {
   /**
-   * The server reports its own timeouts and those of the others, which takes longer than they do.
+   * Added to the call's deadline, so that the server has time to report checks that timed out on it
+   * or on other servers.
    */
   private static final Duration DIAGNOSE_MARGIN = Duration.ofSeconds(15);
 
   /**
-   * What was found.
-   *
+   * The results of the checks.
    * @param reached whether any server has responded, even with an error
    */
   record Result(List<Check> checks, boolean reached) {}
@@ -104,7 +104,7 @@ final class ClusterCheck {
     return stub.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Calls a public method. Returns what went wrong, or else remembers the contact. */
+  /** Calls an RPC that needs no login. Returns the problem, or records the server as reachable. */
   private Optional<ConnectionProblem> connect(String address) {
     InetSocketAddress resolved = RemoteEndpoint.parse(address).address();
     if (resolved.isUnresolved()) {
@@ -149,7 +149,7 @@ final class ClusterCheck {
   private static Check rejected(String address, StatusRuntimeException e) {
     String cause = ConnectionProblem.of(e).cause();
     if (cause.contains(FrozenText.NO_LEADER)) {
-      // It has restarted without a quorum, so it could not replay its log.
+      // The server has restarted without a quorum, so it could not replay its log.
       return Checks.failed(
           "quorum",
           address + " has no leader, and cannot verify the token without one",
@@ -218,7 +218,10 @@ final class ClusterCheck {
     }
   }
 
-  /** Only a warning, because clients need not reach the addresses that servers use. */
+  /**
+   * Checks that a member is reachable. A failure is only a warning, because clients need not reach
+   * the addresses that servers use.
+   */
   private Check reach(ClusterInfo.Member member, Contact asked) {
     String peer = member.getId() + " at " + member.getAddress();
     if (member.getAddress().isEmpty()

@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Has the server's program check this machine, because only it can read a configuration. */
+/**
+ * Checks this machine by running the server program, because the CLI cannot parse a server
+ * configuration.
+ */
 final class MachineProcess {
   private static final Duration START_TIME = Duration.ofSeconds(60);
 
   private MachineProcess() {}
 
-  /** The arguments are those of the server's {@code MachineCheck}, after the timeout. */
+  /** Runs the server's {@code MachineCheck}, passing it the timeout and then {@code arguments}. */
   static List<Check> check(List<String> arguments, Duration timeout) throws InterruptedException {
     String launcher = System.getProperty("signalbox.launcher", "signalbox");
     List<String> command =

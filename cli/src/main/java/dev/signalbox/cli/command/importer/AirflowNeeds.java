@@ -32,13 +32,16 @@ import java.util.function.Consumer;
 final class AirflowNeeds {
   enum Status {
     NEEDED,
-    /** An export has the value, which has not been stored. */
+    /** An Airflow export has the value, but it has not been stored in the namespace. */
     EXPORTED,
     STORED,
     EXISTS
   }
 
-  /** A report entry for one need. It omits the value and includes the command that sets it. */
+  /**
+   * A report entry for a secret, variable or pool. It omits the value and includes the command that
+   * sets it.
+   */
   record Item(
       Kind kind, String name, String source, List<String> dags, Status status, String command) {}
 

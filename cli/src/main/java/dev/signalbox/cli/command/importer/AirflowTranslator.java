@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Runs the importer, which the CLI carries, in the user's unchanged Python environment. */
+/** Runs the bundled Python importer in the user's Python environment, without changing it. */
 record AirflowTranslator(ProcessContext context, String python) {
   private static final String MODULE = "signalbox_airflow.importer";
   private static final int BAD_INPUT = 2;
@@ -73,7 +73,7 @@ record AirflowTranslator(ProcessContext context, String python) {
     }
   }
 
-  /** A directory, or one inside a jar, from which Python imports too. */
+  /** The path from which Python imports the package: a directory, possibly inside a jar. */
   private static String location() {
     String url =
         Objects.requireNonNull(AirflowTranslator.class.getResource("/airflow" + PACKAGE_FILE))

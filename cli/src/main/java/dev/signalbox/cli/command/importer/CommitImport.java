@@ -62,7 +62,7 @@ public record CommitImport(String python, String version, String start, boolean 
             .map(AirflowFiles.Item::dag)
             .toList();
     for (Finding problem : problems) {
-      // The sync would delete the job of a DAG that is missing.
+      // A DAG without a job is always an error, because the sync would delete its registered job.
       boolean hasJob = complete.contains(problem.dag());
       if (!hasJob || !acceptProblems) {
         throw invalid(

@@ -23,6 +23,7 @@ final class OptimusFiles {
   private final Path directory;
 
   /**
+   * Creates a reader.
    * @param directory the base directory for relative paths
    */
   OptimusFiles(Terminal terminal, Path directory) {

@@ -20,7 +20,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds scheduled jobs that read a table which another one writes, and do not come after it. */
+/**
+ * Finds scheduled jobs that read a table which another job writes, but do not wait for that job.
+ */
 final class AfterHints {
 
   private final Map<String, Good> jobs = new TreeMap<>();
@@ -31,7 +33,7 @@ final class AfterHints {
     }
   }
 
-  /** A line for each need that the jobs do not state. */
+  /** Returns a hint for each undeclared dependency. */
   List<String> hints() {
     if (jobs.size() < 2) {
       return List.of();
@@ -58,7 +60,8 @@ final class AfterHints {
     List<String> hints = new ArrayList<>();
     for (String reader : readers) {
       for (String writer : writers) {
-        // What a job writes itself is mostly its own scratch table; the opposite order is a choice.
+        // A table that the reader also writes is usually a scratch table. A declared reverse order
+        // is deliberate.
         if (!writers.contains(reader)
             && !waitsFor(reader, table)
             && !comesAfter(reader, writer)

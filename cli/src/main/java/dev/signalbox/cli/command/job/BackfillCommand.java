@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox backfill}: runs for times that are past. */
+/** {@code signalbox backfill}: runs a job for past scheduled times. */
 @Command(
     name = "backfill",
     customSynopsis = {
@@ -54,7 +54,7 @@ public final class BackfillCommand extends ClientCommand {
   private static final String ID =
       "The backfill id, such as b1, as printed by backfill and backfill list.";
 
-  /** What goes first. */
+  /** Which scheduled times run first. */
   enum Order {
     OLDEST,
     NEWEST

@@ -42,7 +42,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox job}: the jobs that the cluster keeps. */
+/** {@code signalbox job}: manages registered jobs. */
 @Command(
     name = "job",
     // CommandTree adds only the actions that a command line needs.
@@ -70,7 +70,7 @@ public final class JobCommand extends CommandGroup {
     super(context);
   }
 
-  // ---- changing ------------------------------------------------------------------------------
+  // ---- actions that change jobs ----
 
   @Command(
       name = "apply",
@@ -289,7 +289,7 @@ public final class JobCommand extends CommandGroup {
         context, target, PauseJobRequest.newBuilder().setResume(true).setSkipMissed(skipMissed));
   }
 
-  // ---- looking -------------------------------------------------------------------------------
+  // ---- read-only actions ----
 
   @Command(
       name = "list",
@@ -322,7 +322,7 @@ public final class JobCommand extends CommandGroup {
     }
   }
 
-  /** Empty if the server is too old to tell. */
+  /** Returns each job's latest run by job name, or an empty map if the server is too old. */
   private static Map<String, Run> lastRuns(Session session, List<KeptJob> jobs) {
     Map<String, Run> last = new TreeMap<>();
     try {

@@ -15,14 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Writes kept jobs as files, as they may be applied again. */
+/** Exports registered jobs as files that can be applied again. */
 final class JobExport {
   private JobExport() {}
 
   /**
-   * Writes the document of a job, in a directory of its own if it has assets: others may have files
-   * of the same name.
-   *
+   * Writes a job's document. A job with assets gets its own directory, because other jobs may have
+   * assets of the same name.
    * @return the job file
    */
   static Path write(Session session, Path to, String job, JobDocument document) throws IOException {

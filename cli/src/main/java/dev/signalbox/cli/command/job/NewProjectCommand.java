@@ -66,8 +66,9 @@ public final class NewProjectCommand implements Callable<Integer> {
           """);
 
   /**
+   * A project template.
    * @param ignored lines of .gitignore, which Maven would leave out of the resources
-   * @param commands what to try first
+   * @param commands the commands to suggest to the user
    */
   private record Template(String name, List<String> files, String ignored, String commands) {}
 

@@ -227,7 +227,7 @@ public final class NextCommand extends ClientCommand {
     }
   }
 
-  /** A schedule may be tried without anything to do. */
+  /** Parses only the schedule, so that a file without tasks is accepted. */
   private Schedule parse(byte[] text, String name, String shown, AssetSource files) {
     var defaults = new JobFile.Defaults(name, "/", files.contentOnly());
     return InputFile.requireValid(JobFile.parseSchedule(text, defaults), shown).schedule();

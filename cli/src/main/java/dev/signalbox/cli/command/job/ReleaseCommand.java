@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox job release}: starts the runs that wait behind a failed run. */
+/** {@code signalbox job release}: starts the runs that a failed run blocks. */
 @Command(
     name = "release",
     sortOptions = false,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox sdk}: writes the decorators' package for the tools on this machine. */
+/** {@code signalbox sdk}: writes the Python SDK for local editors, type checkers and tests. */
 @Command(
     name = "sdk",
     description = {

@@ -21,14 +21,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Shows how a SQL program comes apart. */
+/** Shows how a SQL program splits into statements. */
 final class SqlCheck {
-  /** More than these nobody reads; {@code --json} has all. */
+  /** Limits text output only; {@code --json} is complete. */
   private static final int SHOWN_MAX = 500;
 
   private static final int BEGINNING_CHARS = 120;
 
-  /** What is asked for. */
   record Options(Dialect dialect, boolean json, boolean graph) {}
 
   private final Terminal terminal;
@@ -48,7 +47,7 @@ final class SqlCheck {
         program.defects().isEmpty()
             ? ExtendedProblems.of(text, program, options.dialect())
             : program.defects().stream().map(SqlCheck::problem).toList();
-    // JSqlParser is loaded for a graph only: its classes take longer than all the rest.
+    // Load JSqlParser only for a graph: loading it takes longer than the rest of the command.
     Optional<GraphView> graph =
         options.graph() && problems.isEmpty()
             ? Optional.of(GraphView.of(program, options.dialect()))
@@ -131,7 +130,10 @@ final class SqlCheck {
     return Cells.printable(whole ? line : line.substring(0, end) + "…");
   }
 
-  /** The statements, joined, are the file: the last one has what follows it, too. */
+  /**
+   * Formats the result as JSON. The statements' byte ranges cover the whole file, so the last one
+   * includes any trailing text.
+   */
   private String json(
       String text, SplitProgram program, List<Problem> problems, Optional<GraphView> graph) {
     Utf8Offsets offsets = new Utf8Offsets(text);

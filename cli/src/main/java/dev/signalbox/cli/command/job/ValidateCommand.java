@@ -70,7 +70,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox validate --graph report.sql"
     })
 public final class ValidateCommand implements Callable<Integer> {
-  /** More than may be run, but for splitting no trouble. */
+  /** Above the limit for running a program, because splitting a large file is cheap. */
   private static final int SQL_BYTES_MAX = 64 * 1024 * 1024;
 
   private final ProcessContext context;

@@ -32,7 +32,7 @@ public abstract class AnswerCommand extends SingleRunCommand {
   final int send(
       MethodDescriptor<ApprovalAnswer, Run> method, Map<String, String> inputs, String outcome) {
     try (Session session = open()) {
-      // With a job's name, a repeated call could answer a newer run.
+      // Resolve the run id first: with a job name, a retried call could reach a newer run.
       String id = session.call(stub -> stub.get(selected())).getId();
       var answer = ApprovalAnswer.newBuilder().setRun(id).setTask(task).putAllInputs(inputs);
       answer.setReason(reason).setAuthor(JobFiles.author(context));

@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox artifacts}: the files that the tasks of a run have passed on. */
+/** {@code signalbox artifacts}: lists or downloads the files that a run's tasks produced. */
 @Command(
     name = "artifacts",
     customSynopsis = "signalbox artifacts [OPTIONS] RUN [PATH...]",
@@ -103,7 +103,7 @@ public final class ArtifactsCommand extends SingleRunCommand {
       ListArtifactsResponse page =
           session.of(FileServiceGrpc::newBlockingStub, stub -> stub.listArtifacts(request.build()));
       all.setRun(page.getRun()).addAllArtifacts(page.getArtifactsList());
-      // By its id from now on: the job may get a newer run.
+      // Request further pages by run id, because the job may get a newer run in between.
       request.setRun(page.getRun()).setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());
     return all.build();

@@ -73,7 +73,7 @@ public final class CancelCommand extends ClientCommand {
       if (live.isEmpty()) {
         context.terminal().printErr("no active runs match the filters\n");
       }
-      // Those that wait go first: else each would begin when one before it ends.
+      // Cancel queued runs first, or each would start when an earlier run ends.
       return live.stream()
           .sorted(Comparator.comparing(Run::getState))
           .mapToInt(each -> cancel(session, each.getId()))

@@ -15,7 +15,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Optional;
 
-/** What datasets add to the description of a run or a job. An older server adds nothing. */
+/** Fetches dataset details for the description of a run or job. An older server returns none. */
 record DatasetNotes(Session session) {
   /** A paragraph on the updates that started the run, and on what it blocks. May be empty. */
   String ofRun(String run) {

@@ -187,7 +187,7 @@ public final class DebugCommand extends SingleRunCommand {
               .inheritIO();
       builder.environment().putAll(PythonTool.withActiveInterpreter(context));
       builder.environment().putAll(variables(inputs));
-      // It is a path on the worker.
+      // The task's cache path is on the worker, so use the local setting instead.
       builder
           .environment()
           .compute("SIGNALBOX_PYTHON_CACHE", (name, _) -> context.environment().get(name));

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox diff}: what two runs do not have in common. */
+/** {@code signalbox diff}: compares two runs. */
 @Command(
     name = "diff",
     customSynopsis = "signalbox diff [OPTIONS] RUN1 RUN2",
@@ -91,7 +91,7 @@ public final class DiffCommand extends ClientCommand {
     }
   }
 
-  /** The lines in which the files differ that the tasks found. */
+  /** Returns a line diff of the two runs' assets. */
   private static List<String> files(Session session, Run first, Run second) {
     try {
       return FileDifference.of(
@@ -130,7 +130,7 @@ public final class DiffCommand extends ClientCommand {
     return table.text(terminal);
   }
 
-  /** States have their own colours; what else differs is neither good nor bad. */
+  /** Colours states as usual, and other differences neutrally. */
   private static Cell cell(Difference difference, String value, Style style) {
     UnaryOperator<String> colour =
         difference.equal()
@@ -138,7 +138,7 @@ public final class DiffCommand extends ClientCommand {
             : difference.path().endsWith("state")
                 ? text -> style.state(value, text)
                 : UnaryOperator.identity();
-    // Of long values, the part where they differ.
+    // Shorten long values to the part where they differ.
     int at = Arrays.mismatch(difference.left().toCharArray(), difference.right().toCharArray());
     boolean late = at > VALUE_CHARS_MAX / 2;
     String part =

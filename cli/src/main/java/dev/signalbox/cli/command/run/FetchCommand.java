@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox fetch}: what is new since a token. */
+/** {@code signalbox fetch}: prints a run's changes and output since a token. */
 @Command(
     name = "fetch",
     customSynopsis = "signalbox fetch [OPTIONS] TOKEN",

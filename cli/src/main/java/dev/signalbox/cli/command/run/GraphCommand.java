@@ -39,7 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox graph}: the tasks of a run or of a job file, and which waits for which. */
+/** {@code signalbox graph}: shows the task dependencies of a run or a job file. */
 @Command(
     name = "graph",
     customSynopsis = "signalbox graph [OPTIONS] RUN|FILE",
@@ -93,7 +93,7 @@ public final class GraphCommand extends ClientCommand {
     }
   }
 
-  /** A job that has no run yet. */
+  /** Builds a placeholder run from a registered job that has not run yet. */
   private Run kept(Session session, String job) {
     GetJobRequest request = GetJobRequest.newBuilder().setJob(job).build();
     JobDocument document = session.jobs(stub -> stub.get(request)).getDocument();

@@ -3,28 +3,28 @@ package dev.signalbox.cli.command.run;
 import java.time.Duration;
 
 /**
- * What Ctrl-C means while a run is followed. On a node of one's own the run belongs to the
- * terminal: the first cancels it, the second leaves at once. On a server the run is everybody's:
- * the first detaches after a moment, the second within that moment cancels, the third leaves at
- * once.
+ * Decides what Ctrl-C does while a run is followed.
+ * <p>On a local server, the first press cancels the run and the second exits at once. On a shared
+ * server, the first detaches after a short delay, a second within that delay cancels the run, and a
+ * third exits at once.
  */
 final class InterruptPolicy {
   static final Duration DETACH_AFTER = Duration.ofSeconds(2);
 
-  /** What can be done about it. */
+  /** The actions that Ctrl-C can trigger. */
   interface Actions {
     void say(String text);
 
     /** Asks the server to cancel the run; returns soon. */
     void cancel();
 
-    /** The command line that follows the run from here. */
+    /** Returns the command line that resumes following the run from the current position. */
     String comeBack();
 
     /** Shows the link to the run's page. It may have to ask the server. */
     void showLink();
 
-    /** Ends the program after a time, unless called again: the latest call counts. */
+    /** Exits the program after the delay. A later call replaces the delay. */
     void leaveAfter(Duration time);
   }
 
@@ -34,9 +34,8 @@ final class InterruptPolicy {
   private int interrupts;
 
   /**
-   * A policy.
-   *
-   * @param local whether the run belongs to this terminal
+   * Creates a policy.
+   * @param local whether the first Ctrl-C cancels the run instead of detaching
    * @param cancelTime how long a cancelled run may take to end
    */
   InterruptPolicy(boolean local, Duration cancelTime, Actions actions) {

@@ -47,7 +47,7 @@ public final class ListCommand extends ClientCommand {
   private static final List<String> STATES =
       List.of("QUEUED", "RUNNING", "SUCCEEDED", "FAILED", "CANCELLED");
 
-  /** For the shell's completion. */
+  /** Shell completion candidates. */
   static final class States extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 

@@ -51,15 +51,18 @@ import picocli.CommandLine.Parameters;
       "  signalbox logs -f r42                    stream until the run finishes"
     })
 public final class LogsCommand extends SingleRunCommand {
-  /** A whole copy may take long; a connection that is lost is noticed by other means. */
+  /**
+   * The stream's deadline is long because logs can be large. A lost connection is detected
+   * separately.
+   */
   private static final Duration COPY_TIME = Duration.ofDays(7);
 
   private static final int HEARTBEAT_SECONDS = 10;
 
-  /** After a lost stream, which may have been a proxy's short idle timeout. */
+  /** Used after a lost stream, in case a proxy's short idle timeout caused it. */
   private static final int SHORT_HEARTBEAT_SECONDS = 2;
 
-  /** For the shell's completion. */
+  /** Shell completion candidates. */
   static final class Streams extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
 

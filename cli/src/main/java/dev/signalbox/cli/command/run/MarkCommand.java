@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox mark}: decide for a task instead of letting it run. */
+/** {@code signalbox mark}: sets a task's outcome instead of running it. */
 @Command(
     name = "mark",
     sortOptions = false,

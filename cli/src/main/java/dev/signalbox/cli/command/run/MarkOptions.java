@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What {@code mark} and {@code skip} share: deciding for a task of one run, or of many. */
+/** The options and logic that {@code mark} and {@code skip} share, for one run or many. */
 final class MarkOptions {
   private static final Set<String> UNFINISHED = Set.of("WAITING", "READY", "RUNNING");
   private static final int NAMES_MAX = 10;
@@ -30,9 +30,8 @@ final class MarkOptions {
   @Mixin private TargetOptions target = new TargetOptions();
 
   /**
-   * Gives the exit code.
-   *
-   * @param words a run and a task; with filters the task alone
+   * Marks the task, and returns the exit code.
+   * @param words a run and a task, or only the task if filters are given
    */
   int mark(ProcessContext context, List<String> words, String state) {
     if (words.size() > 2) {
@@ -82,7 +81,10 @@ final class MarkOptions {
     }
   }
 
-  /** A mark takes effect at once, so later tasks can overtake those before the marked task. */
+  /**
+   * Returns the marked task's unfinished dependencies. A mark takes effect at once, so later tasks
+   * no longer wait for them.
+   */
   private static List<String> overtaken(Run run, String name) {
     boolean isLoop = run.getTasksList().stream().noneMatch(task -> task.getName().equals(name));
     Predicate<String> isMarked = task -> isLoop ? task.startsWith(name + ".") : task.equals(name);

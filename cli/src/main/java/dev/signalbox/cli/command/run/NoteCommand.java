@@ -63,7 +63,7 @@ public final class NoteCommand extends SingleRunCommand {
       text = InputFile.read(context, "-").text().stripTrailing();
     }
     try (Session session = open()) {
-      // With a job's name, a repeated call could reach a newer run.
+      // Resolve the run id first: with a job name, a retried call could reach a newer run.
       String id = session.call(stub -> stub.get(selected())).getId();
       var printer = target.printer(context);
       if (text != null) {

@@ -17,7 +17,7 @@ import dev.signalbox.cli.terminal.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code signalbox results}: what a run has selected, again. */
+/** {@code signalbox results}: prints a run's stored query results. */
 @Command(
     name = "results",
     customSynopsis = "signalbox results [OPTIONS] RUN",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox retry}: an ended run's work again, as a new run. */
+/** {@code signalbox retry}: retries a finished run as a new run. */
 @Command(
     name = "retry",
     customSynopsis = "signalbox retry [OPTIONS] RUN|FILTERS",
@@ -127,10 +127,13 @@ public final class RetryCommand extends ClientCommand {
     }
   }
 
-  /** Each piece of work once, though it may have been tried again by hand. */
+  /**
+   * Retries each unsuccessful run that matches the filters, unless it was already retried, repaired
+   * or superseded.
+   */
   private int all(Session session) {
     List<Run> known = filters.find(context, session);
-    // What was tried again already is the newer run's business.
+    // In a chain of retries, only the newest run is retried.
     Set<String> retried = known.stream().map(Run::getRetryOf).collect(Collectors.toSet());
     List<Run> ended =
         known.stream()
@@ -144,7 +147,7 @@ public final class RetryCommand extends ClientCommand {
   }
 
   private void submit(Session session, Run old) {
-    // The same id gives the same run: so to repeat the command is safe.
+    // A deterministic request id makes it safe to repeat the command.
     String id = "retry-" + old.getId() + (failed ? "-failed" : "") + (latest ? "-latest" : "");
     if (dryRun) {
       preview(session, request(old.getId(), id));

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Submits a run and shows it to its end. */
+/** Submits a run and displays it until it ends. */
 final class RunDisplay {
   private static final Set<String> ENDED = Set.of("SUCCEEDED", "SKIPPED");
 
@@ -38,7 +38,8 @@ final class RunDisplay {
   private final boolean quiet;
 
   /**
-   * @param quiet show only what fails
+   * Creates a display.
+   * @param quiet whether to show only failures
    */
   RunDisplay(
       ProcessContext context, Session session, boolean json, ResultShape shape, boolean quiet) {
@@ -49,7 +50,7 @@ final class RunDisplay {
     this.quiet = quiet;
   }
 
-  /** Gives the exit code. */
+  /** Returns the exit code. */
   int run(RunRequest request) {
     long startedAt = System.nanoTime();
     Job accepted = session.submit(request);
@@ -121,7 +122,10 @@ final class RunDisplay {
         .build();
   }
 
-  /** What runs: of a document or a kept job the server tells what it has made of it. */
+  /**
+   * Returns the submitted run. For a job file or a registered job, the spec is fetched from the
+   * server.
+   */
   private static Run run(Session session, RunRequest request, Job accepted) {
     if (!request.hasSpec()) {
       GetRequest run = GetRequest.newBuilder().setRun(accepted.getId()).build();

@@ -20,11 +20,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The files that the tasks of a run find, templates filled. */
+/** Reads a run's assets as its tasks see them, with templates rendered. */
 public final class RunFiles {
   private RunFiles() {}
 
-  /** For comparing: a large file is one line, which changes whenever its archive does. */
+  /**
+   * Returns the assets for a diff. A large file is represented by one line that changes whenever
+   * its archive does.
+   */
   public static Map<String, byte[]> of(Session session, String run) {
     Map<String, byte[]> files = new TreeMap<>();
     assets(session, run).forEach((name, asset) -> files.put(name, content(asset)));
@@ -49,7 +52,7 @@ public final class RunFiles {
     return assets;
   }
 
-  /** Prints their names, or one of them just as it is. */
+  /** Prints the named asset unchanged, or lists all assets if the name is empty. */
   static void print(Session session, Terminal terminal, String run, String name) {
     Map<String, Asset> assets = assets(session, run);
     Asset asset = assets.get(name);

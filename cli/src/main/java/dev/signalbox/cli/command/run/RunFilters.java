@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which runs a command is about that takes many at once. */
+/** The options that select the runs for a bulk command. */
 final class RunFilters {
   private static final int PAGE = 1_000;
 
@@ -44,9 +44,8 @@ final class RunFilters {
   @Mixin private NamespaceOption namespace = new NamespaceOption();
 
   /**
-   * Whether there are filters.
-   *
-   * @param run what was given as the one run, if anything was
+   * Returns whether any filter is set.
+   * @param run the RUN argument, or empty
    */
   boolean given(String run) {
     boolean any = name != null || queue != null || since != null;
@@ -62,12 +61,12 @@ final class RunFilters {
     return any;
   }
 
-  /** The run that was given as the one. */
+  /** Resolves the RUN argument. A job name gets its namespace. */
   String one(ProcessContext context, String run) {
     return namespace.run(context, run);
   }
 
-  /** All runs that are meant and in one of these states, newest first. */
+  /** Returns the runs that match the filters and have one of the states, newest first. */
   List<Run> find(ProcessContext context, Session session, String... states) {
     ListRequest.Builder request = ListRequest.newBuilder().setPageSize(PAGE);
     request.addAllStates(List.of(states));
@@ -78,7 +77,7 @@ final class RunFilters {
     return session.list(SignalboxGrpc.getListMethod(), request.build(), ListResponse::getRunsList);
   }
 
-  /** Does something for each run, also after it was refused for one; gives the exit code. */
+  /** Applies the action to each run, continuing after a rejection. Returns the exit code. */
   static int each(ProcessContext context, List<Run> runs, Consumer<Run> action) {
     int exitCode = ExitCode.SUCCEEDED;
     for (Run run : runs) {

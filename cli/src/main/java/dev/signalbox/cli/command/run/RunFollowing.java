@@ -21,7 +21,7 @@ import dev.signalbox.core.run.InputPart;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Follows a run that this terminal has submitted, with Ctrl-C meaning what the policy says. */
+/** Follows a run that this command submitted, and handles Ctrl-C with {@link InterruptPolicy}. */
 final class RunFollowing implements InterruptPolicy.Actions {
   private static final Duration GRACE_DEFAULT = Duration.ofSeconds(10);
   private static final Duration BEYOND_GRACE = Duration.ofSeconds(5);
@@ -40,14 +40,14 @@ final class RunFollowing implements InterruptPolicy.Actions {
     this.follower = new Follower(session.link(), view, job.getToken());
   }
 
-  /** What came of it. */
+  /** The run's final status, and whether the user pressed Ctrl-C. */
   record Ended(JobStatus status, boolean interrupted) {
     int exitCode() {
       return interrupted ? ExitCode.INTERRUPTED : Outcomes.exitCode(status);
     }
   }
 
-  /** From now on the run's task reads what this program's standard input has, to its end. */
+  /** Starts forwarding standard input to the run's task until end of file. */
   void sendInput() {
     TaskInput to = new TaskInput(session.link(), job.getId());
     Thread.ofPlatform().daemon().name("input").start(() -> sendInput(to));
@@ -63,7 +63,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
       }
       to.end();
     } catch (IOException | CliException e) {
-      // What was cut must not be taken for all there was.
+      // Cancel the run, so that the task does not treat truncated input as complete.
       view.notice("the input could not be sent: " + e.getMessage());
       cancel();
     }
@@ -84,7 +84,9 @@ final class RunFollowing implements InterruptPolicy.Actions {
     return new Ended(status, policy.interrupted());
   }
 
-  /** A run that reads this terminal ends with it. */
+  /**
+   * Whether the run ends with this command: it is on the local server, or reads our standard input.
+   */
   private boolean isOurs(JobSpec spec) {
     return session.isLocal() || spec.getTasksList().stream().anyMatch(TaskSpec::getInput);
   }
@@ -157,7 +159,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
     }
   }
 
-  /** Ends the program. Whatever is stuck, be it the network or the terminal, must not hold it. */
+  /** Exits the program, even if the network or the terminal is blocked. */
   private void leave() {
     Thread closing =
         Thread.ofPlatform()
@@ -179,7 +181,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
     try {
       terminal.flush();
     } catch (Terminal.OutputClosed e) {
-      // Nobody reads any more; the program ends anyway.
+      // The output is closed, and the program is exiting anyway.
       return;
     }
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code signalbox status}: one run as it is now. */
+/** {@code signalbox status}: shows a run's current state. */
 @Command(
     name = "status",
     customSynopsis = "signalbox status [OPTIONS] RUN",
@@ -58,8 +58,8 @@ public final class StatusCommand extends SingleRunCommand {
   }
 
   /**
-   * The command, when its line is of the plainest form; else the option parser must read it.
-   * Scripts poll with this command, and the parser would add a sixth to its time.
+   * Parses simple command lines without picocli, and returns empty for all others. Scripts poll
+   * with this command, and picocli would add a sixth to its run time.
    */
   public static Optional<StatusCommand> plain(ProcessContext context, List<String> args) {
     if (args.isEmpty() || !args.getFirst().equals("status")) {

@@ -13,7 +13,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code signalbox submit}: hand in, get a token. */
+/** {@code signalbox submit}: submits a run and prints its token. */
 @Command(
     name = "submit",
     customSynopsis = {
@@ -51,7 +51,7 @@ public final class SubmitCommand extends ClientCommand {
       Job accepted = session.submit(request);
       target.printer(context).document(accepted, () -> accepted.getToken() + "\n");
       context.terminal().printErr(RetryText.warnings(accepted.getWarningsList()));
-      // After the token: this is a second call, which may have to wait for a failover.
+      // The token is printed first, because this second call may have to wait for a failover.
       if (!request.hasSpec() && !target.json) {
         WindowNotice.show(session, request, accepted);
       }

@@ -8,8 +8,8 @@ import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.core.run.InputPart;
 
 /**
- * What a run's task reads, from here. Each byte is taken once, in order, whatever becomes of the
- * connection or the server in between; who sends waits until it is.
+ * Sends standard input to a run's task. Each byte is delivered once and in order, even if the
+ * connection or the server fails. The sender blocks until its bytes are accepted.
  */
 public final class TaskInput {
   private final Link link;
@@ -37,7 +37,7 @@ public final class TaskInput {
     return !closed;
   }
 
-  /** Nothing more will follow. */
+  /** Signals the end of the input. */
   public synchronized void end() {
     while (!closed) {
       send(InputRequest.newBuilder().setEnd(true));

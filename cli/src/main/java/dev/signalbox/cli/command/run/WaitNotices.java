@@ -58,7 +58,7 @@ final class WaitNotices implements AutoCloseable {
       WhyResponse why = session.link().call(RetryPeriod.NONE, CALL_TIME, stub -> stub.why(run));
       return why.getReasonsList().stream().filter(WhyResponse.Reason::getStalled).toList();
     } catch (CliException e) {
-      // The follower reports a server that does not respond.
+      // Ignored, because Follower already reports an unreachable server.
       return List.of();
     }
   }

@@ -113,7 +113,9 @@ public final class WhyCommand extends SingleRunCommand {
             () -> text(name, why) + lines(waits) + (upcoming ? "" : notes.ofRun(name)));
   }
 
-  /** What holds up the whole run holds up the task, too. If nothing does, its state is told. */
+  /**
+   * Keeps the reasons that block the task or the whole run. Without any, reports the task's state.
+   */
   private WhyResponse ofTask(WhyResponse why, Run whole) {
     List<String> names = whole.getTasksList().stream().map(Task::getName).toList();
     if (!names.contains(task)) {
@@ -136,7 +138,7 @@ public final class WhyCommand extends SingleRunCommand {
 
   private String text(String name, WhyResponse why) {
     String of = isJob(name) && !why.getRun().isEmpty() ? name + " " + why.getRun() : name;
-    // What the status would say is among the reasons.
+    // If there are reasons, omit the status message, which would repeat one of them.
     String state = why.getStatus().getCode().name();
     return (why.getReasonsCount() > 0
             ? of + " " + state

@@ -23,12 +23,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of a prompt, all on the one connection of a run that reads them as its input. When
- * the run ends, all that the connection had is gone: what is typed before that was told is not run
- * in another, where it could mean something else.
+ * Runs the SQL prompt's statements on one database connection, held by a run that reads them as its
+ * input. The connection's state is lost when that run ends. Input typed before the user was
+ * notified of that is discarded, because it could mean something else in a new session.
  */
 final class PromptSession implements SqlRunner, AutoCloseable {
-  /** So long a session outlives a client that is gone. */
+  /** How long the session's run continues after the client has disappeared. */
   private static final Duration FETCH_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Duration CLOSE_TIME = Duration.ofSeconds(5);
@@ -50,14 +50,14 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     this.view = new ResultView(Screen.plain(context.terminal()), shape);
   }
 
-  /** Begins in the background, to be ready when the first statement is typed. */
+  /** Opens the session in the background, so that it is ready for the first statement. */
   void begin() {
     Thread.startVirtualThread(
         () -> {
           try {
             open();
           } catch (CliException e) {
-            // The first statement tries again, and says why it cannot be run.
+            // The first statement tries again and reports the error.
             return;
           }
         });
@@ -95,7 +95,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       return succeeded;
     } catch (CliException e) {
-      // A prompt goes on, whatever went wrong.
+      // No error ends the prompt.
       say(e.line());
       return false;
     }
@@ -110,7 +110,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     return !interrupted;
   }
 
-  /** Says so if it is. */
+  /** Returns whether the session's run has ended, and notifies the user if so. */
   private boolean isOver(TypedRun now) {
     String how = now.end();
     if (how == null) {
@@ -140,12 +140,12 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       return succeeded.join() ? rows.all : List.of();
     } catch (CliException e) {
-      // Whoever runs a statement next is told.
+      // The user's next statement reports the error.
       return List.of();
     }
   }
 
-  /** The first time for the statement; again, if that does not help, for the session. */
+  /** The first call cancels the current statement. A second call cancels the whole session. */
   @Override
   public void cancel() {
     int times = interrupts.incrementAndGet();
@@ -153,7 +153,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     if (now == null) {
       return;
     }
-    // Off the thread of the signal, which has others to hear.
+    // Keep the signal thread free for further signals.
     Thread.startVirtualThread(
         () -> {
           try {
@@ -179,7 +179,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     context.terminal().flush();
   }
 
-  /** Its program ends, and says so if that rolls back a transaction. */
+  /** Ends the session's SQL program, which reports it if an open transaction is rolled back. */
   @Override
   public void close() {
     TypedRun now = run;
@@ -188,7 +188,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     }
   }
 
-  /** Keeps rows as text, no more than fit in memory. */
+  /** Collects up to {@code ROWS_MAX} rows as text. */
   private static final class RowGatherer implements FollowView {
     private final List<List<String>> all = new ArrayList<>();
 

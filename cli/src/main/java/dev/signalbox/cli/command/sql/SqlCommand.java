@@ -131,7 +131,7 @@ public final class SqlCommand extends ClientCommand {
     }
   }
 
-  /** Nothing means a prompt. */
+  /** Returns the SQL to run, or empty to open the interactive prompt. */
   private Optional<String> program() {
     if (!statements.isEmpty()) {
       return Optional.of(String.join("\n;\n", statements));
@@ -163,12 +163,15 @@ public final class SqlCommand extends ClientCommand {
     }
   }
 
-  /** Beside one's own node; inputs may hold secrets, so nobody else may read it. */
+  /**
+   * Returns the history file in the local data directory. Only its owner can read it, because
+   * statements may contain secrets.
+   */
   private Optional<Path> history() {
     Path directory = Session.dataDir(context, target);
     Path path = directory.resolve("sql_history");
     try {
-      // At the first use the node that makes it is still starting.
+      // On first use, the local server may not have created the directory yet.
       Files.createDirectories(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

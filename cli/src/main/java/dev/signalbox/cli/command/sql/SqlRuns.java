@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A program of the sql command as a run with one task. */
+/** Runs a SQL program from {@code signalbox sql} as a run with one task. */
 final class SqlRuns {
   private static final int SILENT_WAIT_S = 3;
 
@@ -36,7 +36,7 @@ final class SqlRuns {
   private final Where where;
   private final ResultShape shape;
 
-  /** Ctrl-C was pressed for what runs; its run is known only once it is submitted. */
+  /** Whether Ctrl-C was pressed. That can happen before the run's id is known. */
   private boolean interrupted;
 
   private @Nullable String running;
@@ -48,7 +48,7 @@ final class SqlRuns {
     this.shape = shape;
   }
 
-  /** Runs a program, shows what comes of it, and tells how it ended. */
+  /** Runs a program, shows its results, and returns its final status. */
   JobStatus status(String program) {
     Screen screen = Screen.plain(context.terminal());
     ErrorWatch view = new ErrorWatch(new ResultView(screen, shape));
@@ -86,7 +86,7 @@ final class SqlRuns {
     }
   }
 
-  /** Stops it, or the run that is about to begin: from another thread. */
+  /** Cancels the current run, or the one being submitted. Called from another thread. */
   synchronized void cancel() {
     interrupted = true;
     cancelIfKnown();
@@ -98,7 +98,7 @@ final class SqlRuns {
     }
     CancelRequest request =
         CancelRequest.newBuilder().setRun(running).setReason("interrupted by Ctrl-C").build();
-    // Off the thread of the signal, which has others to hear.
+    // Keep the signal thread free for further signals.
     Thread.startVirtualThread(
         () -> {
           try {
@@ -134,12 +134,12 @@ final class SqlRuns {
   }
 
   /**
-   * The full name of a program's run, its data source, and that of its models if they are
-   * elsewhere.
+   * The run's full job name, its data source, and the data source for trained models if that
+   * differs.
    */
   record Where(String job, String datasource, String intoDatasource) {}
 
-  /** Remembers whether a statement's error was among what was shown. */
+  /** A view that records whether it has shown a statement's error. */
   private static final class ErrorWatch implements FollowView {
     private final FollowView view;
     private boolean told;

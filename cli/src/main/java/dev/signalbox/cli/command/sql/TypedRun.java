@@ -21,7 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A run whose program takes statements as its input: sends them, and hears what comes of each. */
+/**
+ * A run that reads SQL statements as its input. Sends the statements and receives their results.
+ */
 final class TypedRun implements FollowView {
 
   /** A statement that has not ended yet. */
@@ -36,7 +38,8 @@ final class TypedRun implements FollowView {
   private FetchResponse.Builder unshown = FetchResponse.newBuilder();
 
   /**
-   * @param rest shows what comes when no statement runs
+   * Starts following the run.
+   * @param rest shows output that arrives while no statement is running
    */
   TypedRun(Session session, Job job, FollowView rest) {
     this.session = session;
@@ -47,10 +50,9 @@ final class TypedRun implements FollowView {
   }
 
   /**
-   * Runs a statement after those before it.
-   *
-   * @param wanted asked last before it is sent
-   * @return completes with whether it succeeded; with false, too, if the run is over
+   * Queues a statement.
+   * @param wanted checked just before sending; false skips the statement
+   * @return whether the statement succeeded; false if the run has ended
    */
   CompletableFuture<Boolean> send(String statement, FollowView view, BooleanSupplier wanted) {
     Awaited next = new Awaited(view, new CompletableFuture<>());
@@ -63,26 +65,26 @@ final class TypedRun implements FollowView {
     return next.succeeded();
   }
 
-  /** Ends the statement that runs, and nothing else. */
+  /** Cancels the running statement, but keeps the session. */
   void cancelStatement() {
     synchronized (input) {
       send(SqlMessage.CANCEL);
     }
   }
 
-  /** Ends the run, whatever its database is at. */
+  /** Cancels the whole run, even if the database is busy. */
   void cancel(String why) {
     CancelRequest request = CancelRequest.newBuilder().setRun(id).setReason(why).build();
     session.call(stub -> stub.cancel(request));
   }
 
-  /** No more statements will come: waits until the run has ended, if that takes no longer. */
+  /** Closes the input, and waits up to {@code max} for the run to end. */
   void end(Duration max) {
     Thread.startVirtualThread(input::end);
     over.completeOnTimeout("", max.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-  /** How it ended, for people; null if it goes on. */
+  /** Describes how the run ended, or returns null if it is still running. */
   @Nullable String end() {
     return over.getNow(null);
   }
@@ -144,7 +146,7 @@ final class TypedRun implements FollowView {
     rest.notice(text);
   }
 
-  /** Shows what was held back; more may follow. */
+  /** Flushes buffered output. The view can still be used afterwards. */
   @Override
   public synchronized void close() {
     rest.close();

@@ -62,7 +62,7 @@ final class GitRemote {
     env.put("GIT_DIR", scratch.resolve("git").toString());
     env.put("GIT_ALLOW_PROTOCOL", sync.isLocal() ? "file" : "https:http:ssh:git");
     env.put("GIT_TERMINAL_PROMPT", "0");
-    // Any task of the namespace can write to the user's home directory.
+    // Ignore ~/.gitconfig, because any task of the namespace can write to it.
     env.put("GIT_CONFIG_GLOBAL", "/dev/null");
     env.put("LC_ALL", "C");
     env.put("GIT_SSH_COMMAND", ssh());
@@ -142,7 +142,10 @@ final class GitRemote {
     return Bounds.cut(text.replaceAll("\\p{Cntrl}", " ").strip(), GitSource.TEXT_CHARS_MAX);
   }
 
-  /** The machine's configuration is for reaching the remote. Its filters must not change a file. */
+  /**
+   * Runs git without the machine's configuration, whose filters could change files. Only remote
+   * access needs that configuration.
+   */
   private String local(String... arguments) throws IOException, InterruptedException {
     return git(WITHOUT_CONFIGURATION, arguments);
   }

@@ -117,7 +117,7 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
     }
   }
 
-  /** The secrets of the sync's namespace, without that namespace. */
+  /** The names of the secrets in the sync's namespace, without the namespace prefix. */
   private List<String> secretNames() {
     var request = ListValuesRequest.newBuilder().setNamespace(FullName.namespace(job)).build();
     return session

@@ -36,13 +36,16 @@ public record SyncTask(ProcessContext context, GitSync sync) {
 
   static final String RUN_KIND = "SYNC_RUN_KIND";
 
-  /** With a Python, the path is a DAG folder to import. */
+  /** If this variable names a Python interpreter, the sync's path is a DAG directory to import. */
   static final String AIRFLOW_PYTHON = "SYNC_AIRFLOW_PYTHON";
 
   static final String AIRFLOW_VERSION = "SYNC_AIRFLOW_VERSION";
   static final String ACCEPT_PROBLEMS = "SYNC_ACCEPT_PROBLEMS";
 
-  /** The task's state: the time of its first import. A later one must not move the cutover. */
+  /**
+   * The variable with the time of the first import, kept as task state so that later imports do not
+   * move the cutover.
+   */
   static final String IMPORTED_SINCE = "SYNC_IMPORTED_SINCE";
 
   public void run(boolean allowLocal) throws IOException, InterruptedException {

@@ -97,7 +97,7 @@ final class TemporaryNode implements TestNode {
     this.plan = plan;
     this.timeoutMs = timeoutMs;
     server = new TemporaryServer(outer, plan);
-    // Not the user's environment, which may name a server.
+    // Use an empty environment, because the user's may select another server.
     context =
         new ProcessContext(
             Map.of(),
@@ -157,7 +157,8 @@ final class TemporaryNode implements TestNode {
       if (jobs.stream()
           .flatMap(job -> job.spec().tasks().stream())
           .anyMatch(task -> !task.get(TaskOption.IDENTITY).isNone())) {
-        // Tasks get their token files, which nothing outside the test trusts.
+        // Set a dummy issuer, so that tasks get identity tokens that nothing outside the test
+        // trusts.
         var issuer = SetIssuerRequest.newBuilder().setIssuer("https://signalbox-test.invalid");
         session.call(IdentityServiceGrpc.getSetIssuerMethod(), issuer.build());
       }
@@ -296,7 +297,7 @@ final class TemporaryNode implements TestNode {
     return "the test did not finish within its \"timeout\" of " + Spans.text(timeoutMs);
   }
 
-  @SuppressWarnings("SystemExitOutsideMain") // The JVM's default for Ctrl-C.
+  @SuppressWarnings("SystemExitOutsideMain") // Exits as the JVM does by default on Ctrl-C.
   private static void exit() {
     System.exit(ExitCode.INTERRUPTED);
   }

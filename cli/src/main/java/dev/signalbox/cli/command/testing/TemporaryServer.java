@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class TemporaryServer implements NodeStarter, AutoCloseable {
   private static final long EXIT_SECONDS_MAX = 60;
 
-  /** If the server fails, {@code read} keeps its log until the command has reported it. */
+  /**
+   * Runs the server, then deletes its directory. If the server fails, {@code read} delays that
+   * until the command has reported the log.
+   */
   private static final String SCRIPT =
       """
       trap : HUP INT TERM
@@ -83,7 +86,7 @@ final class TemporaryServer implements NodeStarter, AutoCloseable {
     return directory.resolve("server");
   }
 
-  /** For the test's databases, and the temporary files of its tasks. */
+  /** The directory for the test's databases and its tasks' temporary files. */
   Path files() {
     return directory.resolve("files");
   }
@@ -114,7 +117,10 @@ final class TemporaryServer implements NodeStarter, AutoCloseable {
     };
   }
 
-  /** If the server crashes, its task supervisor can no longer be found among the descendants. */
+  /**
+   * Records the server's descendants now, because after a crash its task supervisor is no longer
+   * one of them.
+   */
   synchronized void rememberProcesses() {
     if (shell != null) {
       processes =

@@ -57,7 +57,7 @@ import picocli.CommandLine.Parameters;
 public final class TestCommand implements Callable<Integer> {
   private static final String ENDING = ".test.yaml";
 
-  /** Either key is enough, so that a typo in the other is reported. */
+  /** Recognizes a test file by either key, so that a typo in the other is still reported. */
   private static final Pattern TEST_KEY = Pattern.compile("(?m)^\\W?tests\\b|\\bexpect\\b");
 
   private final ProcessContext context;
@@ -86,6 +86,7 @@ public final class TestCommand implements Callable<Integer> {
   @Mixin HelpOption help = new HelpOption();
 
   /**
+   * Creates the command.
    * @param cli runs a command line and returns its exit code
    */
   public TestCommand(ProcessContext context, ToIntBiFunction<ProcessContext, List<String>> cli) {
@@ -141,7 +142,9 @@ public final class TestCommand implements Callable<Integer> {
     }
   }
 
-  /** Other tools use the same ending, as in docker-compose.test.yaml. */
+  /**
+   * Checks the content, because other tools use the same suffix, as in docker-compose.test.yaml.
+   */
   private boolean isJobTest(String path) {
     String text = InputFile.read(context, path).exactText();
     boolean isTest = text.isBlank() || TEST_KEY.matcher(text).find();
@@ -191,7 +194,7 @@ public final class TestCommand implements Callable<Integer> {
     return text.append('\n').toString();
   }
 
-  /** Those that the file names, else the one that it stands beside. */
+  /** Loads the jobs that the test file names, or else the job file next to it. */
   private List<JobDefinition> jobs(String path, List<String> named) {
     int slash = path.lastIndexOf('/') + 1;
     List<String> files =

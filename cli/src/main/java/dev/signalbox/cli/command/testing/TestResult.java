@@ -11,9 +11,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * What came of a test of jobs.
- *
- * @param differences what was not as expected; nothing if it has passed
+ * The result of a job test.
+ * @param differences the unmet expectations; empty if the test passed
  */
 record TestResult(String file, String test, List<String> differences, double seconds) {
   boolean passed() {
@@ -27,7 +26,7 @@ record TestResult(String file, String test, List<String> differences, double sec
     return json.put("seconds", new BigDecimal(time(seconds))).toString();
   }
 
-  /** A report that CI systems read. */
+  /** Formats the results as a JUnit XML report. */
   static String junit(List<TestResult> results) {
     StringWriter text = new StringWriter();
     try {

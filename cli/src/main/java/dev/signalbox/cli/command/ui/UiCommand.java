@@ -100,7 +100,10 @@ public final class UiCommand extends ClientCommand {
                         .formatted(session.link().describe())));
   }
 
-  /** Made of the server's answer and never of the argument, which may be a token. */
+  /**
+   * Builds the page's path from the server's response, never from the argument, which may be a
+   * token.
+   */
   private String page(Session session) {
     String given = subject;
     if (given == null) {

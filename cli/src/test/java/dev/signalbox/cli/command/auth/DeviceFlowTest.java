@@ -56,7 +56,7 @@ final class DeviceFlowTest {
   }
 
   @Test
-  void aDenialEndsIt() {
+  void denialEndsPolling() {
     assertThatThrownBy(() -> await(CliException.usage("SB-SSO-401: denied"), APPROVED))
         .hasMessageContaining("denied");
   }

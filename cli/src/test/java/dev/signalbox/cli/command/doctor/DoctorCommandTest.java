@@ -53,7 +53,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void theClientsClockIsComparedEvenIfNothingElseCanBeAsked() throws Exception {
+  void clientClockIsCheckedEvenIfOtherChecksAreUnavailable() throws Exception {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new Fast())

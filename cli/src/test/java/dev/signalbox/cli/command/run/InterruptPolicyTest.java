@@ -38,7 +38,7 @@ class InterruptPolicyTest {
       };
 
   @Test
-  void onANodeOfOnesOwnTheFirstCancelsAndTheSecondLeaves() {
+  void onALocalServerFirstCtrlCCancelsAndSecondExits() {
     InterruptPolicy policy = new InterruptPolicy(true, Duration.ofSeconds(15), actions);
     assertThat(policy.interrupted()).isFalse();
     policy.interrupt();
@@ -48,7 +48,7 @@ class InterruptPolicyTest {
   }
 
   @Test
-  void onAServerTheFirstDetachesTheSecondCancelsTheThirdLeaves() {
+  void onARemoteServerCtrlCDetachesThenCancelsThenExits() {
     InterruptPolicy policy = new InterruptPolicy(false, Duration.ofSeconds(15), actions);
     policy.interrupt();
     policy.interrupt();

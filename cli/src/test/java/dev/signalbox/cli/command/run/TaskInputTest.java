@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class TaskInputTest extends ServerFixture {
   @Test
-  void allIsSentInOrderHoweverLittleIsTaken() {
+  void allInputIsSentInOrderDespitePartialWrites() {
     byte[] bytes = new byte[3 * InputPart.BYTES_MAX + 17];
     new Random(3).nextBytes(bytes);
     try (Link link = new Link(RemoteEndpoint.parse(server.address()), notice -> {})) {
@@ -29,7 +29,7 @@ class TaskInputTest extends ServerFixture {
   }
 
   @Test
-  void aCommandThatReadsItsClientIsNotLeftAloneForLong() {
+  void commandThatReadsStdinGetsAFetchTimeout() {
     server.page(dev.signalbox.api.v1.JobStatus.Code.SUCCEEDED);
     assertThat(sessions.input("a\n").run("run", "-i", "--", "sort").code()).isZero();
     RunRequest request = server.submitted().getFirst();
