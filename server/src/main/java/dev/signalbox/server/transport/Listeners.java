@@ -28,8 +28,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Builds the transport layer. The ports open on their own thread while the server starts. The gate
- * refuses users' calls until it is ready.
+ * Builds the transport layer. The ports open on their own thread while the server starts. Users'
+ * calls are rejected until the server is ready.
  */
 public final class Listeners implements AutoCloseable {
   private final ServerConfig.Listen config;
@@ -136,8 +136,7 @@ public final class Listeners implements AutoCloseable {
 
   /**
    * Throws if a port is known to have failed.
-   *
-   * @throws IOException if an address cannot be listened at
+   * @throws IOException if an address cannot be bound
    */
   public void check() throws IOException {
     if (grpc.isCompletedExceptionally()) {
@@ -147,8 +146,7 @@ public final class Listeners implements AutoCloseable {
 
   /**
    * Waits until all ports are open.
-   *
-   * @throws IOException if an address cannot be listened at
+   * @throws IOException if an address cannot be bound
    */
   public void await() throws IOException {
     try {

@@ -30,13 +30,16 @@ public final class WebAddress {
     addName(names, host);
     if (configured.isPresent()) {
       addName(names, configured.get().host());
-      // With its port, so that the origin is accepted when a proxy replaces the Host header.
+      // Include the port, so that the origin is accepted when a proxy replaces the Host header.
       names.add(configured.get().authority());
     }
     this.hostNames = List.copyOf(names);
   }
 
-  /** Addresses and localhost need no entry, and one would admit the origin at their port 80. */
+  /**
+   * Skips IP addresses and localhost. They need no entry, and an entry would also allow their port
+   * 80 as an origin.
+   */
   private static void addName(Set<String> names, String host) {
     if (!host.equals("localhost") && !host.contains(":") && !host.matches("[0-9.]+")) {
       names.add(host);
@@ -48,7 +51,7 @@ public final class WebAddress {
     Address grpc = config.listen().grpc();
     Address advertised = config.cluster().advertise().orElse(grpc);
     if (!http.isWildcard()) {
-      // The advertised host leads to the gRPC port's interface, which may be another one.
+      // The advertised host is for the gRPC interface, which may differ from the HTTP one.
       return http.host().equals(grpc.host()) && !advertised.isWildcard()
           ? advertised.host()
           : http.host();
@@ -66,16 +69,15 @@ public final class WebAddress {
     }
   }
 
-  /** What the Host and Origin headers may name. */
+  /** The host names allowed in the Host and Origin headers. */
   public List<String> hostNames() {
     return hostNames;
   }
 
   /**
-   * Describes the address. A public URL of single sign-on overrides the configured one, because the
-   * session cookie is set for its host.
-   *
-   * @param httpAddress as it is bound; empty while there is none
+   * Describes the address. The single sign-on provider's public URL overrides the configured one,
+   * because the session cookie is set for its host.
+   * @param httpAddress the bound address; empty until the port is open
    */
   public ServerFacts.Web describe(AuthState auth, boolean tls, String httpAddress) {
     String publicUrl =

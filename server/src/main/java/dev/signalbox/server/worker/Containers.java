@@ -25,10 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * The parts of a worker that run tasks in containers, where there is a Docker daemon or a
- * Kubernetes.
- */
+/** Adds the container engines to a worker, if Docker or Kubernetes is configured. */
 public final class Containers {
   private static final int CLUSTER_CHARS = 8;
 
@@ -42,7 +39,7 @@ public final class Containers {
     this.dataDir = dataDir;
   }
 
-  /** For a worker without a server. */
+  /** Adds the engines of a separate worker process. */
   void addTo(Worker worker, Supervisors keepers) throws IOException {
     String cluster = cluster(dataDir.workerKey().getBytes(StandardCharsets.US_ASCII));
     addDocker(worker, keepers, cluster, SqlContainers.NONE);
@@ -57,7 +54,7 @@ public final class Containers {
     }
   }
 
-  /** For a server's own worker, which has SQL and workflows, too. */
+  /** Adds the engines of a server's own worker, which also runs SQL and Argo workflows. */
   Suspensions addTo(Worker worker, Supervisors keepers, WorkflowRuns runs) throws IOException {
     SqlContainers sql =
         new SqlContainers(config.sql().memory().value(), config.sql().outputMax().value());
@@ -67,7 +64,7 @@ public final class Containers {
       return Suspensions.NONE;
     }
     KubernetesEngine.Config engine = kubernetes(sql, run -> runs.end(run).isPresent());
-    // Servers and workers adopt each other's pods, so those are named by the key that all have.
+    // Servers and workers adopt each other's pods, so pod names derive from their shared key.
     String shared = MemberKey.ofWorkers(dataDir.key()).proof();
     Pods pods = new Pods(engine.place(), cluster(shared.getBytes(StandardCharsets.US_ASCII)));
     Optional<Workflows> argo = config.engines().argo().map(of -> new Workflows(of, pods, runs));
@@ -108,7 +105,7 @@ public final class Containers {
         runHasEnded);
   }
 
-  /** What tasks can ask this worker for, what runs containers included. */
+  /** The worker's labels, including one for each configured container engine. */
   public static List<String> labels(ServerConfig.WorkerConfig worker) {
     List<String> labels = new ArrayList<>(worker.labels());
     worker.docker().ifPresent(host -> labels.add(Engines.DOCKER));
@@ -119,7 +116,7 @@ public final class Containers {
     return labels;
   }
 
-  /** Tells clusters apart that share a daemon, and gives nothing away of the key it is made of. */
+  /** An id that distinguishes clusters on a shared Docker daemon without revealing the key. */
   private static String cluster(byte[] key) {
     return Hashes.sha256Hex(key).substring(0, CLUSTER_CHARS);
   }

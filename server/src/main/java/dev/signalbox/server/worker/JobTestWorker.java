@@ -93,7 +93,7 @@ final class JobTestWorker implements WorkerPort {
 
   @Override
   public void begin(List<Held> held) {
-    // The server is new, so these were assigned before its first lease, and have not started.
+    // The server is new, so these attempts were assigned before its first lease and never started.
     worker.begin(List.of());
     held.forEach(this::start);
     Thread.ofPlatform().name("signalbox-test-end").daemon().start(this::exitAfterTest);
@@ -148,7 +148,7 @@ final class JobTestWorker implements WorkerPort {
         Thread.sleep(POLL_MS);
       }
       Thread.sleep(usedContainers ? CONTAINER_REMOVAL_MS : 0);
-      // Otherwise the task supervisor would be started again.
+      // Close the engines first, or they would restart the task supervisor.
       closeEngines.run();
     } catch (IOException e) {
       LOG.warn("event=test-input-failed", e);

@@ -62,7 +62,7 @@ public final class LocalWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalWorker.class);
   private static final long FAKE_TICK_MS = 10;
 
-  /** Below the directory of a worker. */
+  /** A subdirectory of the worker's directory. */
   static final String CREDENTIALS = "credentials";
 
   private final CompletableFuture<ServerPort> server = new CompletableFuture<>();
@@ -84,7 +84,7 @@ public final class LocalWorker implements AutoCloseable {
   /** Where attempts read and write. */
   public record Stores(OutputStore output, DataSources sources, NamespaceSecrets secrets) {}
 
-  /** Makes the worker of a server. */
+  /** Creates a server's own worker. */
   @FunctionalInterface
   public interface Factory {
     LocalWorker create(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
@@ -196,7 +196,7 @@ public final class LocalWorker implements AutoCloseable {
         dataDir.dir("drivers").toString(),
         "SIGNALBOX_SQL_EXTENSIONS",
         config.sql().extensions().map(Path::toString).orElse(""),
-        // The history has unpacked SQLite's library; children load it from there.
+        // SQL processes reuse the SQLite library that the history has unpacked.
         "SIGNALBOX_SQL_SQLITE",
         System.getProperty("org.sqlite.lib.path", ""));
   }
@@ -251,11 +251,13 @@ public final class LocalWorker implements AutoCloseable {
   }
 
   private Credentials.Result credentials(AttemptKey key, boolean withSecrets) {
-    // The worker asks only for attempts that the state has given it.
+    // No ownership check is needed: this worker asks only for its own attempts.
     return broker.join().read(key, withSecrets, _ -> true);
   }
 
-  /** Connects to the task supervisor, or starts it. Orders wait until then. */
+  /**
+   * Connects to the task supervisor, or starts it. Starts and stops of attempts wait until then.
+   */
   public void begin() {
     if (ownsSupervisors) {
       supervisors.begin();
@@ -292,7 +294,7 @@ public final class LocalWorker implements AutoCloseable {
     }
   }
 
-  /** Closing interrupts an order that waits for the supervisor, which is not an error. */
+  /** Closing interrupts work that is waiting for the supervisor, which is not an error. */
   private void failed(Thread thread, Throwable e) {
     if (e instanceof Error) {
       thread.getThreadGroup().uncaughtException(thread, e);

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tries out OS users and container engines on this machine. */
+/** Checks which OS users and container engines work on this machine. */
 public final class MachineCapabilities {
   private static final Logger LOG = LoggerFactory.getLogger(MachineCapabilities.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -55,7 +55,9 @@ public final class MachineCapabilities {
         System::nanoTime);
   }
 
-  /** What a node last found. Another process would lack its service's privileges. */
+  /**
+   * Reads the last saved results. Another process lacks the service's privileges to check again.
+   */
   public static Capabilities saved(Path dataDir) throws IOException {
     Path file = dataDir.resolve(FILE);
     return Files.exists(file)
@@ -140,7 +142,7 @@ public final class MachineCapabilities {
     if (argo && !facts.hasWorkflows()) {
       return "Argo Workflows is not installed";
     }
-    // Tasks can run without some of the other permissions, which the doctor reports.
+    // Only this permission is essential. "signalbox doctor" reports other missing ones.
     String needed = argo ? "create workflows" : "create pods";
     return (argo ? facts.deniedForArgo() : facts.denied()).contains(needed)
         ? "no permission to " + needed

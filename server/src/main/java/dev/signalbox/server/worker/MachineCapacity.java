@@ -17,7 +17,7 @@ public final class MachineCapacity {
 
   private MachineCapacity() {}
 
-  /** Of a separate worker. */
+  /** The capacity of a separate worker. */
   public static Capacity of(ServerConfig.WorkerConfig worker) {
     Runtime jvm = Runtime.getRuntime();
     long totalBytes = Cgroups.memoryBytes();
@@ -31,8 +31,8 @@ public final class MachineCapacity {
   }
 
   /**
-   * Of a server's own worker. One namespace can use four fifths of the state's budget, which is a
-   * third of the heap. Snapshots, entries in flight and responses need the rest.
+   * The capacity of a server's own worker. One namespace can use four fifths of the state's budget,
+   * which comes to a third of the heap. Snapshots, entries in flight and responses need the rest.
    */
   static Capacity ofServer(ServerConfig.WorkerConfig worker) {
     return of(worker).withStateBytes(Runtime.getRuntime().maxMemory() / 12 * 5);

@@ -25,7 +25,7 @@ public final class OwnCapabilities {
     this.checks = MachineCapabilities.checks(config, () -> Optional.of(worker.supervisors()));
   }
 
-  /** Does not block. The next round repeats a report that was lost. */
+  /** Runs one periodic update without blocking. The next one resends a lost report. */
   public void round() {
     State state = replica.state();
     WorkerSlots worker = state.worker(id).orElse(null);

@@ -7,8 +7,8 @@ import dev.signalbox.server.store.Store;
 import dev.signalbox.worker.session.WorkerContext;
 
 /**
- * What a server's own worker calls in the rest of the server. The worker is created before the log
- * is opened, so it gets this later.
+ * The server components that its own worker calls. They are supplied late, because the worker is
+ * created before the Raft log is opened.
  */
 record ServerPort(
     Replica replica,

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What runs the attempts of a worker without a server, for one session: as after a start it finds
- * again what the keeper has.
+ * Runs a separate worker's attempts for one session. Like a restarted worker, it first recovers the
+ * attempts that the supervisor has.
  */
 public final class SessionWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionWorker.class);
@@ -78,7 +78,7 @@ public final class SessionWorker implements AutoCloseable {
     return worker;
   }
 
-  /** Nothing reaches the keeper after this: the next session finds what it has. */
+  /** Stops sending commands to the supervisor. The next session recovers its attempts. */
   @Override
   public void close() {
     later.close();

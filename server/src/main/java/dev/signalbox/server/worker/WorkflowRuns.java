@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Answers workflows from this server's state, which is wired after its worker. */
+/** Gives the Argo engine access to runs in this server's state, which is wired after the worker. */
 record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) implements Runs {
   private Run run(AttemptKey key) {
     return server
@@ -58,7 +58,8 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
       if (Engines.isInWorkflow(run.taskSpec(task)) && !run.task(task).attempts().isEmpty()) {
         found.add(name);
       } else {
-        // It is not in the workflow: it ran elsewhere, was skipped, or stands for others.
+        // The task is not in the workflow: it ran elsewhere, was skipped, or only groups other
+        // tasks.
         needs.addAll(run.taskSpec(task).needs());
       }
     }
@@ -77,7 +78,8 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
       return List.of();
     }
     Action.Sql sql = database.sql();
-    // Each step would run the setup again, and would not have the files of the step before.
+    // Do not split SQL with a setup or files: each step would repeat the setup and lack earlier
+    // files.
     List<Integer> all =
         sql.setup().isEmpty()
                 && task.files().artifacts().isEmpty()

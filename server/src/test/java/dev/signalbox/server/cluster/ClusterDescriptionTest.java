@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ClusterDescriptionTest {
   private static final long LAST = 100;
 
-  /** Members m1, m2 and so on, of which m1 leads; the silent ones are the last that vote. */
+  /** A cluster of m1 (the leader), m2 and so on. The last {@code silent} voters do not respond. */
   private static ClusterInfo cluster(int voters, int learners, int silent) {
     List<Member> all = new ArrayList<>();
     List<Progress> progress = new ArrayList<>();
@@ -34,7 +34,7 @@ class ClusterDescriptionTest {
   }
 
   @Test
-  void whatTheLossOfOneMoreWouldDoIsSaidInASentence() {
+  void describesTheEffectOfLosingOneMoreServer() {
     expect(
         cluster(1, 0, 0),
         false,
@@ -67,7 +67,7 @@ class ClusterDescriptionTest {
   }
 
   @Test
-  void whoseDiskIsFullIsNoHelp() {
+  void serverWithAFullDiskDoesNotCountAsHealthy() {
     Members members =
         new Members(
             List.of(new Member("m1", "a:1"), new Member("m2", "b:1"), new Member("m3", "c:1")),
@@ -97,7 +97,7 @@ class ClusterDescriptionTest {
   }
 
   @Test
-  void eachMemberHasItsPartAndHowFarItIsBehind() {
+  void reportsRoleAndLagOfEachMember() {
     ClusterInfo info = cluster(3, 1, 1);
     assertThat(info.getMembersList())
         .extracting(ClusterInfo.Member::getLeads)
@@ -112,7 +112,7 @@ class ClusterDescriptionTest {
   }
 
   @Test
-  void withoutALeaderNobodyKnowsHowTheOthersKeepUp() {
+  void replicationProgressIsUnknownWithoutALeader() {
     Members members =
         new Members(List.of(new Member("m1", "a:1"), new Member("m2", "b:1")), List.of());
     ClusterInfo info = ClusterDescription.ofFollower(members, Optional.empty());

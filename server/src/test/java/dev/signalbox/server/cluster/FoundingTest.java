@@ -35,7 +35,7 @@ class FoundingTest {
   }
 
   @Test
-  void onlyTheLowestAddressFoundsAndOnlyIfAllAreNew() throws Exception {
+  void lowestAddressFoundsTheClusterOnlyIfAllServersAreNew() throws Exception {
     try (Founding a = listening();
         Founding b = listening()) {
       Map<String, StatusRuntimeException> answers =

@@ -14,7 +14,7 @@ class HandOverTest {
   }
 
   @Test
-  void aDiskIsSlowIfOthersHadEntriesARoundBeforeTwiceInARow() {
+  void diskIsSlowAfterLaggingFollowersForTwoRounds() {
     assertThat(slow(5, 7)).as("they may be ahead for a moment").isFalse();
     assertThat(slow(7, 9)).isFalse();
     assertThat(slow(8, 9)).as("any disk stalls once").isFalse();
@@ -26,7 +26,7 @@ class HandOverTest {
   }
 
   @Test
-  void whoDoesNotLeadKnowsNothingOfOthers() {
+  void slowDiskDetectionResetsWithoutFollowerProgress() {
     assertThat(slow(5, 7)).isFalse();
     assertThat(disk.isSlow("m1", List.of())).isFalse();
     assertThat(slow(6, 7)).isFalse();

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Commands reach another server, which leads and whose first answer is lost. */
+/** Forwards commands to a remote leader whose first response is lost. */
 @Timeout(30)
 class LeaderCallsTest {
   private static final Submission SUBMISSION =
@@ -57,7 +57,7 @@ class LeaderCallsTest {
   private final List<Command> arrived = new CopyOnWriteArrayList<>();
   private final Server other;
 
-  /** Whom this server takes for the leader, one time after the other; then the other server. */
+  /** The results of successive leader lookups. Once empty, lookups return the other server. */
   private final Queue<Optional<Member>> known = new ArrayDeque<>();
 
   LeaderCallsTest() throws IOException {
@@ -106,13 +106,13 @@ class LeaderCallsTest {
   }
 
   @Test
-  void whatHasAnIdIsBroughtAgainUntilItsAnswerArrives() {
+  void commandWithAnIdIsResentUntilAnswered() {
     assertThat(submit("mine").join()).isEqualTo(DECISION);
     assertThat(arrived).hasSize(2);
   }
 
   @Test
-  void whatHasNoIdIsBroughtOnceSinceItCouldRunTwice() {
+  void commandWithoutAnIdIsSentOnlyOnce() {
     assertThatThrownBy(submit("")::join)
         .cause()
         .isInstanceOfSatisfying(
@@ -127,14 +127,14 @@ class LeaderCallsTest {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Member dead = new Member("n3", "127.0.0.1:" + notListening.getLocalPort());
       known.addAll(Collections.nCopies(3, Optional.of(dead)));
-      arrived.add(new ClusterCommand.PassTime()); // So that the other server's answer is not lost.
+      arrived.add(new ClusterCommand.PassTime()); // Only the first response is lost, so skip it.
       assertThat(submit("").join()).isEqualTo(DECISION);
       assertThat(arrived).hasSize(2);
     }
   }
 
   @Test
-  void itWaitsWhileNobodyLeads() {
+  void commandWaitsWhileThereIsNoLeader() {
     known.addAll(List.of(Optional.empty(), Optional.empty()));
     assertThat(submit("mine").join()).isEqualTo(DECISION);
     assertThat(known).isEmpty();

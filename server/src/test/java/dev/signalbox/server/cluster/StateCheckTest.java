@@ -8,20 +8,20 @@ import org.junit.jupiter.api.Test;
 
 class StateCheckTest {
   @Test
-  void whoeverDiffersFromMostMustStop() {
+  void serverThatDiffersFromTheQuorumMustStop() {
     assertThat(StateCheck.verdict(7, List.of(8L, 8L))).isEqualTo(Verdict.DIFFERS);
     assertThat(StateCheck.verdict(8, List.of(7L, 8L))).isEqualTo(Verdict.AGREES);
   }
 
   @Test
-  void nobodyStopsWhileMostHaveNotTold() {
+  void noServerStopsUntilAQuorumHasReported() {
     assertThat(StateCheck.verdict(7, List.of(8L, 0L))).isEqualTo(Verdict.OPEN);
     assertThat(StateCheck.verdict(7, List.of(0L, 0L))).isEqualTo(Verdict.OPEN);
     assertThat(StateCheck.verdict(7, List.of(8L))).isEqualTo(Verdict.OPEN);
   }
 
   @Test
-  void ofTwoServersThatAgreeNoneWaitsForTheThird() {
+  void twoAgreeingServersDoNotWaitForTheThird() {
     assertThat(StateCheck.verdict(8, List.of(8L, 0L))).isEqualTo(Verdict.AGREES);
   }
 }

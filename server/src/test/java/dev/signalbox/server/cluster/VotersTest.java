@@ -14,14 +14,14 @@ class VotersTest {
   }
 
   @Test
-  void whoFollowedVotesInThePlaceOfOneThatIsGone() {
+  void learnerReplacesARemovedVoter() {
     Members now = new Members(members("a", "b", "c"), members("d"));
     assertThat(Voters.after(now, members("b").getFirst(), "c"))
         .isEqualTo(new Members(members("c", "a", "d"), List.of()));
   }
 
   @Test
-  void ofTwoThatAreLeftOnlyTheLeaderVotes() {
+  void onlyTheLeaderVotesWhenTwoServersRemain() {
     Members now = new Members(members("a", "b", "c"), List.of());
     assertThat(Voters.after(now, members("a").getFirst(), "c"))
         .isEqualTo(new Members(members("c"), members("b")));

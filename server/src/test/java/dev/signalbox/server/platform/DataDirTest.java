@@ -16,7 +16,7 @@ class DataDirTest {
   @TempDir Path temp;
 
   @Test
-  void itIsMadeForItsOwnersEyesOnly() throws Exception {
+  void isCreatedWithOwnerOnlyPermissions() throws Exception {
     Path root = temp.resolve("a/b");
     try (DataDir taken = DataDir.take(root)) {
       assertThat(taken.root()).isEqualTo(root.toRealPath());
@@ -27,7 +27,7 @@ class DataDirTest {
   }
 
   @Test
-  void aFileIsNoDataDirectory() throws Exception {
+  void regularFileIsRejected() throws Exception {
     Path file = Files.createFile(temp.resolve("file"));
     assertThatThrownBy(() -> DataDir.take(file))
         .isInstanceOf(StartException.class)
@@ -40,7 +40,7 @@ class DataDirTest {
   }
 
   @Test
-  void aDirectoryThatOthersUseIsLeftToThem() throws Exception {
+  void sharedDirectoryIsRejectedAndLeftUnchanged() throws Exception {
     Path shared = Files.createDirectory(temp.resolve("shared"));
     Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.createFile(shared.resolve("somebody's"));
@@ -64,7 +64,7 @@ class DataDirTest {
   }
 
   @Test
-  void aPathThatDatabasesWouldCutIsRefused() {
+  void pathThatDatabasesWouldTruncateIsRejected() {
     assertThatThrownBy(() -> DataDir.take(temp.resolve("what?")))
         .hasMessageStartingWith("SB-SERVER-403")
         .hasMessageContaining("options");

@@ -96,7 +96,7 @@ class CallMetricsTest {
   }
 
   @Test
-  void beyondTheLimitCallsAreStillCounted() {
+  void callsBeyondTheSeriesLimitAreStillCounted() {
     for (var method : SIGNALBOX.getMethods()) {
       for (Status.Code outcome : Status.Code.values()) {
         call(Operation.of(method), Empty.getDefaultInstance(), outcome);

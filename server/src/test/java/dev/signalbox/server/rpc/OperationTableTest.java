@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the .proto files declare is complete and fits their messages. */
+/**
+ * Checks that the operations declared in the .proto files are complete and match their messages.
+ */
 final class OperationTableTest {
   static List<Named<Descriptors.MethodDescriptor>> rpcs() {
     return ProtoFiles.rpcs().stream().map(rpc -> Named.of(rpc.getFullName(), rpc)).toList();
@@ -73,7 +75,7 @@ final class OperationTableTest {
   @Test
   void everyPublicRpcHasOneHandler() {
     Services services = new FakeReplica().service(ServiceLimits.DEFAULT, Runnable::run);
-    // These are registered with the parts of a real server, which the end-to-end tests call.
+    // Omit RPCs that only a real server registers. The end-to-end tests call those.
     assertThat(services.operations().entries())
         .map(entry -> entry.operation().get().name())
         .containsExactlyInAnyOrderElementsOf(

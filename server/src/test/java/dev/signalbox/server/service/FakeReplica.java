@@ -74,10 +74,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A node in memory, driven by the test: runs go where the test moves them, outputs grow when it
- * says so.
- */
+/** An in-memory server. The test drives its runs' states and writes their output. */
 public final class FakeReplica
     implements ReplicatedState, Proposals, RunHistory, TaskInput, OutputSource {
   public volatile boolean cutOff;
@@ -100,7 +97,7 @@ public final class FakeReplica
   public volatile long appliedIndex = Long.MAX_VALUE;
   private long clockMs = 1_000;
 
-  /** With no data source but the default one. */
+  /** Submission rules with only the default data source. */
   public static SubmissionRules rules(ServiceLimits limits) {
     SecretSeal seal = new SecretSeal(new byte[32]);
     DataSources sources = new DataSources(new TreeMap<>(), seal, variable -> null);
@@ -117,15 +114,14 @@ public final class FakeReplica
         new Pinning(false, DefaultEngines.NONE, sources));
   }
 
-  /** All of the API before this node. */
+  /** All API services, backed by this fake. */
   public Services service(ServiceLimits limits, Executor executor) {
     var backend = new Services.Backend(this, this, this, this, this, new OneServer(), executor);
     return Services.of(backend, new TokenCodec(new byte[32]), rules(limits), this::facts);
   }
 
-  // ---- what the test does --------------------------------------------------------------------
+  // ---- test controls ----
 
-  /** The run as it is now. */
   public Run run(RunId id) {
     return find(id).orElseThrow();
   }
@@ -136,7 +132,7 @@ public final class FakeReplica
     return runs.lastKey();
   }
 
-  /** From now on it acts as a server that is still copying the history. */
+  /** Makes the fake act as a server that is still copying the history. */
   public void lackRuns() {
     lacksRuns = true;
   }
@@ -147,7 +143,7 @@ public final class FakeReplica
     wakeups.wake(id);
   }
 
-  /** The task's next attempt is assigned and the run started if it was not. */
+  /** Assigns the task's next attempt, and starts the run if it is queued. */
   public synchronized void assign(RunId id, int task) {
     Run run = run(id);
     Run started = run.state() == RunState.QUEUED ? run.started(++clockMs) : run;
@@ -159,7 +155,7 @@ public final class FakeReplica
     put(started.with(task, before.assigned(attempt), change));
   }
 
-  /** The first task's attempt is assigned and runs. */
+  /** Assigns and starts an attempt of the first task. */
   public synchronized void begin(RunId id) {
     assign(id, 0);
     Run run = run(id);
@@ -167,7 +163,7 @@ public final class FakeReplica
     put(run.with(0, run.task(0).withLast(attempt)));
   }
 
-  /** The task's live attempt ends; the task is READY again if it is to be retried. */
+  /** Ends the task's live attempt. With {@code retry}, the task becomes READY again. */
   public synchronized void end(RunId id, int task, Outcome outcome, boolean retry) {
     Run run = run(id);
     Attempt attempt = run.task(task).last().orElseThrow().ended(outcome, ++clockMs);
@@ -183,12 +179,11 @@ public final class FakeReplica
     put(ended.with(task, after, Change.of(task, next, clockMs)));
   }
 
-  /** The run ends. */
   public synchronized void finish(RunId id, RunState state, String message) {
     put(run(id).ended(state, message, ++clockMs));
   }
 
-  /** An attempt writes a frame. */
+  /** Appends a frame to an attempt's output. */
   public void write(RunId id, int task, int attempt, Frame frame) {
     synchronized (outputs) {
       outputs.computeIfAbsent(key(id, task, attempt), k -> new ArrayList<>()).add(frame);
@@ -420,7 +415,7 @@ public final class FakeReplica
 
   // ---- OutputSource --------------------------------------------------------------------------
 
-  /** Frames by number; each counts as a hundred bytes. */
+  /** Offsets are frame numbers here, and each frame counts as a hundred bytes. */
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     reads.incrementAndGet();

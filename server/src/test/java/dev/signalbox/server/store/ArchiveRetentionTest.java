@@ -152,7 +152,7 @@ class ArchiveRetentionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2", "n3"})
-  void whatAnyOneServerRefersToStays(String id) throws IOException {
+  void keepsObjectsThatAnyServerReferences(String id) throws IOException {
     server(id).finished.put(2L, run(2, 2));
     bucket.objects.put(blobKey(2).replace(".5", ".4"), new byte[0]);
     pass().expireOutputs(BEFORE_MS);
@@ -172,7 +172,7 @@ class ArchiveRetentionTest {
     "n3, damaged, has a damaged history: 7.db",
     "n3, unreadable, cannot read its history: I/O"
   })
-  void nothingIsDeletedWhileAServerCannotTell(String id, String fault, String reason) {
+  void deletesNothingWhileAServersReferencesAreUnknown(String id, String fault, String reason) {
     Server server = server(id);
     switch (fault) {
       case "down" -> server.status = Status.UNAVAILABLE;
@@ -209,7 +209,7 @@ class ArchiveRetentionTest {
   @Test
   void aRunThatEndsDuringTheScanKeepsItsBlob() throws IOException {
     Server leader = server("n1");
-    // Run 5 ends when the scan has passed its place.
+    // Run 5 ends after the scan has passed its id.
     leader.finished.put(4L, run(4, 9));
     leader.live.put(5L, run(5, 1));
     leader.onRead =
@@ -236,7 +236,7 @@ class ArchiveRetentionTest {
   }
 
   @Test
-  void aRefusedDeletionHoldsUpNoOther() {
+  void rejectedDeletionDoesNotBlockOthers() {
     bucket.locked.addAll(List.of(outputKey(1), blobKey(1)));
     assertThatThrownBy(() -> pass().expireOutputs(BEFORE_MS)).hasMessageContaining("-r1-");
     assertThatThrownBy(() -> pass().expireBlobs(BEFORE_MS)).hasMessageContaining("locked");

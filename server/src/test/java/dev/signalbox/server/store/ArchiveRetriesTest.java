@@ -46,7 +46,7 @@ class ArchiveRetriesTest {
   }
 
   @Test
-  void aRefusedObjectBacksOffAndHoldsUpNoOther() throws IOException {
+  void rejectedObjectBacksOffWithoutBlockingOthers() throws IOException {
     for (; nowSeconds < 100; nowSeconds++) {
       round("a", "good");
       assertThat(retries.problem()).isEqualTo("a has failed: refused");
@@ -60,7 +60,7 @@ class ArchiveRetriesTest {
   }
 
   @Test
-  void aFailureEndsWithItsFile() throws IOException {
+  void failureIsClearedWhenItsFileIsGone() throws IOException {
     round("a", "b");
     assertThat(retries.problem()).isEqualTo("a has failed: refused (and 1 more)");
     round("b");
@@ -77,7 +77,7 @@ class ArchiveRetriesTest {
   }
 
   @Test
-  void aLackOfProofIsReportedApartFromFailures() throws IOException {
+  void postponedDeletionIsReportedSeparatelyFromFailures() throws IOException {
     retries.attempt(
         "deletion",
         1_000,

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class NoteExpiryTest {
   @Test
-  void aNoteGoesOnlyWithAnExpiredRunOfACompleteHistory() {
+  void noteExpiresOnlyWithItsRunAndACompleteHistory() {
     FakeReplica replica = new FakeReplica();
     RunId run =
         replica.submitted(

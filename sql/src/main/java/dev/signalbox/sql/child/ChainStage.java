@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What this process does of a program with TO RUN. */
+/** The stage that this process runs of a program that is split at its TO RUN statements. */
 final class ChainStage {
   private final RunStage stage;
   private final Map<String, String> env;
@@ -61,7 +61,7 @@ final class ChainStage {
         before == runs.size() ? Integer.MAX_VALUE : runs.get(before) - 1);
   }
 
-  /** The task outputs of the earlier stages; of two with one name, the later one. */
+  /** The task outputs of the earlier stages. If names collide, the later stage wins. */
   Map<String, String> earlierOutputs(Map<String, String> params) {
     Map<String, String> outputs = new TreeMap<>();
     for (String task : env.getOrDefault(RunStage.EARLIER_VARIABLE, "").split(",", -1)) {
@@ -88,7 +88,7 @@ final class ChainStage {
             .map(files::resolve)
             .toList();
     long rows = TableFiles.load().importTables(statement, outputs, context);
-    // Otherwise every later task of the run would receive them.
+    // Delete the exchanged files, or every later task of the run would receive them.
     Files.deleteIfExists(input);
     for (Path output : outputs) {
       Files.delete(output);

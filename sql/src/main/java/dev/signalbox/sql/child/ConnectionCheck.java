@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 
 /**
- * Logs in to data sources and runs no program, for {@code signalbox doctor}. Each handover names a
- * data source in place of an order file. Each gets one line of output as soon as its result is
- * known: its name, a tab, and the error if there is one.
+ * Tests logins to data sources for {@code signalbox doctor}. Each input message names a data source
+ * instead of a program's file. Prints one line for each as soon as its result is known: the name, a
+ * tab, and the error if there is one.
  */
 final class ConnectionCheck {
   private static final int HANDOVER_BYTES_MAX = 1024 * 1024;

@@ -7,15 +7,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Writes frames and words for people as the lines of a container's log, in their order. */
+/** Writes output frames and log text, in order, as lines of a container's log. */
 final class ContainerLog {
   private OutputStream out;
   private long roomBytes;
   private long offset;
 
-  /**
-   * @param logBytesMax what is beyond goes to {@link FrameLine#SPOOL_FILE}
-   */
+  /** @param logBytesMax output beyond this size goes to {@link FrameLine#SPOOL_FILE} */
   ContainerLog(OutputStream log, long logBytesMax) {
     out = log;
     roomBytes = logBytesMax;
@@ -63,7 +61,7 @@ final class ContainerLog {
   }
 
   private synchronized void line(byte[] line) throws IOException {
-    // A runtime keeps a time and a stream with each line.
+    // Allow for the timestamp and stream name that the container runtime stores with each line.
     roomBytes -= line.length + 64;
     if (roomBytes < 0) {
       roomBytes = Long.MAX_VALUE;

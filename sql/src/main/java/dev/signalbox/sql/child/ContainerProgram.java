@@ -31,8 +31,8 @@ public final class ContainerProgram {
 
   public static void main(String[] args) throws IOException, InterruptedException {
     SqlProgram.prepareProcess();
-    // The start script has made the container's stdout our stdin, the one descriptor left that Java
-    // can write to without opening it: only root may open a container's pipes.
+    // The start script passes the container's stdout as our stdin. That is the only free descriptor
+    // that Java can write to without opening it, and only root may open a container's pipes.
     ContainerLog log =
         new ContainerLog(
             new FileOutputStream(FileDescriptor.in),
@@ -66,7 +66,7 @@ public final class ContainerProgram {
     if (Files.isDirectory(Path.of(variable(ASSETS)))) {
       params.put(ASSETS, variable(ASSETS));
     }
-    // There is no default database here; one in memory spills beside its place.
+    // A container has no default database. The path only sets where an in-memory database spills.
     SqlOrder wanted =
         new SqlOrder(
             order.sql(),

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 
 /** Copies a result or a file to a table or an artifact. Implemented in the module {@code copy}. */
 public interface Copy extends AutoCloseable {
-  /** Opens a database. Two of DuckDB must not be open at a time. */
+  /** Opens a database. Only one DuckDB database may be open at a time. */
   @FunctionalInterface
   interface Opener {
     Database open(Source source) throws RefusedException, InterruptedException;

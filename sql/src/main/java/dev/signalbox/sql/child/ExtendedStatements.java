@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class ExtendedStatements {
   private static final String NOTHING_RAN = "No statement of the program was run.";
 
-  /** After such a statement, a table may be writable that was not before. */
+  /** Statements that may make a previously unwritable table writable. */
   private static final Pattern PREPARES_STORE =
       Pattern.compile(
           "(?i)(use|set|grant|call|execute|begin|create\\s+(schema|database|namespace|catalog))\\b");
 
-  /** By the offset of the statement's body, because a session renumbers its statements. */
+  /** Keyed by the offset of the statement's body, because a session renumbers its statements. */
   private final Map<Integer, ExtendedStatement> parsed = new HashMap<>();
 
   private @Nullable Extension extension;
@@ -56,7 +56,7 @@ final class ExtendedStatements {
     return check(text, statements, dialect, null);
   }
 
-  /** With a stage, the program may have TO RUN. */
+  /** Parses and checks all extended statements. TO RUN is allowed only if a stage is given. */
   static ExtendedStatements check(
       String text, List<Statement> statements, Dialect dialect, @Nullable ChainStage stage)
       throws RefusedException {
@@ -211,7 +211,7 @@ final class ExtendedStatements {
     return Objects.requireNonNull(parsed.get(statement.body().startOffset()));
   }
 
-  /** Moves a failure's place from the SQL that was sent to the statement's query within it. */
+  /** Maps an error position from the generated SQL to the user's query that it contains. */
   Failure locate(Failure failure, String sql, Statement statement) {
     String body = statement.body().text();
     String select = parsed(statement).select();

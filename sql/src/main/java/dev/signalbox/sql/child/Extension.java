@@ -39,10 +39,9 @@ public interface Extension {
 
   /**
    * Runs a statement whose syntax and attributes have been checked.
-   *
-   * @return how many rows it gave or wrote; -1 if that does not apply
+   * @return the number of rows returned or written; -1 if that does not apply
    * @throws SQLException if the database fails, or the statement is cancelled
-   * @throws IOException if nobody reads the output any more
+   * @throws IOException if the output is closed
    */
   long run(ExtendedStatement statement, Context context) throws SQLException, IOException;
 

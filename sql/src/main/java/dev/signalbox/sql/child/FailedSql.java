@@ -18,7 +18,7 @@ public final class FailedSql extends Exception {
     this.sql = sql;
   }
 
-  /** Returns the error. The first mark counts. */
+  /** Attaches the SQL to the error, and returns the error. The first SQL attached wins. */
   public static SQLException mark(SQLException error, String sql) {
     error.addSuppressed(new FailedSql(sql));
     return error;

@@ -10,12 +10,12 @@ final class FailureReport {
 
   private FailureReport() {}
 
-  /** Of a statement of the program itself. */
+  /** The report for a statement of the program that failed while running. */
   static String ofStatement(String program, Statement statement, Failure failure) {
     return coded("statement " + statement.number() + " failed", program, statement, failure);
   }
 
-  /** Of a statement that is rejected before the program runs. */
+  /** The report for a statement that is rejected before the program runs. */
   static String ofInvalid(String program, Statement statement, Failure failure) {
     return coded("statement " + statement.number() + " is invalid", program, statement, failure);
   }
@@ -38,10 +38,9 @@ final class FailureReport {
   }
 
   /**
-   * Lines for people, without a line end after the last.
-   *
+   * Formats the report, without a trailing newline.
    * @param subject what failed, e.g. {@code SB-SQL-422: statement 3 failed}
-   * @param program what the statement is a part of
+   * @param program the text that contains the statement
    */
   static String text(String subject, String program, Statement statement, Failure failure) {
     Statement.Part body = statement.body();
@@ -52,7 +51,7 @@ final class FailureReport {
     }
     int offset = -1;
     if (failure.column() >= 0) {
-      // The body's first line may have other things before the body.
+      // The statement may start in the middle of its first line.
       offset = failure.column() + (failure.line() == 1 ? body.startOffset() : lineStart);
     }
 

@@ -19,21 +19,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes frames: rows gathered into large ones, but no row kept back for longer than {@link
- * #FLUSH_EVERY_MS}. A reader that is slow holds the writer up; nothing piles up in between.
- *
- * <p>Where it is allowed, a result goes on in column batches after each full frame of rows, up to a
- * row that they cannot hold exactly.
+ * Writes output frames. Rows are batched into large frames for at most {@link #FLUSH_EVERY_MS}. A
+ * slow reader blocks the writer, so buffering is bounded.
+ * <p>If column batches are allowed, a result switches to them after a full frame of rows. It
+ * switches back at a row that they cannot represent exactly.
  */
 public final class FrameOutput implements AutoCloseable {
   static final int ROWS_MAX = 1_000;
   static final int BYTES_MAX = 256 * 1024;
   static final int FLUSH_EVERY_MS = 50;
 
-  /** A longer row goes out in pieces: a frame has room for this much and its own fields. */
+  /** A longer row is written in pieces. This leaves room for the frame's own fields. */
   private static final int ROW_BYTES_MAX = 768 * 1024;
 
-  /** Of the limit; for the ends of statements, and the log. */
+  /** One sixteenth of the output limit is reserved for end-of-statement frames and the log. */
   private static final int PART_FOR_OTHERS = 16;
 
   /** Smaller batches are not worth their header. */
@@ -44,7 +43,7 @@ public final class FrameOutput implements AutoCloseable {
 
   private final ByteWriter buffer = new ByteWriter(8 * 1024);
 
-  /** Rows of the last head that are not in the buffer yet, and how many. */
+  /** The encoded rows of the current result that are not in the buffer yet. */
   private final ByteWriter rows = new ByteWriter(8 * 1024);
 
   private final long bytesMax;
@@ -57,12 +56,12 @@ public final class FrameOutput implements AutoCloseable {
   /** Set while rows go into batches. {@link #rows} is empty then. */
   private @Nullable BatchBuilder builder;
 
-  /** At least what the batches take beyond the same rows in the row layout. */
+  /** An upper bound for the extra bytes that column batches take compared with the row layout. */
   private long batchOverhead;
 
   /**
-   * @param bytesMax what the frames of a program may have together; a part of it is kept for what
-   *     is no row
+   * @param bytesMax the limit for all frames of a program; part of it is reserved for non-row
+   * frames
    */
   FrameOutput(OutputStream out, long bytesMax) {
     this.out = out;
@@ -85,8 +84,8 @@ public final class FrameOutput implements AutoCloseable {
   }
 
   /**
-   * Whether another batch may be written. A result that fits the limit as rows must also fit as
-   * batches, so their overhead comes out of the part for other frames, up to half of it.
+   * Whether another column batch may be written. A result that fits the limit as rows must also fit
+   * as batches, so their overhead may use up to half of the space reserved for non-row frames.
    */
   synchronized boolean takesBatch() {
     return batchesAllowed
@@ -117,7 +116,9 @@ public final class FrameOutput implements AutoCloseable {
     return batch.rows();
   }
 
-  /** Adds the current row without making its values. After false, it needs {@link #row}. */
+  /**
+   * Appends the current row without creating Value objects. If false, call {@link #row} instead.
+   */
   synchronized boolean rowFrom(Rows source) throws IOException {
     return builder != null && endRow(builder, source.appendTo(builder));
   }
@@ -145,9 +146,8 @@ public final class FrameOutput implements AutoCloseable {
   }
 
   /**
-   * Adds a row to the last head's.
-   *
-   * @throws LimitExceeded if the row is longer than one may be, or there is no room for it
+   * Adds a row to the current result.
+   * @throws LimitExceeded if the row is too long, or exceeds the output limit
    */
   synchronized void row(List<Value> row) throws IOException {
     if (builder != null) {
@@ -175,7 +175,7 @@ public final class FrameOutput implements AutoCloseable {
     }
     boolean full = rows.size() >= BYTES_MAX || rowCount + 1 >= ROWS_MAX;
     if (before > 0 && rows.size() > BYTES_MAX) {
-      // It would make the frame too long: it begins the next one.
+      // The row would make this frame too long, so it starts the next one.
       byte[] last = Arrays.copyOfRange(rows.array(), before, rows.size());
       rows.truncate(before);
       gatherRows();
@@ -202,13 +202,13 @@ public final class FrameOutput implements AutoCloseable {
     RowPieces.of(row, this::write);
   }
 
-  /** Whether there is no room for what is gathered and so much more. */
+  /** Whether {@code more} additional bytes would exceed the output limit for rows. */
   private boolean isBeyond(long more) {
     return flushed - batchOverhead + buffer.size() + rows.size() + more
         > bytesMax - bytesMax / PART_FOR_OTHERS;
   }
 
-  /** Less than what the row takes in a frame, without looking at every character. */
+  /** A cheap lower bound for the row's encoded size. */
   private static long bytesAtLeast(List<Value> row) {
     long bytes = 0;
     for (Value value : row) {
@@ -292,7 +292,7 @@ public final class FrameOutput implements AutoCloseable {
     }
   }
 
-  /** What is written to it becomes lines of the log. */
+  /** Returns a stream that writes log frames. */
   OutputStream log() {
     return new OutputStream() {
       @Override

@@ -17,23 +17,24 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a program hands on to later tasks: the columns that it calls {@code values.NAME}. Several
- * rows become a list; see {@link OutputColumn}.
+ * Collects a program's task outputs: its result columns named {@code values.NAME}. Several rows
+ * become a list; see {@link OutputColumn}.
  */
 final class HandedOn {
   private static final String PREFIX = "values.";
   private static final List<String> ANNOUNCEMENTS =
       List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
 
-  /** The columns of checked tables are listed only if they fit beside the counts, also in a pod. */
+  /**
+   * A data check's column list is omitted if the task outputs would exceed this size, which is safe
+   * for pods.
+   */
   private static final int COLUMNS_BYTES_MAX = 2_500;
 
   private final String file;
   private final Map<String, String> values = new TreeMap<>();
 
-  /**
-   * @param file for lines {@code NAME=VALUE}, as every task has one
-   */
+  /** @param file the task's outputs file, which takes {@code NAME=VALUE} lines */
   HandedOn(String file) {
     this.file = file;
   }
@@ -42,7 +43,7 @@ final class HandedOn {
   List<OutputColumn> columns(List<Column> columns, String statement) {
     List<OutputColumn> gathered = new ArrayList<>(0);
     for (int i = 0; i < columns.size(); i++) {
-      // These have no quotes, which differ between databases, so their case can change.
+      // Data checks use unquoted aliases for portability, so the database may change their case.
       String plain = columns.get(i).name().toLowerCase(Locale.ROOT);
       if (plain.startsWith(Check.COUNT_OUTPUT)) {
         gathered.add(new OutputColumn(i, plain, statement));
@@ -70,7 +71,8 @@ final class HandedOn {
   void put(List<OutputColumn> columns) {
     for (OutputColumn column : columns) {
       column.putInto(values);
-      // Announcements add up, also across the pods of one program, so each gets its own name.
+      // Dataset updates and events accumulate, even across a program's pods, so each gets a unique
+      // name.
       for (String name : ANNOUNCEMENTS) {
         String text = values.remove(name);
         if (text != null) {
@@ -96,7 +98,7 @@ final class HandedOn {
     values.putAll(outputs);
   }
 
-  /** The program has succeeded: later tasks may read what it hands on. */
+  /** Writes the task outputs. Called after the program has succeeded. */
   void write() throws RefusedException {
     if (values.isEmpty()) {
       return;

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the program of an order: its statements in order, up to the first that fails. */
+/** Runs the statements of a {@link SqlOrder} in sequence, and stops at the first failure. */
 final class OrderRunner {
   /** The statements to run, by their numbers; both are included. */
   record Range(int from, int to) {
@@ -80,7 +80,7 @@ final class OrderRunner {
     handedOn.write();
   }
 
-  /** Whether all of its statements look as if they only read, should they be DuckDB's. */
+  /** Whether all statements appear to be read-only when parsed as DuckDB SQL. */
   boolean mayStartReadOnly() {
     // Reopening the database for writing repeats the setup, which statement retries must not do.
     boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
@@ -96,12 +96,11 @@ final class OrderRunner {
   }
 
   /**
-   * Runs it, or what is left of it.
-   *
+   * Runs the program's remaining statements.
    * @param database a new connection
-   * @param input where further statements come from, if any do
+   * @param input the source of further statements, if any
    * @return whether every statement succeeded
-   * @throws IOException if nobody reads the output any more
+   * @throws IOException if the output is closed
    */
   boolean run(Database database, Optional<DataInputStream> input)
       throws RefusedException, SQLException, IOException, InterruptedException {
@@ -136,7 +135,7 @@ final class OrderRunner {
       output.write(end.frame());
       Optional<Failure> failure = end.failure();
       if (failure.isPresent()) {
-        // Frames first: what follows on stderr is about them.
+        // Flush the frames first, because the error on stderr refers to them.
         output.flush();
         boolean last = statement.number() == statements.size();
         String after = last ? "" : "\nThe statements after it did not run.";
@@ -191,7 +190,7 @@ final class OrderRunner {
     }
   }
 
-  /** What a program has not committed is rolled back when it ends, which nobody should miss. */
+  /** Warns if the program ends with an open transaction, which is rolled back. */
   private void sayIfLost(Database database) {
     try {
       if (database.inTransaction()) {

@@ -25,7 +25,7 @@ final class OutputColumn {
   private static final Pattern PLAIN_LIST = Pattern.compile("\\S*,\\S*");
   private static final Pattern READS_ROWS = Pattern.compile("(?i)\\b(from|unnest)\\b");
 
-  /** Ends the name of a column whose value keeps its type. */
+  /** A column name with this suffix becomes a typed JSON output. */
   private static final String JSON = ":json";
 
   private final int index;
@@ -50,7 +50,9 @@ final class OutputColumn {
     return name;
   }
 
-  /** Throws {@link LimitExceeded} for bytes, and for more than a task's outputs may take. */
+  /**
+   * Adds a row's value. Throws {@link LimitExceeded} if it is binary or exceeds the outputs' limit.
+   */
   void add(List<Value> row) {
     if (name.endsWith(JSON)) {
       add(json(row.get(index)), false);
@@ -141,7 +143,7 @@ final class OutputColumn {
     boolean json = list && items.stream().anyMatch(i -> i.contains(",") || hasLineBreak(i));
     String text = json ? JsonArray.of(items) : String.join(",", items);
     ValueType type = json ? ValueType.UNKNOWN : list ? listType(text) : scalarType(text);
-    // The type is a line of its own, whose name is longer and must be valid too.
+    // The type is stored as a separate output with a longer name, which must also be valid.
     Map<String, String> lines = Values.NONE.with(name, new TypedValue(text, type)).encoded();
     Values all =
         Values.of(outputs)

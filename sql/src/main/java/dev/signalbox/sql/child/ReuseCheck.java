@@ -6,22 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether this process is as good as a new one for another program. */
+/** Decides whether this process is clean enough to be reused for another program. */
 final class ReuseCheck {
-  /** What an engine has taken and not given back: a new process is smaller. */
+  /** Above this size, a database has not released its memory, and the process is not reused. */
   private static final long RESIDENT_BYTES_MAX = 400L * 1024 * 1024;
 
   private static final long PAGE_BYTES = 4096;
 
-  /** A process that records itself for an AOT cache writes it when it ends. */
+  /** An AOT training process must exit to write its cache, so it is never reused. */
   private boolean spoiled = System.getenv("SIGNALBOX_AOT_TRAIN") != null;
 
-  /** Something is not as it was. */
+  /** Marks this process as not reusable. */
   void spoiled() {
     spoiled = true;
   }
 
-  /** Drivers that we do not know may leave threads and settings behind. */
+  /** Prevents reuse after a third-party driver, which may leave threads and settings behind. */
   void used(Database database) {
     spoiled |= database instanceof DropIn;
   }
@@ -30,7 +30,7 @@ final class ReuseCheck {
     return !spoiled && residentBytes() <= RESIDENT_BYTES_MAX;
   }
 
-  /** Larger than any limit if the system does not say. */
+  /** The resident set size, or {@code Long.MAX_VALUE} if it cannot be read. */
   private static long residentBytes() {
     try {
       String[] pages = Files.readString(Path.of("/proc/self/statm")).split(" ", -1);

@@ -15,8 +15,8 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Makes a new connection ready for a program: declares the parameters and runs the statements of
- * the setup, whose rows nobody sees.
+ * Prepares a new connection: declares the parameters, and runs the setup statements, whose rows are
+ * discarded.
  */
 final class SessionSetup {
   private final String setup;
@@ -69,7 +69,7 @@ final class SessionSetup {
     }
   }
 
-  /** A database that streams has done a query when its last row is read. */
+  /** Reads all rows, because a streaming query is complete only after its last row. */
   private static long drain(Rows rows) throws SQLException {
     long count = 0;
     while (rows.next()) {

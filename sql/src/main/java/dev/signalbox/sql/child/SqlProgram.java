@@ -35,20 +35,18 @@ import java.util.TimeZone;
 import java.util.stream.Stream;
 
 /**
- * The child that runs SQL programs, one after another, each on a connection of its own and as if it
- * were the first. It reads a {@link SqlHandover} for each from its stdin. Frames go to stdout and
- * nothing else does; words for people go to stderr. When both are written it answers with the
- * program's code, as one byte to its stdin, which is a socket; it ends with that code instead if
- * the program was its last, or it would not be as new for another. The last program's input may go
- * on with {@link SqlSession its statements}. Codes: 0 if all statements succeeded, 1 if one failed
- * or the program could not run, 2 for a handover that cannot be read.
- *
- * <p>System properties: {@code signalbox.sql.memory} and {@code signalbox.sql.threads} bound the
- * engine (1GB, 2); {@code signalbox.sql.frames} is a file to write the frames to instead of stdout;
- * {@code signalbox.sql.lock.wait.ms} is how long to wait for a database file that another process
- * has open (60,000). Environment, and before it the handover: {@code SIGNALBOX_SQL_URL}, {@code
- * _USER} and {@code _PASSWORD} say how to open the order's data source, {@code _DRIVERS} is the
- * directory of further drivers, and {@code _SQLITE} the one of SQLite's library.
+ * The SQL process. It runs programs one after another, each isolated on its own connection. It
+ * reads a {@link SqlHandover} for each from stdin, and writes only frames to stdout and messages to
+ * stderr. It then writes the program's exit code as one byte to stdin, which is a socket. It exits
+ * with that code instead after its last program, or if it cannot be reused. The last program may
+ * read {@link SqlSession further statements} from stdin. Codes: 0 if all statements succeeded, 1 if
+ * one failed or the program could not run, 2 for an unreadable handover.
+ * <p>System properties: {@code signalbox.sql.memory} and {@code signalbox.sql.threads} limit the
+ * engine (1GB, 2); {@code signalbox.sql.frames} is a file for the frames instead of stdout; {@code
+ * signalbox.sql.lock.wait.ms} is the timeout for a database file that another process has open
+ * (60,000). Environment variables, which the handover overrides: {@code SIGNALBOX_SQL_URL}, {@code
+ * _USER} and {@code _PASSWORD} open the data source; {@code _DRIVERS} and {@code _SQLITE} are the
+ * directories of additional drivers and of SQLite's library.
  */
 public final class SqlProgram {
   private static final int HANDOVER_BYTES_MAX = 1024 * 1024;
@@ -60,7 +58,7 @@ public final class SqlProgram {
   private final DuckDbs duckDbs = new DuckDbs();
   private final ReuseCheck reuse = new ReuseCheck();
 
-  /** Only a handover allows them, because a task can set its own environment. */
+  /** Set only by the {@link SqlHandover}, not by the environment, which a task controls. */
   private boolean columnBatches;
 
   SqlProgram(StderrLog terminal, Cancellation cancellation, OutputStream frames) {
@@ -95,21 +93,20 @@ public final class SqlProgram {
   }
 
   static void prepareProcess() {
-    // Drivers log by themselves, URLs among it: what they have to say comes as exceptions.
+    // Disable driver logging, which can leak URLs. Errors still arrive as exceptions.
     System.setProperty("java.util.logging.config.file", "/dev/null");
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
   }
 
   /**
-   * Where frames go. A program can write to the file /dev/stdout, and a library can print: neither
-   * may get between the frames. So the launcher puts the true stdout elsewhere, and what is stdout
-   * then is stderr.
+   * Opens the stream for frames. Writes to /dev/stdout by a program or library must not corrupt it,
+   * so the launcher moves the real stdout elsewhere and redirects stdout to stderr.
    */
   private static FileOutputStream frames(StderrLog terminal) throws IOException {
     System.setOut(terminal.stream());
     String path = System.getProperty("signalbox.sql.frames");
-    // Appending: opening a file, if it is one, must not empty it.
+    // Append, so that a regular file is not truncated.
     return path == null
         ? new FileOutputStream(FileDescriptor.out)
         : new FileOutputStream(path, true);
@@ -169,7 +166,7 @@ public final class SqlProgram {
     boolean run() throws RefusedException, SQLException, IOException, InterruptedException;
   }
 
-  /** The exit code of the work; what it throws is told to people. */
+  /** Runs the work and returns its exit code. Prints exceptions as messages for the user. */
   int code(String orderFile, Work work) {
     try {
       return work.run() ? 0 : 1;
@@ -195,10 +192,9 @@ public final class SqlProgram {
   }
 
   /**
-   * Runs one program on one connection and leaves nothing of it behind, so that another may follow.
-   *
-   * @param connection how to open its data source; what it does not say, the environment says
-   * @param input where further statements come from, if any do
+   * Runs one program on one connection, and cleans up so that another can follow.
+   * @param connection the data source's settings, with the environment as fallback
+   * @param input the source of further statements, if any
    * @return whether every statement succeeded
    */
   boolean run(
@@ -220,7 +216,8 @@ public final class SqlProgram {
       ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
       ModelLocation own = new ModelLocation(null, settings.getOrDefault("SIGNALBOX_RUN", ""));
       runner.storeIn(own);
-      // Not from the environment, where a task could name a target that its policy forbids.
+      // Never read this from the environment, where a task could name a target that its policy
+      // forbids.
       String copy = connection.get(CopyOrder.SETTING);
       return copy == null
           ? run(runner, source, input)
@@ -234,7 +231,7 @@ public final class SqlProgram {
     try {
       return run(runner, source, reads, input);
     } catch (ReadOnlyException e) {
-      // Some queries change something: SELECT nextval('s').
+      // Retry with write access, because some queries write: SELECT nextval('s').
       return run(runner, source, false, input);
     }
   }

@@ -24,12 +24,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * The statements that come as a program's input, each a {@link SqlMessage}, on the program's
- * connection. One that fails ends for itself. What is said of a statement is in the output before
- * its end, so who has read that has read all.
+ * An interactive session: runs each {@link SqlMessage} from the program's input on its connection.
+ * A failed statement does not end the session. All output of a statement precedes its end frame.
  */
 final class SqlSession {
-  /** With so many waiting, the input waits, and a cancellation within it. */
+  /**
+   * With this many statements queued, reading the input pauses, which also delays cancellations.
+   */
   private static final int WAITING_MAX = 16;
 
   private static final int CANCEL_AGAIN_MS = 50;
@@ -42,7 +43,7 @@ final class SqlSession {
   private final Cancellation cancellation;
   private ModelLocation location = ModelLocation.OWN;
 
-  /** Empty for the end. */
+  /** The queued statements. An empty element marks the end of the input. */
   private final BlockingQueue<Optional<String>> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
 
   private long read;
@@ -67,11 +68,10 @@ final class SqlSession {
   }
 
   /**
-   * Runs what comes, up to the end of the input.
-   *
-   * @param before how many statements the program had
-   * @return false if the session has ended before that
-   * @throws IOException if nobody reads the output any more
+   * Runs statements until the input ends.
+   * @param before the number of statements in the program itself
+   * @return false if the session ended early
+   * @throws IOException if the output is closed
    */
   boolean run(Database database, int before) throws SQLException, IOException {
     Thread.ofPlatform().daemon().name("input").start(this::readAll);
@@ -107,7 +107,7 @@ final class SqlSession {
         if (cancellation.ofProgram()) {
           return Optional.empty();
         }
-        // It was for the statement before, which had just ended.
+        // The interrupt was meant for the previous statement, which had just ended.
       }
     }
   }
@@ -150,7 +150,7 @@ final class SqlSession {
     try {
       return runner.run(statement);
     } catch (ReadOnlyException e) {
-      // Some queries change something: SELECT nextval('s').
+      // Retry with write access, because some queries write: SELECT nextval('s').
       database.rest();
       database.resume(false, terminal);
       return runner.run(statement);
@@ -223,7 +223,9 @@ final class SqlSession {
     read++;
   }
 
-  /** Again and again: a statement that is just about to start does not notice the first time. */
+  /**
+   * Cancels repeatedly, because a statement that is about to start misses the first cancellation.
+   */
   private synchronized void cancel() throws InterruptedException {
     cancelled = read;
     Backoff backoff = new Backoff(CANCEL_AGAIN_MS, CANCEL_AGAIN_MS_MAX, Math::random);

@@ -43,7 +43,7 @@ final class StatementEffects {
     this.tokens = SqlToken.of(statement.body().text(), dialect);
   }
 
-  /** Views and functions can still hide a write. */
+  /** Whether the text appears to be read-only. Views and functions can still hide a write. */
   boolean looksReadOnly() {
     return QUERY.matcher(firstWord()).matches()
         && !hasExecutableComment()

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class StatementRunner {
   private static final int ERROR_CHARS_MAX = 16 * 1024;
 
-  /** What DuckDB's driver says when it could not bring its rows into the JVM. */
+  /** The message of DuckDB's driver when rows do not fit into the JVM's heap. */
   private static final String HEAP_IS_FULL = "Java heap space";
 
-  /** The class of its SQLSTATEs. */
+  /** The SQLSTATE class for a transaction rollback. */
   private static final String TRANSACTION_ENDED = "40";
 
   private final Database database;
@@ -57,18 +57,16 @@ final class StatementRunner {
   }
 
   /**
-   * How a statement has ended.
-   *
-   * @param frame for the output, where nothing of the statement may follow it
+   * The outcome of a statement.
+   * @param frame the statement's last output frame
    * @param failure why it failed, if it did
    */
   record Ended(Frame.StatementEnd frame, Optional<Failure> failure) {}
 
   /**
    * Runs a statement and writes its rows.
-   *
-   * @throws IOException if nobody reads the output any more
-   * @throws ReadOnlyException if it needs a database that can be written
+   * @throws IOException if the output is closed
+   * @throws ReadOnlyException if the statement needs a writable database
    */
   Ended run(Statement statement) throws IOException, ReadOnlyException {
     hasOutput = false;
@@ -111,7 +109,7 @@ final class StatementRunner {
     return -1;
   }
 
-  /** Sets the extended statements of the text whose statements run next. */
+  /** Sets the parsed extended statements for the SQL text that runs next. */
   void use(ExtendedStatements statements) {
     extended = statements;
   }
@@ -156,7 +154,10 @@ final class StatementRunner {
     return reason.orElseGet(() -> database.failure(error, body)).without(terminal.secrets());
   }
 
-  /** What the database says now; empty if it does not fail, or fails for another reason. */
+  /**
+   * Runs a diagnostic query and returns its error; empty if it succeeds or fails for another
+   * reason.
+   */
   private Optional<Failure> reason(String asking) {
     try (java.sql.Statement run = database.statement(asking)) {
       cancellation.started(() -> database.cancel(run));
@@ -168,7 +169,7 @@ final class StatementRunner {
       return Optional.empty();
     } catch (SQLException e) {
       Failure reason = database.failure(e, asking);
-      // A transaction that the failure has ended says that it is ended, whatever it is asked.
+      // Ignore "transaction aborted" errors, which hide the original cause.
       return Optional.of(reason.withoutFirstLine())
           .filter(failure -> !failure.sqlState().startsWith(TRANSACTION_ENDED));
     }
@@ -262,7 +263,7 @@ final class StatementRunner {
     }
   }
 
-  /** An error is for people: a very long one says that there was more. */
+  /** Truncates a very long error message, and appends its full length. */
   private static String shortened(String text) {
     return text.length() <= ERROR_CHARS_MAX
         ? text

@@ -1,7 +1,7 @@
 /**
- * The process that runs SQL programs, each on one connection, and writes what comes of them as
- * frames to its stdout. Must not know who started it, where its frames go, nor any service: all it
- * learns is in its order and in system properties.
+ * The process that runs SQL programs, each on one connection, and writes their results as frames to
+ * stdout. Must not know its parent, the reader of its frames, or any service. Its only inputs are
+ * its {@code SqlOrder} and system properties.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.sql.child;

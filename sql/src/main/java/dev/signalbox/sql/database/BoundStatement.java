@@ -14,9 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A statement of a drop-in database, with each {@code signalbox_param('NAME')} resolved.
- *
- * @param values those of its JDBC placeholders
+ * A statement for an operator-installed driver, with each {@code signalbox_param('NAME')} resolved.
+ * @param values the values of its JDBC placeholders
  */
 record BoundStatement(String sql, List<String> values) {
   private static final String FUNCTION = "signalbox_param";
@@ -67,8 +66,8 @@ record BoundStatement(String sql, List<String> values) {
   }
 
   /**
-   * The drivers of these engines only imitate binding, by quoting values into the text. Spark then
-   * expands ${…} even within quotes. Hexadecimal digits are data under any rules.
+   * Binds a value, as a hex literal for drivers that only emulate binding by quoting. Spark expands
+   * ${…} even within quotes, but hex digits are safe in every dialect.
    */
   private static String bind(String value, Dialect engine, List<String> values) {
     String hex = HexFormat.of().formatHex(value.getBytes(StandardCharsets.UTF_8));

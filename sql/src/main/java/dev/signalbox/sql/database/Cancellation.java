@@ -8,9 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the program when the system asks for it (SIGTERM): the running statement is cancelled, what
- * is written already is flushed, and the process ends with the signal's own code. Between two
- * programs it ends at once.
+ * Handles SIGTERM: cancels the running statement, flushes the output, and exits with the signal's
+ * exit code. Between programs, the process exits immediately.
  */
 public final class Cancellation {
   private static final int GRACE_MS = 5_000;
@@ -20,7 +19,7 @@ public final class Cancellation {
   private final Thread program;
   private CountDownLatch finished = new CountDownLatch(0);
 
-  /** A copy runs statements on its target while its query runs. */
+  /** A stack, because a copy runs statements on its target while its source query runs. */
   private final Deque<Running> running = new ArrayDeque<>();
 
   private final CountDownLatch asked = new CountDownLatch(1);
@@ -30,7 +29,7 @@ public final class Cancellation {
     this.program = program;
   }
 
-  /** Watches for the end of the process on behalf of the current thread. */
+  /** Installs a shutdown hook that cancels the current thread's program. */
   public static Cancellation ofProcess() {
     Cancellation cancellation = new Cancellation(Thread.currentThread());
     Runtime.getRuntime()
@@ -38,12 +37,12 @@ public final class Cancellation {
     return cancellation;
   }
 
-  /** Whether the program shall end. */
+  /** Whether the whole program has been cancelled. */
   public boolean ofProgram() {
     return asked.getCount() == 0;
   }
 
-  /** Whether what runs shall end: the program, or its statement alone. */
+  /** Whether the program or its current statement has been cancelled. */
   public boolean cancelled() {
     return ofStatement || ofProgram();
   }
@@ -58,22 +57,22 @@ public final class Cancellation {
     }
   }
 
-  /** Ends the statement that runs or waits for its turn, and not the program. */
+  /** Cancels only the current statement, whether it is running or waiting for the database lock. */
   public synchronized void cancelStatement() {
     ofStatement = true;
     cancelOnce();
   }
 
-  /** The next statement is not cancelled: called by the program's own thread. */
+  /** Clears the statement's cancellation. Called by the program's thread. */
   public synchronized void nextStatement() {
     ofStatement = false;
     if (!ofProgram()) {
-      // It was for the wait of the one before.
+      // Clear an interrupt that was meant for the previous statement.
       Thread.interrupted();
     }
   }
 
-  /** What can be cancelled. */
+  /** A running operation that can be cancelled. */
   @FunctionalInterface
   public interface Running {
     void cancel() throws SQLException;
@@ -87,12 +86,12 @@ public final class Cancellation {
     running.pollFirst();
   }
 
-  /** A program begins. */
+  /** Marks the start of a program, which the shutdown hook then waits for. */
   public synchronized void begin() {
     finished = new CountDownLatch(1);
   }
 
-  /** Nothing is left to wait for. */
+  /** Marks the end of the program, and releases the shutdown hook. */
   public synchronized void end() {
     finished.countDown();
   }
@@ -112,8 +111,8 @@ public final class Cancellation {
         long repeatMs = backoff.nextMs();
         asked.countDown();
         cancelOnce();
-        // Again and again: a statement that is just about to start would not notice the first. Ever
-        // later, for some databases take a connection for each.
+        // Repeat, because a statement that is about to start misses the first cancellation. Back
+        // off, because some databases open a connection for each one.
         if (end.await(repeatMs, TimeUnit.MILLISECONDS)) {
           return;
         }
@@ -124,10 +123,10 @@ public final class Cancellation {
     }
   }
 
-  /** A statement that is just about to start does not notice. */
+  /** Sends one cancellation, which a statement that is about to start can miss. */
   private synchronized void cancelOnce() {
     if (running.isEmpty()) {
-      program.interrupt(); // It may be waiting for its turn at the database.
+      program.interrupt(); // The thread may be waiting for the database lock.
       return;
     }
     running.forEach(Cancellation::cancelIfRunning);
@@ -137,7 +136,7 @@ public final class Cancellation {
     try {
       statement.cancel();
     } catch (SQLException e) {
-      // It has just ended by itself; the program sees `cancelled` before the next one.
+      // The statement has just ended. The program checks cancelled() before the next one.
     }
   }
 }

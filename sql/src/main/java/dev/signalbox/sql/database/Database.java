@@ -15,32 +15,30 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A kind of database, with an open connection. A new kind is one more class here and one more line
- * in {@link #open}; nothing else in the program asks which kind it is. A kind's driver is loaded
- * with its class, so a program loads the one that it needs.
+ * An open connection to one kind of database. To add a kind, add a class and a line in {@link
+ * #open}; callers do not depend on the kind. Each class loads its own driver, so a program loads
+ * only the driver that it needs.
  */
 public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatabase {
   Dialect dialect();
 
-  /** In autocommit mode as far as its user can see. */
+  /** The JDBC connection, which appears to its user to be in autocommit mode. */
   Connection connection();
 
-  /** Makes the run's parameters readable for statements, as data. */
+  /** Makes the run's parameters available to statements as values, never as SQL text. */
   void declare(Map<String, String> params) throws SQLException;
 
   /**
-   * What runs a statement. Its rows stream: they are never held whole.
-   *
-   * @param body the statement, from its first word
+   * Creates a JDBC statement that streams its rows.
+   * @param body the SQL text, from its first word
    */
   Statement statement(String body) throws SQLException;
 
   /**
-   * Runs a statement to its end, which is the end of its last result.
-   *
-   * @param run of {@link #statement}
-   * @return how many rows it gave or changed; -1 if the database doesn't say
-   * @throws ReadOnlyException if it needs a database that can be written
+   * Runs a statement and reads all its results.
+   * @param run created by {@link #statement}
+   * @return the number of rows returned or changed; -1 if unknown
+   * @throws ReadOnlyException if the statement needs a writable database
    */
   default long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
@@ -52,7 +50,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     }
   }
 
-  /** Reads what a statement gives. */
+  /** Consumes a statement's results. */
   @FunctionalInterface
   interface ResultReader {
     /**
@@ -62,7 +60,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
      */
     long read(Rows rows) throws SQLException, IOException;
 
-    /** Takes a piece of text that is no result. */
+    /** Receives text output that is not a result set, such as COPY data. */
     default void text(byte[] piece) throws IOException {}
   }
 
@@ -72,32 +70,31 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   }
 
   /**
-   * What to put before a query that has failed, on a line of its own, to learn why from the error
-   * of the whole, which changes nothing; empty if the error tells.
+   * A line to prepend to a failed query, so that rerunning it reveals the real error without side
+   * effects. Empty if the error already has the cause.
    */
   default String asksWhy(SQLException error) {
     return "";
   }
 
-  /** Ends a statement that another thread runs; nothing if it does not run yet, or any more. */
+  /** Cancels a statement on another thread. Does nothing if it is not running. */
   default void cancel(Statement running) throws SQLException {
     running.cancel();
   }
 
-  /** The statement has run, and its rows have been read. */
+  /** Called after a statement has succeeded and its rows have been read. */
   void succeeded() throws SQLException;
 
-  /** The statement has failed: what was begun for it alone is rolled back. */
+  /** Called after a statement has failed. Rolls back a transaction opened only for it. */
   default void failed() throws SQLException {}
 
-  /** No statement runs for a while: gives back what others wait for, unless it is in use. */
+  /** Releases the database lock while the session is idle, unless the lock is still needed. */
   default void rest() throws SQLException {}
 
   /**
-   * Takes it again, before the next statement.
-   *
-   * @param reads the statement looks as if it only read
-   * @param terminal told if that takes long
+   * Reacquires the database lock before the next statement.
+   * @param reads whether the statement appears to be read-only
+   * @param terminal receives a notice if the wait is long
    * @throws InterruptedException if the wait was interrupted
    */
   default void resume(boolean reads, StderrLog terminal)
@@ -125,8 +122,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   boolean inTransaction() throws SQLException;
 
   /**
-   * A column's type with all that the database knows of it, for readers.
-   *
+   * A column's full type name, as shown to clients.
    * @param column from 1
    */
   default String typeName(ResultSetMetaData columns, int column) throws SQLException {
@@ -151,8 +147,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   Value value(ResultSet rows, int column, String type) throws SQLException;
 
   /**
-   * What reads a column of a result: chosen once, for there may be a million rows.
-   *
+   * Selects a column's reader once per result, to avoid a lookup for each row.
    * @param type the database's name of the column's type
    */
   default ColumnReader reader(String type) {
@@ -171,22 +166,20 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   }
 
   /**
-   * Reads the database's message.
-   *
+   * Parses the database's error.
    * @param body the statement that failed, as it was sent
    */
   Failure failure(SQLException error, String body);
 
-  /** Rolls back what is open, and leaves nothing behind: the next one begins as new. */
+  /** Rolls back any open transaction, and leaves no state for the next program. */
   @Override
   void close() throws SQLException;
 
   /**
-   * Opens a data source; waits for its turn where only one process may have it open.
-   *
-   * @param reads whether the default database may be opened with others that only read it
-   * @param duckDbs opens those of DuckDB
-   * @throws RefusedException if there is no such data source or it does not open
+   * Opens a data source, and waits for its lock if only one process may have it open.
+   * @param reads whether the default database may be shared with other readers
+   * @param duckDbs opens DuckDB databases
+   * @throws RefusedException if the data source does not exist or cannot be opened
    * @throws InterruptedException if the wait was interrupted
    */
   static Database open(Source source, boolean reads, DuckDbs duckDbs, StderrLog terminal)

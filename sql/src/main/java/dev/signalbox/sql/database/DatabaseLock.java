@@ -11,11 +11,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A turn at a database file: alone, or together with others that only read it. The system gives it
- * back when its holder dies, however it dies.
- *
- * <p>It is a lock on the second byte of a file. Whoever waits for it holds the first byte: so a
- * writer waits for the readers that are there, and not for those that come after it.
+ * An exclusive or shared lock on a database file. The OS releases it when its holder dies.
+ * <p>The lock is on the second byte of a file. A waiter holds the first byte, so that later readers
+ * cannot starve a writer.
  */
 final class DatabaseLock implements AutoCloseable {
   private static final int SILENT_MS = 1_000;
@@ -27,9 +25,8 @@ final class DatabaseLock implements AutoCloseable {
   }
 
   /**
-   * Waits until it is our turn; says so if that takes more than a second.
-   *
-   * @param shared whether others may have it with us
+   * Waits for the lock, and prints a notice if that takes more than a second.
+   * @param shared whether to take a read lock
    */
   static DatabaseLock acquire(Path file, boolean shared, StderrLog terminal)
       throws IOException, InterruptedException {

@@ -92,7 +92,7 @@ public final class DatabaseTransfer {
   private String check() throws SQLException {
     Properties settings = new Properties();
     DuckDbCompatibility.SETTINGS.forEach(settings::setProperty);
-    // The file is a team's, and this user is an operator.
+    // The file is untrusted: a team wrote it, and this check runs as an operator.
     settings.setProperty("enable_external_access", "false");
     settings.setProperty("autoinstall_known_extensions", "false");
     settings.setProperty("memory_limit", "1GB");
@@ -171,7 +171,7 @@ public final class DatabaseTransfer {
   private String setAside() throws IOException {
     Path old = database.resolveSibling("replaced-" + System.currentTimeMillis() + ".duckdb");
     if (Files.exists(database)) {
-      // After a crash between two renames, the next program would start an empty database.
+      // Link instead of renaming: a crash between two renames would leave no database file.
       Files.createLink(old, database);
     }
     if (Files.exists(file(DatabaseFrame.LOG, database))) {
@@ -180,7 +180,7 @@ public final class DatabaseTransfer {
     return Files.exists(old) ? ". The replaced database is " + old : "";
   }
 
-  /** A wait ends when the server stops reading. */
+  /** Acquires the lock. Gives up if the server stops reading this process's output. */
   private DatabaseLock lock(Path file, boolean shared) throws IOException, InterruptedException {
     FutureTask<DatabaseLock> lock =
         new FutureTask<>(() -> DatabaseLock.acquire(Path.of(file + ".lock"), shared, silent));

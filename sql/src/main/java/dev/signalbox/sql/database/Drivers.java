@@ -43,7 +43,9 @@ final class Drivers {
 
   private Drivers() {}
 
-  /** Connects, and makes the driver's loader that of the thread, where many drivers look for it. */
+  /**
+   * Connects, and sets the thread's context class loader to the driver's, as many drivers expect.
+   */
   static Connection connect(Source source, SourceUrl url) throws SQLException, RefusedException {
     Drivers drivers = new Drivers();
     if (!source.drivers().isEmpty() && Files.isDirectory(Path.of(source.drivers()))) {

@@ -59,7 +59,7 @@ public final class DropIn extends JdbcDatabase {
     try {
       return String.valueOf(connection.getMetaData().getDatabaseProductName()).contains("Spark");
     } catch (SQLException e) {
-      return false; // Not every server of Hive's protocol says what it is.
+      return false; // Not every Hive-compatible server identifies itself.
     }
   }
 
@@ -68,7 +68,7 @@ public final class DropIn extends JdbcDatabase {
     return dialect;
   }
 
-  /** Which database this is, whatever dialect the data source sets. */
+  /** The detected database product, regardless of the dialect that the data source sets. */
   public Dialect engine() {
     return engine;
   }
@@ -78,7 +78,9 @@ public final class DropIn extends JdbcDatabase {
     params = values;
   }
 
-  /** Not every database says; what is open is rolled back all the same. */
+  /**
+   * Always false, because not every database reports it. An open transaction is still rolled back.
+   */
   @Override
   public boolean inTransaction() {
     return false;
@@ -134,7 +136,7 @@ public final class DropIn extends JdbcDatabase {
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
-    // A batch of SQL Server has many results; other drivers do not all know how to end the list.
+    // A SQL Server batch has many results. Some other drivers never signal the last result.
     if (dialect == Dialect.SQLSERVER) {
       return runAll(run, statement, reader);
     }
@@ -155,7 +157,7 @@ public final class DropIn extends JdbcDatabase {
     }
     try (ResultSet result = run.getResultSet()) {
       Rows rows = new JdbcRows(this, result);
-      // Spark gives a statement without a result an empty one.
+      // Spark returns an empty result set for statements that have no result.
       boolean none =
           engine == Dialect.SPARK
               && !query
@@ -166,7 +168,7 @@ public final class DropIn extends JdbcDatabase {
     }
   }
 
-  /** Drivers of before Java 8 know small counts only. */
+  /** Falls back to an int count for drivers older than Java 8. */
   @Override
   public long changed(Statement statement) throws SQLException {
     try {

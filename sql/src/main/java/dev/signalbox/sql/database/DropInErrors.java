@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the errors of drop-in drivers, so that the first line has the cause. */
+/** Parses the errors of operator-installed drivers, and puts the cause on the first line. */
 final class DropInErrors {
   private static final int CAUSES_MAX = 8;
   private static final Pattern STACK_FRAME = Pattern.compile("\\n\\t+(at |\\.\\.\\. \\d+ more).*");

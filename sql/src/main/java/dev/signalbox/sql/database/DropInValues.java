@@ -40,7 +40,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the objects of a drop-in driver to values of their column's logical type. */
+/** Converts objects from an operator-installed driver to values of the column's logical type. */
 record DropInValues(Dialect engine) {
   private static final ColumnType ANY = ColumnType.of(TypeId.ANY);
   private static final LocalDate GREGORIAN = LocalDate.of(1582, 11, 1);
@@ -56,7 +56,7 @@ record DropInValues(Dialect engine) {
                     temporal(rows.getString(column), type);
                 default -> rows.getObject(column);
               };
-          // Without a class, the driver converts to those of java.sql, which have no zone.
+          // Without a class argument, the driver returns java.sql types, which have no time zone.
           case CLICKHOUSE ->
               type.id() == TypeId.LIST
                   ? rows.getObject(column, List.class)
@@ -67,8 +67,8 @@ record DropInValues(Dialect engine) {
   }
 
   /**
-   * The classes of java.sql drop parts of a second, and count the days before 1582 by another
-   * calendar: 0001-01-01 would be 0001-01-03. Those of java.time do neither.
+   * Reads temporal values as java.time types. The java.sql types drop fractions of a second, and
+   * use the Julian calendar before 1582, which turns 0001-01-01 into 0001-01-03.
    */
   private static @Nullable Object exact(ResultSet rows, int column, ColumnType type)
       throws SQLException {
@@ -86,7 +86,7 @@ record DropInValues(Dialect engine) {
     try {
       return exact == null ? value : Objects.requireNonNull(rows.getObject(column, exact));
     } catch (SQLException | RuntimeException | AbstractMethodError e) {
-      return value; // The driver has nothing better.
+      return value; // The driver does not support the exact class.
     }
   }
 
@@ -203,7 +203,7 @@ record DropInValues(Dialect engine) {
     if (engine != Dialect.GENERIC || type.id() != TypeId.LIST) {
       return of(array.getArray(), type);
     }
-    // Only a result set can be asked for the exact classes.
+    // Read the array as a result set, which is the only way to request java.time types.
     try (ResultSet elements = array.getResultSet()) {
       List<Value> values = new ArrayList<>();
       while (elements.next()) {

@@ -28,13 +28,13 @@ public final class DuckDb implements Database {
   private final DuckDBConnection connection;
   private final DuckDbErrors errors = new DuckDbErrors();
 
-  /** Whether all statements so far leave the instance as it is, but for the database. */
+  /** Whether the statements so far have left the DuckDB instance's global state unchanged. */
   private boolean untouched = true;
 
   private int unfinished;
   private boolean resting;
 
-  /** A transaction was begun to learn why a statement has failed. */
+  /** Whether a transaction was started to diagnose a failed statement. */
   private boolean asking;
 
   /** Whether the program has ever begun a transaction. */
@@ -48,9 +48,8 @@ public final class DuckDb implements Database {
 
   private boolean streaming = true;
 
-  /** What a database is open in. */
+  /** The DuckDB instance in which a database is open. */
   interface Instance {
-    /** Whether its database was opened to be read. */
     default boolean isReadOnly() {
       return false;
     }
@@ -59,23 +58,20 @@ public final class DuckDb implements Database {
     DuckDBConnection connect() throws SQLException;
 
     /**
-     * Closes the database until {@link #resume}, if others may be waiting for it; its sessions
-     * stay.
-     *
-     * @return whether it did
+     * Closes the database until {@link #resume} if other processes may need it. Sessions stay open.
+     * @return whether it was closed
      */
     default boolean rest() throws SQLException {
       return false;
     }
 
-    /** Opens the database again, when it is its turn; others that only read may share it. */
+    /** Waits for the lock and reopens the database. Readers may share the lock. */
     default void resume(boolean reads, StderrLog terminal)
         throws RefusedException, InterruptedException {}
 
     /**
-     * The sessions are closed: closes the database, too.
-     *
-     * @param untouched whether only the database and its sessions have changed
+     * Closes the database, after its sessions have been closed.
+     * @param untouched whether the instance's global state is unchanged
      */
     void leave(boolean untouched) throws SQLException;
   }
@@ -102,7 +98,7 @@ public final class DuckDb implements Database {
     return connection;
   }
 
-  /** As variables: {@code getvariable('name')}. The value is bound, the name is quoted. */
+  /** Declares variables for {@code getvariable('name')}. Values are bound, and names are quoted. */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
     Values values = Values.of(params);
@@ -126,8 +122,8 @@ public final class DuckDb implements Database {
   }
 
   /**
-   * A statement that has nothing to give gives a result without rows, which is not passed on. Some
-   * times of SQL are none of Java: the driver fails at them, in lists before they can be read.
+   * Runs a statement, and drops the empty result that DuckDB returns for commands. The driver fails
+   * on SQL times that Java cannot represent; in lists, it fails before they can be read.
    */
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
@@ -143,7 +139,7 @@ public final class DuckDb implements Database {
       chooseStreaming(body);
     }
     if (!execute(run, body)) {
-      // Released versions report no count for CREATE TABLE AS.
+      // Earlier Signalbox releases report no count for CREATE TABLE AS.
       return verb.equals("CREATE") ? -1 : changed(run);
     }
     try (ResultSet rows = run.getResultSet()) {
@@ -153,7 +149,7 @@ public final class DuckDb implements Database {
               && columns.getColumnName(1).equals("Success")
               && DuckDbStatements.isCommand(body);
       if (nothing) {
-        rows.next(); // It has done its work when there are no more.
+        rows.next(); // The statement completes once its result is consumed.
         return -1;
       }
       return reader.read(new JdbcRows(this, rows));
@@ -259,7 +255,7 @@ public final class DuckDb implements Database {
     }
   }
 
-  /** To try to begin one, as with others, would spoil the one that is open. */
+  /** Compares transaction ids, because a trial BEGIN would abort an open transaction. */
   @Override
   public boolean inTransaction() {
     if (resting) {
@@ -269,17 +265,17 @@ public final class DuckDb implements Database {
       long first = transaction();
       return transaction() == first;
     } catch (SQLException e) {
-      // One that has failed answers nothing until it is rolled back.
+      // An aborted transaction fails every query until it is rolled back.
       return true;
     }
   }
 
-  /** Its number: outside of a transaction each statement has one of its own. */
+  /** The current transaction id. Outside a transaction, each statement gets a new one. */
   private long transaction() throws SQLException {
     try (Statement ask = connection.createStatement();
         ResultSet answer = ask.executeQuery("select txid_current()")) {
       long number = 0;
-      // To its end: what is left unread would keep the database open.
+      // Read to the end, because an unread result keeps the database open.
       while (answer.next()) {
         number = answer.getLong(1);
       }

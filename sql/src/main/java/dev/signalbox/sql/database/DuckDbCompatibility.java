@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Keeps the meaning of programs for DuckDB 1.5, and keeps their databases readable by it. */
+/** Keeps programs written for DuckDB 1.5 working, and their databases readable by that version. */
 final class DuckDbCompatibility {
   static final Map<String, String> SETTINGS =
       Map.of(
@@ -55,7 +55,7 @@ final class DuckDbCompatibility {
    */
   static String withOldColumnTypes(String sql, DuckDb database) throws SQLException {
     String upper = sql.toUpperCase(Locale.ROOT);
-    // Text files never have the type, and binding them twice would read them twice.
+    // Skip text files: they never have this type, and inspecting them would read them twice.
     if (upper.contains(NANOSECONDS)
         || (TEXT_FILE.matcher(upper).find() && !upper.contains("PARQUET"))) {
       return sql;

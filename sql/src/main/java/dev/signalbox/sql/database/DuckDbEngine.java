@@ -11,17 +11,16 @@ import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 
 /**
- * An instance of DuckDB in this process, which serves one program after another: to make one takes
- * ten times as long as to run a small program. While a program runs, its database is the only one
- * that the instance has, as if the instance had been opened with it; between programs an empty one
- * stands in its place.
+ * An in-process DuckDB instance that is reused across programs, because creating one takes ten
+ * times as long as a small program. While a program runs, only its database is attached. Between
+ * programs, an empty placeholder is attached instead.
  */
 public final class DuckDbEngine implements AutoCloseable {
   private static final String NOTHING = "nothing";
 
   /**
-   * All that lasts in an instance and that a query, by what it calls or reads, could change.
-   * Functions change no other global settings than these, and listing all settings takes 6 ms.
+   * Selects all instance state that a query could change. Functions change only these global
+   * settings, and listing all settings takes 6 ms.
    */
   private static final String STATE =
       """
@@ -49,9 +48,8 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   /**
-   * Makes one.
-   *
-   * @param beside what does not fit in memory spills beside this file
+   * Starts an instance.
+   * @param beside the file next to which the spill directory is created
    */
   static DuckDbEngine start(Path beside) throws SQLException, IOException {
     Path spill = SpillDirectory.beside(beside);
@@ -66,16 +64,15 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /**
    * Opens an instance for one database.
-   *
-   * @param path as the driver reads it
-   * @param beside what does not fit in memory spills beside this file if there is no other
+   * @param path the path in the driver's syntax
+   * @param beside the file next to which an in-memory database spills
    */
   static DuckDBConnection connect(String path, Path beside) throws SQLException, IOException {
     Properties settings = new Properties();
     DuckDbCompatibility.SETTINGS.forEach(settings::setProperty);
     String extensions = System.getenv("SIGNALBOX_SQL_EXTENSIONS");
     if (extensions != null && !extensions.isEmpty()) {
-      // Extensions load in place. As the repository, the directory also prevents downloads.
+      // Load extensions from this directory. Making it the repository too prevents downloads.
       settings.setProperty("extension_directory", extensions);
       settings.setProperty("custom_extension_repository", extensions);
     }
@@ -85,7 +82,7 @@ public final class DuckDbEngine implements AutoCloseable {
     // The default grows with the machine, and each SQL process starts these threads.
     settings.setProperty("async_threads", "8");
     if (path.startsWith(":memory:")) {
-      // A file database spills beside itself; this one must not litter the program's directory.
+      // An in-memory database would otherwise spill into the program's working directory.
       settings.setProperty("temp_directory", SpillDirectory.beside(beside).toString());
     }
     return new DuckDBDriver()
@@ -93,7 +90,7 @@ public final class DuckDbEngine implements AutoCloseable {
         .unwrap(DuckDBConnection.class);
   }
 
-  /** Takes a database in; {@link #connect(String)} leads to it. */
+  /** Attaches a database for use with {@link #connect(String)}. */
   void attach(String path, String name, boolean readOnly) throws SQLException {
     swap(NOTHING, path, name, readOnly ? " (read_only)" : "");
   }
@@ -115,7 +112,7 @@ public final class DuckDbEngine implements AutoCloseable {
     swap(name, ":memory:", NOTHING, "");
   }
 
-  /** Whether it is as it was when it was new, as far as it can be asked. */
+  /** Whether the instance's observable state is the same as at its start. */
   boolean asNew() throws SQLException {
     // Only closing the engine removes its spill directory.
     return !Files.exists(spill) && state().equals(newState);
@@ -130,7 +127,7 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  /** The last database cannot be detached, so another comes before it goes. */
+  /** Attaches the new database first, because DuckDB cannot detach its only database. */
   private void swap(String out, String path, String in, String options) throws SQLException {
     execute(root, "attach '" + path.replace("'", "''") + "' as " + quoted(in) + options);
     execute(root, "use " + quoted(in));

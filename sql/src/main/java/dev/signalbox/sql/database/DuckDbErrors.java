@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads DuckDB's messages: they carry the place of the error as a picture, and no SQLSTATE. */
+/** Parses DuckDB's error messages, which mark the position with a caret and have no SQLSTATE. */
 final class DuckDbErrors {
   private static final String BAD_RESULT = "Invalid Input Error: Invalid result set";
 
@@ -22,13 +22,14 @@ final class DuckDbErrors {
   private static final Pattern QUOTED = Pattern.compile("\"([^\"\n]+)\"");
 
   /**
-   * Line number, the line (or a window of it, with dots where it is cut), blanks, caret. The caret
-   * goes missing where a message has characters beyond U+FFFF: the driver cuts its end off.
+   * Matches the source excerpt: line number, the line (with dots where it is shortened), spaces and
+   * caret. The caret may be missing, because the driver truncates messages with characters beyond
+   * U+FFFF.
    */
   private static final Pattern PICTURE =
       Pattern.compile("\n*LINE (\\d+): ([^\n]*)(?:\n([ .]*)(\\^?)\\^*\\s*)?");
 
-  /** The SQL standard's class for what DuckDB names in the first words of a message. */
+  /** The SQLSTATE for each prefix of DuckDB's error messages. */
   private static final Map<String, String> SQL_STATES =
       Map.ofEntries(
           Map.entry("Parser Error", "42601"),
@@ -94,7 +95,7 @@ final class DuckDbErrors {
     return new Failure(rest.strip(), state, line, column);
   }
 
-  /** What the message names first, if it can be in one place of the line alone. */
+  /** The column of the message's first quoted name, if it occurs only once in the line; else -1. */
   private static int columnOfNamed(String message, String line) {
     Matcher quoted = QUOTED.matcher(message);
     if (!quoted.find()) {
@@ -116,8 +117,8 @@ final class DuckDbErrors {
   }
 
   /**
-   * Finds the shown piece in the true line: what the caret's column counts from may be cut off. The
-   * column counts the cells of a terminal, not characters.
+   * Maps the caret to a column of the full line, because the excerpt may be shortened. The caret's
+   * position counts terminal cells, not characters.
    */
   private static int column(Matcher picture, String line) {
     String shown = picture.group(2);
@@ -140,7 +141,7 @@ final class DuckDbErrors {
       cells -= cells(c);
       at += Character.charCount(c);
     }
-    // What takes no cell stands before the place, not behind it.
+    // Skip zero-width characters, which precede the error position.
     while (at < line.length() && cells(line.codePointAt(at)) == 0) {
       at += Character.charCount(line.codePointAt(at));
     }

@@ -8,7 +8,7 @@ import dev.signalbox.sql.split.Statement;
 import java.util.List;
 import java.util.Set;
 
-/** What is certain of DuckDB's statements by the words that they begin with. */
+/** Classifies DuckDB statements by their leading keywords. */
 public final class DuckDbStatements {
   private static final Set<String> OF_DATABASE_OR_SESSION =
       Set.of(
@@ -42,15 +42,15 @@ public final class DuckDbStatements {
 
   private static final int WORDS = 6;
 
-  /** What begins with these may have nothing to give. */
+  /** Statements that start with these keywords may return no result. */
   private static final Set<String> COMMANDS = Set.of("PRAGMA", "CALL", "CHECKPOINT", "FORCE");
 
   private DuckDbStatements() {}
 
-  /** Whether it looks as if it only read. */
+  /** Whether the statement appears to be read-only. */
   public static boolean looksLikeQuery(Statement statement) {
     if (statement.kind() == Statement.Kind.EXTENDED) {
-      // One with a syntax error never runs.
+      // A statement with a syntax error never runs, so it counts as read-only.
       return Parser.tryParse(statement, Dialect.DUCKDB)
           .map(DuckDbStatements::onlyReads)
           .orElse(true);
@@ -62,7 +62,7 @@ public final class DuckDbStatements {
     return statement.written().isEmpty() && !(statement instanceof ExtendedStatement.Run);
   }
 
-  /** Whether a statement is there for what it does, though it may have something to give, too. */
+  /** Whether a statement is run for its side effects, although it may also return rows. */
   static boolean isCommand(String body) {
     return COMMANDS.contains(verb(body));
   }
@@ -76,10 +76,9 @@ public final class DuckDbStatements {
   }
 
   /**
-   * Whether a statement, apart from the functions that it calls, leaves all of an instance but the
-   * database and the session as it is. It may still call what a function does.
-   *
-   * @param body from its first word
+   * Whether a statement changes only the database and the session, not the instance's global state.
+   * Does not consider the functions that it calls.
+   * @param body the SQL text, from its first word
    */
   static boolean leavesInstance(String body) {
     List<String> words =

@@ -17,10 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes up for a fault of the driver. Texts that are no values of a VARCHAR (messages, names of
- * types and of the fields of structs, labels of enums) come from it as the bytes of their UTF-8
- * where they have a character beyond U+FFFF, each byte a character, and as many characters too
- * short as there are bytes too many.
+ * Works around a driver bug in text other than VARCHAR values: messages, type names, struct field
+ * names and enum labels. A character beyond U+FFFF arrives as its UTF-8 bytes, one char each, and
+ * the text is truncated by the number of extra chars.
  */
 final class DuckDbText {
   private static final Pattern BYTES = Pattern.compile("[\u00F0-\u00F4][\u0080-\u00BF]{3}");
@@ -28,7 +27,7 @@ final class DuckDbText {
 
   private DuckDbText() {}
 
-  /** The text with its characters; what is cut off stays so. */
+  /** Decodes the mangled characters. The truncated end cannot be restored. */
   static String repaired(String text) {
     return BYTES
         .matcher(text)
@@ -37,12 +36,12 @@ final class DuckDbText {
                 Matcher.quoteReplacement(new String(bytes.group().getBytes(ISO_8859_1), UTF_8)));
   }
 
-  /** Whether a type's name tells that names or labels in its values are mangled. */
+  /** Whether the type's name shows that field names or enum labels in its values are mangled. */
   static boolean isMangled(String type) {
     return BYTES.matcher(type).find();
   }
 
-  /** As DuckDB itself writes the value, which is right. */
+  /** Reads the value as DuckDB's own text form, which is not mangled. */
   static Value asText(ResultSet rows, int column) throws SQLException {
     String text = rows.getString(column);
     return text == null ? Value.Null.NULL : Value.Text.of(text);
@@ -50,8 +49,8 @@ final class DuckDbText {
 
   /**
    * Reads the labels of enums.
-   *
-   * @param database for another session: a query on that of the result would end it
+   * @param database opens a second session, because a query in the result's session would close the
+   * result
    */
   static ColumnReader labels(DuckDb.Instance database) {
     Map<String, String> exact = new HashMap<>();
@@ -67,7 +66,7 @@ final class DuckDbText {
             learn(another, exact, asTheyAre);
           }
         }
-        // Anew: such a text of the driver equals no other, not even one of the same characters.
+        // Copy the string: a mangled string from the driver never equals one with the same chars.
         String label = new String(text.toCharArray());
         if (exact.containsKey(label) == asTheyAre.contains(label)) {
           throw new SQLException(

@@ -21,14 +21,16 @@ import org.duckdb.JsonNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What DuckDB's driver gives, as values that lose nothing. Rests on the JVM's time zone being UTC:
- * the driver passes through {@link Timestamp}, in whose zone some hours do not exist.
+ * Converts objects from DuckDB's driver to values without loss. Requires the JVM's time zone to be
+ * UTC, because the driver uses {@link Timestamp}, and other zones skip some hours.
  */
 final class DuckDbValues {
   private static final LocalDate DATE_INFINITY = LocalDate.ofEpochDay(Integer.MAX_VALUE);
   private static final LocalDate DATE_MINUS_INFINITY = LocalDate.ofEpochDay(-Integer.MAX_VALUE);
 
-  /** Those of TIMESTAMP, TIMESTAMP_MS and TIMESTAMP_NS, none of which another of them can hold. */
+  /**
+   * The infinities of TIMESTAMP, TIMESTAMP_MS and TIMESTAMP_NS. None is a value of the other types.
+   */
   private static final Set<LocalDateTime> INFINITY =
       Set.of(
           ofUnits(Long.MAX_VALUE, 1_000_000),
@@ -41,19 +43,19 @@ final class DuckDbValues {
           ofUnits(-Long.MAX_VALUE, 1_000),
           ofUnits(-Long.MAX_VALUE, 1_000_000_000));
 
-  /** What the driver gives as a {@link Timestamp}, unless asked for something better. */
+  /** The types that the driver returns as {@link Timestamp} by default. */
   private static final Set<String> TIMESTAMPS =
       Set.of("TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS");
 
   /** The first instant of year 1, in ms; before it {@link Timestamp} drops the era. */
   private static final long YEAR_ONE_MS = -62_135_769_600_000L;
 
-  /** Deeper than this an array becomes JSON text: readers of frames take no more. */
+  /** A more deeply nested array becomes JSON text, because frame readers reject it. */
   private static final int ARRAY_DEPTH_MAX = 16;
 
   private DuckDbValues() {}
 
-  /** For the types that most columns have, the driver has calls that need no look at the value. */
+  /** Uses the driver's typed getters for common types, which avoids inspecting each value. */
   static ColumnReader reader(String type) {
     return switch (type) {
       case "BIGINT" -> (rows, column) -> orNull(rows, new Value.Int(rows.getLong(column)));
@@ -81,7 +83,7 @@ final class DuckDbValues {
       return of(rows.getObject(column), type, 0);
     } catch (DateTimeException e) {
       if (type.equals("TIME")) {
-        return new Value.Text(Kind.TIME, "24:00:00"); // Java has no such time, SQL has.
+        return new Value.Text(Kind.TIME, "24:00:00"); // Valid in SQL, but not in Java.
       }
       throw e;
     }

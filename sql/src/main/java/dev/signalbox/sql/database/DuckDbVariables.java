@@ -16,7 +16,7 @@ final class DuckDbVariables {
 
   private DuckDbVariables() {}
 
-  /** The expression that makes a variable's value of its bound text. */
+  /** The SQL expression that converts a variable's bound text to its type. */
   static String placeholder(Connection connection, TypedValue value) throws SQLException {
     if (value.type() != ValueType.JSON) {
       return "?";

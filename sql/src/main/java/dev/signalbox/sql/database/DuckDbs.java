@@ -11,9 +11,9 @@ import org.duckdb.DuckDBConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens DuckDB databases, one after another. The default one and those in memory come into an
- * engine that is kept as long as it certainly is as it was when it was new; a file of the user's,
- * whose path may hold options, has an instance of its own.
+ * Opens DuckDB databases, one at a time. The default database and in-memory ones share an engine,
+ * which is reused while its state is unchanged. A user's file gets its own instance, because its
+ * path may contain options.
  */
 public final class DuckDbs {
   private static final int LOCKED_RETRY_MS = 100;
@@ -22,12 +22,12 @@ public final class DuckDbs {
   private @Nullable DuckDbEngine kept;
 
   /**
-   * The node's own database. A lock beside it keeps programs in a line: DuckDB itself would refuse
-   * the second, unless both only read.
+   * Opens the server's default database. A lock file makes programs wait for each other, because
+   * DuckDB rejects a second process unless both only read.
    */
   public DuckDb openDefault(String path, boolean reads, StderrLog terminal)
       throws RefusedException, InterruptedException {
-    // The engine comes first: nobody should wait for its start.
+    // Start the engine before locking, so that other programs do not wait for the start.
     DuckDbEngine engine = engine(Path.of(path));
     boolean readOnly = reads && Files.exists(Path.of(path));
     try {
@@ -35,7 +35,7 @@ public final class DuckDbs {
       return attach(new Attached(engine, path, "default", readOnly, lock), terminal);
     } catch (RefusedException e) {
       if (readOnly) {
-        // What a program that was killed has left may have to be put right first.
+        // Retry with write access: the database may need recovery after a killed program.
         return openDefault(path, false, terminal);
       }
       throw e;
@@ -54,10 +54,9 @@ public final class DuckDbs {
   }
 
   /**
-   * A database of the user's own.
-   *
-   * @param path a file, or {@code :memory:}; options may follow, as the driver reads them
-   * @param defaultPath the node's own database; what does not fit in memory spills beside it
+   * Opens a user's database.
+   * @param path a file or {@code :memory:}, optionally followed by driver options
+   * @param defaultPath the server's default database, next to which data is spilled
    */
   public DuckDb openUrl(String path, String defaultPath, StderrLog terminal)
       throws RefusedException, InterruptedException {
@@ -69,7 +68,7 @@ public final class DuckDbs {
         path, terminal, () -> new DuckDb(new OwnInstance(DuckDbEngine.connect(path, beside))));
   }
 
-  /** What the next program will have, if it is there already. */
+  /** The engine that the next program will reuse, if any. */
   public Optional<DuckDbEngine> kept() {
     return Optional.ofNullable(kept);
   }
@@ -115,7 +114,7 @@ public final class DuckDbs {
     T open() throws SQLException, IOException;
   }
 
-  /** A file that another process holds, a user's own DuckDB shell perhaps, is waited for. */
+  /** Opens a file, and waits while another process, such as a DuckDB shell, has it locked. */
   private static <T> T open(String path, StderrLog terminal, Opening<T> opening)
       throws RefusedException, InterruptedException {
     long waitMs = Long.getLong("signalbox.sql.lock.wait.ms", 60_000);
@@ -163,7 +162,7 @@ public final class DuckDbs {
     }
   }
 
-  /** A database in the engine that is kept. */
+  /** A database attached to the reusable engine. */
   private final class Attached implements DuckDb.Instance {
     private final DuckDbEngine engine;
     private final String path;
@@ -194,7 +193,7 @@ public final class DuckDbs {
       return engine.connect(name);
     }
 
-    /** Sessions keep what is theirs: names lead to the database again when it is back. */
+    /** Detaches the database. Sessions keep their state, and work again once it is reattached. */
     @Override
     public boolean rest() throws SQLException {
       if (lock == null) {
@@ -227,7 +226,7 @@ public final class DuckDbs {
       }
     }
 
-    /** The file is closed before the turn is given away; what else there is to do comes after. */
+    /** Closes the file before releasing the lock. Checks the engine only afterwards. */
     @Override
     public void leave(boolean untouched) throws SQLException {
       boolean good = untouched && left();
@@ -243,7 +242,7 @@ public final class DuckDbs {
       }
     }
 
-    /** What is committed is safe, whether the database can be closed in good order or not. */
+    /** Detaches the database, and returns false on failure. Committed data is safe either way. */
     private boolean left() {
       try {
         engine.detach(name);
@@ -254,7 +253,7 @@ public final class DuckDbs {
     }
   }
 
-  /** A database with an instance of its own, which ends with it. */
+  /** A database with a dedicated instance, which is closed with it. */
   private record OwnInstance(DuckDBConnection first) implements DuckDb.Instance {
     @Override
     public DuckDBConnection connect() throws SQLException {

@@ -2,17 +2,15 @@ package dev.signalbox.sql.database;
 
 /**
  * Why a statement failed.
- *
- * @param message the database's own, without its picture of the place
+ * @param message the database's message, without its source excerpt
  * @param sqlState five characters, or empty if the database gives none
- * @param line of the statement's body, from 1; 0 if the database doesn't say
- * @param column of that line, in chars from 0; -1 if the database doesn't say
+ * @param line the line in the statement's body, from 1; 0 if unknown
+ * @param column the column in chars, from 0; -1 if unknown
  */
 public record Failure(String message, String sqlState, int line, int column) {
   /**
-   * A failure at a known place.
-   *
-   * @param offset of the place in the statement's body, in chars
+   * A failure at a known position.
+   * @param offset the position in the statement's body, in chars
    */
   public static Failure at(String message, String sqlState, String body, int offset) {
     int lineStart = body.lastIndexOf('\n', offset - 1) + 1;
@@ -20,7 +18,7 @@ public record Failure(String message, String sqlState, int line, int column) {
     return new Failure(message, sqlState, line, offset - lineStart);
   }
 
-  /** The same place, of a body without its first line. */
+  /** Adjusts the position for a body whose first line is removed. */
   public Failure withoutFirstLine() {
     return new Failure(message, sqlState, Math.max(0, line - 1), column);
   }

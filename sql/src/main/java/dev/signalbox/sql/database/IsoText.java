@@ -21,11 +21,11 @@ final class IsoText {
     return text.length() == "HH:MM".length() ? text + ":00" : text;
   }
 
-  /** A date as PostgreSQL writes it: {@code 0044-03-15 BC} and {@code infinity} among them. */
+  /** Converts a PostgreSQL date, including {@code 0044-03-15 BC} and {@code infinity}. */
   static String ofDate(String text) {
     int dash = text.indexOf('-', 1);
     if (dash < 0) {
-      return text; // An infinity.
+      return text; // "infinity" or "-infinity".
     }
     int year = Integer.parseInt(text.substring(0, dash));
     int month = Integer.parseInt(text.substring(dash + 1, dash + 3));
@@ -33,7 +33,7 @@ final class IsoText {
     return LocalDate.of(text.endsWith(" BC") ? 1 - year : year, month, day).toString();
   }
 
-  /** A time of day as PostgreSQL writes it, with or without an offset. */
+  /** Converts a PostgreSQL time of day, with or without an offset. */
   static String ofTime(String text) {
     int offset = offsetStart(text);
     String time = text.substring(0, offset);
@@ -41,22 +41,22 @@ final class IsoText {
     return offset == text.length() ? iso : iso + ZoneOffset.of(text.substring(offset));
   }
 
-  /** A timestamp as PostgreSQL writes it. */
+  /** Converts a PostgreSQL timestamp. */
   static String ofTimestamp(String text) {
     int space = text.indexOf(' ');
     if (space < 0) {
-      return text; // An infinity.
+      return text; // "infinity" or "-infinity".
     }
     String era = text.endsWith(" BC") ? " BC" : "";
     String time = text.substring(space + 1, text.length() - era.length());
     return ofDate(text.substring(0, space) + era) + "T" + ofTime(time);
   }
 
-  /** A timestamp with an offset, as PostgreSQL writes it, in UTC. */
+  /** Converts a PostgreSQL timestamp with an offset to UTC. */
   static String ofInstant(String text) {
     int space = text.indexOf(' ');
     if (space < 0) {
-      return text; // An infinity.
+      return text; // "infinity" or "-infinity".
     }
     String era = text.endsWith(" BC") ? " BC" : "";
     String time = text.substring(space + 1, text.length() - era.length());
@@ -85,9 +85,8 @@ final class IsoText {
   }
 
   /**
-   * A duration such as {@code P1Y-2DT4H5M6.5S}; the text itself if it is something else.
-   *
-   * @param text as DuckDB writes intervals, e.g. {@code 1 year -2 days 04:05:06.5}, or PostgreSQL
+   * Converts an interval to a form such as {@code P1Y-2DT4H5M6.5S}. Returns other text unchanged.
+   * @param text a DuckDB or PostgreSQL interval, e.g. {@code 1 year -2 days 04:05:06.5}
    */
   static String ofInterval(String text) {
     StringBuilder iso = new StringBuilder("P");

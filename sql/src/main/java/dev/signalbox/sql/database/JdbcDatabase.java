@@ -8,7 +8,7 @@ import java.sql.Statement;
 
 /** What all databases behind a plain JDBC driver have in common. */
 abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb, Sqlite, DropIn {
-  /** So many rows are held at a time; a row may have a megabyte. */
+  /** The JDBC fetch size. It is small because a row may have a megabyte. */
   static final int FETCH_ROWS = 100;
 
   private final Connection connection;
@@ -25,7 +25,7 @@ abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb
   @Override
   public Statement statement(String body) throws SQLException {
     Statement statement = connection.createStatement();
-    // Braces are the user's, not JDBC's.
+    // Send braces unchanged, instead of treating them as JDBC escapes.
     statement.setEscapeProcessing(false);
     statement.setFetchSize(FETCH_ROWS);
     return statement;
@@ -54,7 +54,7 @@ abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb
         }
         changed = count;
       }
-      // What fails after the result that was read says so here.
+      // An error that follows the previous result is thrown here.
       isRows = run.getMoreResults();
     }
   }

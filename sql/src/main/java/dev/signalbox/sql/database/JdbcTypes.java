@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logical types of drop-in databases. Integers and floats have 64 bits, because databases
- * disagree about the range of the smaller ones.
+ * Maps the types of operator-installed drivers to logical types. Integers and floats have 64 bits,
+ * because databases disagree about the range of the smaller ones.
  */
 final class JdbcTypes {
   private static final int DEPTH_MAX = 16;
@@ -67,7 +67,7 @@ final class JdbcTypes {
     return (id == TypeId.OTHER || named.id() == TypeId.TIMESTAMPTZ) ? named : ColumnType.of(id);
   }
 
-  /** What the name of a type says. JDBC describes the parts of nested types in no other way. */
+  /** Parses a type name, which is JDBC's only description of nested types. */
   static ColumnType named(@Nullable String name, Dialect engine) {
     // Within nested values, Trino's driver drops the offsets and microseconds of times, and
     // picoseconds.

@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What any JDBC driver may give. Rests on the JVM's time zone being UTC. */
+/** Converts standard JDBC objects to values. Requires the JVM's time zone to be UTC. */
 final class JdbcValues {
   private JdbcValues() {}
 
@@ -38,7 +38,7 @@ final class JdbcValues {
       case Integer number -> new Value.Int(number);
       case Long number -> new Value.Int(number);
       case Double number -> new Value.Real(number);
-      // By way of its text: 0.1 stays 0.1, and comes back as the same float.
+      // Convert through text, so that 0.1 stays 0.1 and round-trips to the same float.
       case Float number -> new Value.Real(Double.parseDouble(number.toString()));
       case BigInteger number -> new Value.Text(Kind.DECIMAL, number.toString());
       case BigDecimal number -> new Value.Text(Kind.DECIMAL, number.toPlainString());

@@ -8,16 +8,16 @@ import dev.signalbox.rows.output.Value;
 import java.util.List;
 import java.util.Locale;
 
-/** Something that the output does not take. Its statement fails: nothing is cut in silence. */
+/** A result exceeds an output limit. The statement fails, so data is never silently truncated. */
 public final class LimitExceeded extends RuntimeException {
 
-  /** Of the standard's errors, the one for limits of a program. */
+  /** The standard SQLSTATE for "program limit exceeded". */
   private static final String SQL_STATE = "54000";
 
   private static final long serialVersionUID = 1;
   private static final double MEBIBYTE = 1024 * 1024;
 
-  /** From 0; -1 if it is not about one. */
+  /** The offending column, from 0; -1 if there is none. */
   private final int column;
 
   private LimitExceeded(String message, int column) {
@@ -42,9 +42,8 @@ public final class LimitExceeded extends RuntimeException {
   }
 
   /**
-   * A result that goes beyond what a program may give.
-   *
-   * @param bytesMax of all its results together
+   * A result exceeds the program's output limit.
+   * @param bytesMax the limit for all its results together
    */
   public static LimitExceeded ofOutput(long bytesMax) {
     return new LimitExceeded(
@@ -56,7 +55,7 @@ public final class LimitExceeded extends RuntimeException {
         -1);
   }
 
-  /** Rows of which each may be short enough: a driver takes many at once, DuckDB's up to 2,048. */
+  /** A batch of rows does not fit in memory. Drivers fetch many at once: DuckDB's up to 2,048. */
   public static LimitExceeded ofMemory() {
     return new LimitExceeded(
         String.format(
@@ -67,7 +66,7 @@ public final class LimitExceeded extends RuntimeException {
         -1);
   }
 
-  /** A value for later tasks that cannot be one. */
+  /** A value is not valid as a task output. */
   public static LimitExceeded ofHandedOn(String name, String why) {
     return new LimitExceeded("the task output \"" + name + "\" " + why, -1);
   }
@@ -82,9 +81,8 @@ public final class LimitExceeded extends RuntimeException {
   }
 
   /**
-   * A row is too large.
-   *
-   * @param row which one of its result it was, from 1
+   * Adds the row number and the column name to the message.
+   * @param row the row's number in its result, from 1
    */
   public LimitExceeded at(long row, List<Column> columns) {
     String place = column < 0 ? "" : ", which is in column \"" + columns.get(column).name() + "\"";

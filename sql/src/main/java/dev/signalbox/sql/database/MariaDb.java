@@ -28,11 +28,14 @@ import org.mariadb.jdbc.util.constants.ServerStatus;
 final class MariaDb extends JdbcDatabase {
   private static final Pattern ROW_COUNT = Pattern.compile("(?i)row_count");
 
-  /** Dumps also have it in a versioned comment. */
+  /** Matches a SET of the character set, including in the versioned comments that dumps use. */
   private static final Pattern SETS_CHARSET =
       Pattern.compile("(?is)(/\\*M?!\\d*\\s*)?set\\b.*?(names|character[ _]set|charset)");
 
-  /** A character of these can end with a backslash's byte, which defeats the driver's escaping. */
+  /**
+   * In these charsets a character can end with a backslash byte, which defeats the driver's
+   * escaping.
+   */
   private static final Pattern UNSAFE_CHARSET = Pattern.compile("(?i)big5|cp932|gb18030|gbk|sjis");
 
   private static final String DECIMAL = "DECIMAL";
@@ -58,7 +61,7 @@ final class MariaDb extends JdbcDatabase {
     super(connection);
     this.maria = connection.unwrap(org.mariadb.jdbc.Connection.class);
     this.terminal = terminal;
-    // What the driver's own settings are warned of is nobody's.
+    // Discard warnings caused by the driver's own session setup.
     connection.clearWarnings();
     boolean isMaria = connection.getMetaData().getDatabaseProductName().equals("MariaDB");
     this.dialect = isMaria ? Dialect.MARIADB : Dialect.MYSQL;
@@ -79,7 +82,7 @@ final class MariaDb extends JdbcDatabase {
     return dialect;
   }
 
-  /** As variables of the session: {@code @name}. */
+  /** Declares the parameters as session variables: {@code @name}. */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
     for (Map.Entry<String, String> param : params.entrySet()) {
@@ -91,7 +94,7 @@ final class MariaDb extends JdbcDatabase {
     }
   }
 
-  /** Of rows that the server has, the driver takes one at a time: each is passed on at once. */
+  /** Creates a statement that fetches one row at a time, so each row is forwarded immediately. */
   @Override
   public Statement statement(String body) throws SQLException {
     if (!ROW_COUNT.matcher(body).find()) {
@@ -119,8 +122,8 @@ final class MariaDb extends JdbcDatabase {
   }
 
   /**
-   * Says what the last statement has warned of. It is asked for when the next one begins, and not
-   * if that wants ROW_COUNT(), which would then be another.
+   * Logs the previous statement's warnings. Called before the next statement, unless that uses
+   * ROW_COUNT(), which fetching the warnings would change.
    */
   private void tellWarnings() throws SQLException {
     Context context = maria.getContext();
@@ -130,7 +133,7 @@ final class MariaDb extends JdbcDatabase {
     try (Statement ask = connection().createStatement();
         ResultSet warnings = ask.executeQuery("show warnings")) {
       while (warnings.next()) {
-        // A note says that what was to be dropped is not there, and the like.
+        // Skip notes, such as the one for dropping a table that does not exist.
         if (!"Note".equals(warnings.getString(1))) {
           terminal.line(warnings.getString(1) + ": " + warnings.getString(3));
         }
@@ -156,7 +159,7 @@ final class MariaDb extends JdbcDatabase {
     return (maria.getContext().getServerStatus() & ServerStatus.IN_TRANSACTION) != 0;
   }
 
-  /** {@code DECIMAL(10,2)}, {@code DECIMAL(10,2) UNSIGNED}. */
+  /** Adds precision and scale, as in {@code DECIMAL(10,2)} or {@code DECIMAL(10,2) UNSIGNED}. */
   @Override
   public String typeName(ResultSetMetaData columns, int column) throws SQLException {
     String type = columns.getColumnTypeName(column);
@@ -194,7 +197,7 @@ final class MariaDb extends JdbcDatabase {
   private static Value of(String text, String type, ResultSet rows, int column)
       throws SQLException {
     return switch (type) {
-      // It is a TINYINT(1), which may hold more than the truth.
+      // BOOLEAN is TINYINT(1), which can hold values other than 0 and 1.
       case "BOOLEAN" -> {
         int number = rows.getInt(column);
         yield number == 0 || number == 1 ? new Value.Bool(number == 1) : new Value.Int(number);
@@ -202,7 +205,7 @@ final class MariaDb extends JdbcDatabase {
       case "TINYINT", "SMALLINT", "MEDIUMINT", "INTEGER", "INT", "YEAR", "BIGINT" -> whole(text);
       case "FLOAT", "DOUBLE", "REAL" -> new Value.Real(Double.parseDouble(text));
       case DECIMAL -> new Value.Text(Kind.DECIMAL, text);
-      // One with a zero for its month or day is no date.
+      // A date with a zero month or day is invalid, and stays text.
       case "DATE" -> text.contains("-00") ? Value.Text.of(text) : new Value.Text(Kind.DATE, text);
       case "TIME" -> new Value.Text(Kind.TIME, text);
       case "JSON" -> new Value.Text(Kind.JSON, text);
@@ -221,9 +224,9 @@ final class MariaDb extends JdbcDatabase {
     return text;
   }
 
-  /** What is beyond 63 bits stays exact as text. */
+  /** Parses an integer. Values beyond 63 bits are kept exactly, as text. */
   private static Value whole(String filled) {
-    // With ZEROFILL there are zeros before it.
+    // Strip the leading zeros of ZEROFILL columns.
     int zeros = 0;
     while (zeros < filled.length() - 1 && filled.charAt(zeros) == '0') {
       zeros++;
@@ -236,7 +239,7 @@ final class MariaDb extends JdbcDatabase {
         : new Value.Int(Long.parseLong(text));
   }
 
-  /** The text that the driver makes of one has other fractions, and the year 1 for the year 0. */
+  /** Avoids the driver's text form, which alters fractions and turns year 0 into year 1. */
   private static Value timestamp(ResultSet rows, int column) throws SQLException {
     try {
       @Nullable LocalDateTime time = rows.getObject(column, LocalDateTime.class);
@@ -244,7 +247,7 @@ final class MariaDb extends JdbcDatabase {
         return new Value.Text(Kind.TIMESTAMP, IsoText.of(time));
       }
     } catch (SQLDataException e) {
-      // Its month or day is zero: then the text is the database's own.
+      // The month or day is zero. In that case getString returns the database's own text.
     }
     String text = rows.getString(column);
     return text == null ? Value.Null.NULL : Value.Text.of(text);
@@ -255,7 +258,7 @@ final class MariaDb extends JdbcDatabase {
     return bytes == null ? Value.Null.NULL : new Value.Bytes(bytes);
   }
 
-  /** A single bit is a truth, more are their digits. */
+  /** Reads BIT(1) as a boolean, and wider values as binary digits. */
   private static Value bits(ResultSet rows, int column) throws SQLException {
     byte[] bytes = rows.getBytes(column);
     if (bytes == null) {
@@ -285,10 +288,11 @@ final class MariaDb extends JdbcDatabase {
     for (int i = 1; i < line && lineStart >= 0; i++) {
       lineStart = body.indexOf('\n', lineStart) + 1;
     }
-    // What is near goes on to the end of the statement, or to where the database cuts it.
+    // The error's "near" text extends to the end of the statement, unless the database truncates
+    // it.
     String near = place.group(1);
     int at = near.isEmpty() ? body.length() : body.indexOf(near, lineStart);
-    // The line may be the next one, which the parser has looked at.
+    // The reported line may be one too far because of the parser's lookahead.
     at = at < 0 ? body.indexOf(near) : at;
     boolean onlyThere = near.isEmpty() || body.indexOf(near, at + 1) < 0;
     return at >= 0 && onlyThere

@@ -31,14 +31,14 @@ final class MariaDbLogin {
           + " for a client certificate in a PKCS #12 file";
 
   /**
-   * The driver asks for IGNORE_SPACE, with which {@code sum (i int)} is no table's name: it shall
-   * be as the server has it.
+   * Restores the server's IGNORE_SPACE setting. The driver enables it, which rejects a table
+   * definition such as {@code sum (i int)}.
    */
   private static final String OWN_SQL_MODE =
       "sql_mode=if(find_in_set('IGNORE_SPACE',@@global.sql_mode),@@sql_mode,"
           + "replace(@@sql_mode,'IGNORE_SPACE',''))";
 
-  /** Settings of Go's driver that mean nothing here; its others are variables of the session. */
+  /** Go driver options that do not apply here. Its other options are session variables. */
   private static final Set<String> OF_GO =
       Set.of(
           "allowAllFiles",
@@ -88,7 +88,7 @@ final class MariaDbLogin {
 
   static Connection connect(Source source, SourceUrl url, StderrLog log)
       throws SQLException, RefusedException {
-    // The driver would write what it thinks of errors to the terminal.
+    // The driver would otherwise log errors to the terminal itself.
     System.setProperty("mariadb.logging.disable", "true");
     MariaDbLogin login = new MariaDbLogin(url, source.settings(url));
     Tls tls = login.tls();
@@ -181,7 +181,7 @@ final class MariaDbLogin {
     }
     settings.put("sessionVariables", String.join(",", variables));
     setDefault("connectTimeout", "20000");
-    // A server that asks for a file of this machine gets none.
+    // Do not let the database server read files from this machine.
     setDefault("allowLocalInfile", "false");
     setDefault("jdbcCompliantTruncation", "false");
     // As in the databases' clients: ROW_COUNT() counts changed rows, not matched ones, and the text
@@ -203,7 +203,7 @@ final class MariaDbLogin {
       }
     }
     settings.put("useAffectedRows", Boolean.toString(!foundRows));
-    // Go's driver always asks for the key.
+    // Go's driver always requests the server's public key.
     setDefault("allowPublicKeyRetrieval", "true");
   }
 
@@ -253,7 +253,7 @@ final class MariaDbLogin {
   }
 
   private Connection connectWith(Tls tls) throws SQLException {
-    // The driver accepts the names of the mysql client.
+    // The driver accepts the mysql client's mode names.
     settings.put("sslMode", tls.name());
     @Nullable Connection connection;
     try {

@@ -19,7 +19,7 @@ import org.duckdb.DuckDBDriver;
 
 /** Reads the beginning of a Parquet file as text, for a preview. */
 public final class ParquetSample {
-  /** More than a sample shows, so that it can mark a value as shortened. */
+  /** Longer than the preview shows, so that it can detect and mark truncated values. */
   private static final int TEXT_CHARS = 1_000;
 
   private ParquetSample() {}

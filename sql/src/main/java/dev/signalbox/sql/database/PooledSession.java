@@ -62,7 +62,7 @@ final class PooledSession {
    */
   void claim(String begin) throws SQLException {
     String marker = id + "-" + ++claims;
-    // The pooler keeps the session, because the server reports its state only after all the text.
+    // Send one query, so that the pooler sees no idle state and cannot reassign the session.
     protocol.query("begin; select " + get(MARKER) + ";" + set(MARKER, marker) + "commit;" + begin);
     if (!firstValue().equals(lastMarker)) {
       if (hasState) {

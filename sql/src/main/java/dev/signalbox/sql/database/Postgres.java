@@ -30,11 +30,11 @@ import org.postgresql.core.Tuple;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** PostgreSQL, and what speaks its protocol. */
+/** PostgreSQL and databases that use its protocol. */
 public final class Postgres extends JdbcDatabase {
   /**
-   * Statements that may give many rows. Each runs in a transaction, which commits only after its
-   * rows were passed on. All others run as they are, because some refuse one (VACUUM, CALL).
+   * Statements that may return many rows. Each runs in a transaction that commits after its rows
+   * are forwarded. Others run without one, because some cannot run in a transaction (VACUUM, CALL).
    */
   private static final Set<String> QUERIES =
       Set.of("SELECT", "WITH", "VALUES", "TABLE", "EXECUTE", "FETCH", "(");
@@ -72,7 +72,7 @@ public final class Postgres extends JdbcDatabase {
     return new Postgres(connect("jdbc:postgresql:" + url.rest(), settings), terminal);
   }
 
-  /** With the settings of role, database and server, as psql has them. */
+  /** Connects with the settings of the role, database and server in effect, as psql does. */
   private static Connection connect(String url, Properties settings) throws SQLException {
     @Nullable Connection connection;
     try {
@@ -82,7 +82,7 @@ public final class Postgres extends JdbcDatabase {
       if (!order.find()) {
         throw e;
       }
-      // The driver bears dates in the ISO form alone; their fields may have any order.
+      // The driver requires the ISO date style, but accepts any field order.
       String iso = "-c DateStyle=ISO," + order.group(1);
       settings.merge("options", iso, (given, more) -> given + " " + more);
       connection = new Driver().connect(url, settings);
@@ -103,7 +103,7 @@ public final class Postgres extends JdbcDatabase {
     return Dialect.POSTGRES;
   }
 
-  /** As settings: {@code current_setting('signalbox.name')}. */
+  /** Declares the parameters as settings: {@code current_setting('signalbox.name')}. */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
     if (isBehindPooler()) {
@@ -120,7 +120,7 @@ public final class Postgres extends JdbcDatabase {
     }
   }
 
-  /** A pooler gives its clients a process id of its own making, to route cancel requests. */
+  /** Detects a pooler by the fake process id that it gives clients to route cancel requests. */
   private boolean isBehindPooler() throws SQLException {
     try (Statement ask = connection().createStatement();
         ResultSet pid = ask.executeQuery("select pg_backend_pid()")) {
@@ -245,7 +245,7 @@ public final class Postgres extends JdbcDatabase {
     }
   }
 
-  /** In pieces, because one line of a COPY may be longer than a frame. */
+  /** Forwards text in pieces, because one line of a COPY may be longer than a frame. */
   private static void passOn(byte[] text, ResultReader reader) throws IOException {
     for (int at = 0; at < text.length; at += COPY_BYTES) {
       reader.text(Arrays.copyOfRange(text, at, Math.min(text.length, at + COPY_BYTES)));
@@ -301,7 +301,7 @@ public final class Postgres extends JdbcDatabase {
     return base.getTransactionState() != TransactionState.IDLE;
   }
 
-  /** A numeric that was declared without digits has none: it holds numbers of any. */
+  /** Adds a numeric's precision and scale, unless it was declared without them. */
   @Override
   public String typeName(ResultSetMetaData columns, int column) throws SQLException {
     String type = shownAs(columns.getColumnTypeName(column));
@@ -322,9 +322,8 @@ public final class Postgres extends JdbcDatabase {
   }
 
   /**
-   * The type of a NUMERIC.
-   *
-   * @param scaleBits as the driver gives it: eleven bits, which may mean a negative number
+   * Formats the precision and scale of a NUMERIC.
+   * @param scaleBits the driver's raw scale, a signed 11-bit number
    */
   public static String digits(int precision, int scaleBits) {
     int above = Integer.SIZE - 11;

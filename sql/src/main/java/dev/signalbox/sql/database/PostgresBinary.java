@@ -12,9 +12,7 @@ import java.util.Set;
 import org.postgresql.core.Field;
 import org.postgresql.core.Oid;
 
-/**
- * PostgreSQL's binary format of numbers, dates and timestamps, which saves both sides their text.
- */
+/** Decodes PostgreSQL's binary numbers, dates and timestamps, which avoids text conversion. */
 final class PostgresBinary {
   private static final Set<Integer> TYPES =
       Set.of(
@@ -42,9 +40,7 @@ final class PostgresBinary {
     }
   }
 
-  /**
-   * Returns false for infinities, and for the last years that PostgreSQL has, which Arrow lacks.
-   */
+  /** Appends a value. Returns false for infinities and for years beyond Arrow's range. */
   static boolean append(byte[] value, int type, Vector to) {
     long bits = bits(value);
     long shift =
@@ -61,7 +57,7 @@ final class PostgresBinary {
   static Value value(byte[] value, int type) {
     long bits = bits(value);
     return switch (type) {
-      // By way of its text, so that 0.1 stays 0.1.
+      // Convert through text, so that 0.1 stays 0.1.
       case Oid.FLOAT4 ->
           new Value.Real(Double.parseDouble(Float.toString(Float.intBitsToFloat((int) bits))));
       case Oid.FLOAT8 -> new Value.Real(Double.longBitsToDouble(bits));

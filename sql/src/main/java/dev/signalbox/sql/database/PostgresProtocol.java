@@ -126,7 +126,7 @@ final class PostgresProtocol {
     execute(sql, new Field[0]);
   }
 
-  /** The same, with each column in the format of its field. */
+  /** Queues a statement, and requests each column in the format of its field. */
   void execute(String sql, Field[] fields) throws SQLException {
     parse(sql);
     ByteBuffer bind =
@@ -186,7 +186,7 @@ final class PostgresProtocol {
     }
   }
 
-  /** Cancels a statement whose replies nobody wants any more, and keeps the connection usable. */
+  /** Cancels the pending statement and discards its replies. The connection stays usable. */
   void abandon() {
     if (!pending) {
       return;

@@ -16,13 +16,13 @@ import org.postgresql.core.Tuple;
 
 /** A result that is read from the connection row by row, so that a slow reader slows the server. */
 final class PostgresRows implements Rows {
-  /** A query that fails within these rows has written no output, and can be retried. */
+  /** Rows to read ahead. A query that fails within them has no output yet, and can be retried. */
   private static final int FIRST_ROWS = 4;
 
   /** A longer row is not copied into a batch. */
   private static final int ROW_BYTES_MAX = 256 * 1024;
 
-  /** Their values are the text that the server sends. */
+  /** Types whose text from the server needs no conversion. */
   private static final Set<String> VERBATIM =
       Set.of("text", "varchar", "bpchar", "name", "uuid", "json", "jsonb", "numeric");
 
@@ -35,7 +35,7 @@ final class PostgresRows implements Rows {
   private Tuple current = new Tuple(0);
   private boolean complete;
 
-  /** The protocol has just read the description of these columns. */
+  /** Must be called right after the protocol has read the description of these columns. */
   PostgresRows(PostgresProtocol protocol, List<Column> columns, Field[] fields)
       throws SQLException {
     this.fields = fields;

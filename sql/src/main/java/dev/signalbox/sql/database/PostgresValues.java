@@ -11,13 +11,11 @@ import java.util.HexFormat;
 import java.util.List;
 import org.postgresql.util.PGbytea;
 
-/** Values from the text in which PostgreSQL writes them. */
+/** Parses PostgreSQL's text format into values. */
 final class PostgresValues {
   private PostgresValues() {}
 
-  /**
-   * @param type as the driver names it; an array's begins with _
-   */
+  /** @param type the driver's type name; array types start with an underscore */
   static Value of(String text, String type) {
     return switch (type) {
       case "bool" -> new Value.Bool(text.equals("t"));
@@ -37,7 +35,7 @@ final class PostgresValues {
     };
   }
 
-  /** Of a type that is not on the search path the name is {@code "schema"."_name"}. */
+  /** An array type outside the search path is named {@code "schema"."_name"}. */
   private static boolean isArray(String text, String type) {
     boolean named = type.startsWith("_") || type.contains("\".\"_");
     return named && (text.startsWith("{") || text.startsWith("["));
@@ -59,7 +57,7 @@ final class PostgresValues {
     }
   }
 
-  /** {@code {1,NULL,"a \" b",{…}}}, with its bounds before it if they are unusual. */
+  /** Parses {@code {1,NULL,"a \" b",{…}}}, which may be prefixed with non-default bounds. */
   private static Value array(String text, String type) {
     Deque<List<Value>> open = new ArrayDeque<>();
     open.push(new ArrayList<>());

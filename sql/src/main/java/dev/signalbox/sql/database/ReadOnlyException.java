@@ -3,8 +3,8 @@ package dev.signalbox.sql.database;
 import java.sql.SQLException;
 
 /**
- * A database was opened to be read, and a statement would change it. It has changed nothing and
- * given nothing: it can run again when the database is open for writing.
+ * A statement tried to write to a database opened read-only. It had no effect and no output, so it
+ * can be retried with write access.
  */
 public final class ReadOnlyException extends SQLException {
   private static final long serialVersionUID = 1L;

@@ -16,14 +16,17 @@ public interface Rows {
   /** The values of the current row. */
   List<Value> values() throws SQLException;
 
-  /** The same, but a timestamp that SQLite stores as text keeps its spelling, which it compares. */
+  /**
+   * Like {@link #values}, but keeps SQLite's text timestamps verbatim, since it compares them as
+   * text.
+   */
   default List<Value> storedValues() throws SQLException {
     return values();
   }
 
   /**
-   * Gives each vector its value of the current row, if that is faster than {@link #values}. After
-   * false, the row must be discarded.
+   * Appends the current row to the batch, if that is faster than {@link #values}. If it returns
+   * false, the caller must discard the partly appended row.
    */
   default boolean appendTo(BatchBuilder batch) {
     return false;

@@ -7,16 +7,16 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** What no message may show, whoever wrote the message. */
+/** Masks secrets in messages from any source. */
 public final class Secrets {
-  /** Shorter ones are parts of words: blotting them out would hide the message, not them. */
+  /** Shorter secrets are not masked: they occur within words, so masking would garble messages. */
   private static final int CHARS_MIN = 3;
 
   private final List<String> secrets = new ArrayList<>();
 
   public Secrets() {}
 
-  /** Texts that are secret from now on, in the forms that drivers give them. */
+  /** Replaces the set of secrets, and adds the encoded forms that drivers may print. */
   public void replace(Collection<String> with) {
     secrets.clear();
     for (String secret : with) {
@@ -25,7 +25,7 @@ public final class Secrets {
         secrets.add(URLEncoder.encode(secret, StandardCharsets.UTF_8));
       }
     }
-    // One may be part of another: the longest first.
+    // Mask the longest first, because one secret may contain another.
     secrets.sort(Comparator.comparingInt(String::length).reversed());
   }
 

@@ -13,15 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A data source as the child is told of it. What may be secret comes with the handover and in no
- * file.
- *
- * @param name for messages
- * @param url how to open it, as its user wrote it; {@code default} for the node's own
- * @param user empty if the URL says it
- * @param password empty if the URL says it, or none is needed
- * @param defaultPath the node's own DuckDB file
- * @param drivers a directory of further drivers; empty for none
+ * A data source as the SQL process receives it. Secrets are passed in memory, never in a file.
+ * @param name the name for messages
+ * @param url the URL as the user wrote it; {@code default} for the server's default database
+ * @param user empty if it is in the URL
+ * @param password empty if it is in the URL or not needed
+ * @param defaultPath the server's default DuckDB file
+ * @param drivers a directory of additional drivers; empty for none
  */
 public record Source(
     String name, String url, String user, String password, String defaultPath, String drivers) {
@@ -30,15 +28,14 @@ public record Source(
   private static final Pattern SETTING =
       Pattern.compile("(?i)(?:pass|pwd|secret|token|credential|key)[a-z0-9_.-]*=([^&;]+)");
 
-  /** A password before an @: of {@code //USER:PASSWORD@}, and of {@code …:USER/PASSWORD@}. */
+  /** Matches the password in {@code //USER:PASSWORD@} and {@code …:USER/PASSWORD@}. */
   private static final List<Pattern> BEFORE_AT =
       List.of(Pattern.compile("//[^:@]*:(.+)@"), Pattern.compile("[:/]([^:/@]+)@"));
 
   /**
-   * Reads what the child was started with.
-   *
+   * Builds the data source from the SQL process's settings.
    * @param settings {@code SIGNALBOX_SQL_URL}, {@code _USER}, {@code _PASSWORD} and {@code
-   *     _DRIVERS}, as far as they are needed
+   * _DRIVERS}, each optional
    */
   public static Source of(SqlOrder order, Map<String, String> settings) {
     String ordered = order.sql().datasource();
@@ -57,7 +54,7 @@ public record Source(
     return url.equals(other.url) && user.equals(other.user);
   }
 
-  /** What it is made of. */
+  /** Parses the URL. */
   public SourceUrl parts() throws RefusedException {
     return SourceUrl.parse(DialectOption.remove(url));
   }
@@ -71,14 +68,14 @@ public record Source(
     return DialectOption.of(url).flatMap(Dialect::named);
   }
 
-  /** What follows the kind in a URL that names a file. */
+  /** The path after the scheme, for a URL that names a file. */
   public String path() {
     String text = Datasource.withoutJdbc(url);
     String path = text.substring(text.indexOf(':') + 1);
     return path.startsWith("///") ? path.substring(2) : path;
   }
 
-  /** User and password; what the config says wins. */
+  /** The user and password. Configured values override those in the URL. */
   public Properties login(SourceUrl parts) {
     Properties login = new Properties();
     put(login, "user", user.isEmpty() ? parts.user() : user);
@@ -94,7 +91,7 @@ public record Source(
     return settings;
   }
 
-  /** For a driver that we do not know: a JDBC URL as it is, and the other forms made into one. */
+  /** The URL for a third-party driver. JDBC URLs pass through, and other forms are converted. */
   public String jdbcUrl(SourceUrl parts) {
     if (url.length() != Datasource.withoutJdbc(url).length()) {
       return DialectOption.remove(url);
@@ -102,7 +99,7 @@ public record Source(
     return parts.kind().equals("hive") ? parts.hiveUrl() : parts.jdbcUrl();
   }
 
-  /** All that no message may show. */
+  /** The values to mask in messages. */
   public List<String> secrets() throws RefusedException {
     List<String> secrets = new ArrayList<>(List.of(password, parts().password()));
     String plain = DialectOption.remove(url);

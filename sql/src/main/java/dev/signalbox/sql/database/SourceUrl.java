@@ -8,16 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A data source's URL in parts: {@code
- * [jdbc:]KIND://[USER[:PASSWORD]@]HOST[:PORT]/DATABASE?NAME=VALUE&…}, or SQLFlow's form of it,
- * {@code mysql://USER:PASSWORD@tcp(HOST:PORT)/…}. Of any other form only the kind is known and the
- * rest is the driver's.
- *
- * @param kind the word before the first colon
- * @param rest what follows it, without user and password where these stand before an @
- * @param settings what stands behind the question mark, decoded, in order; they are not in {@code
- *     rest}
- * @param goForm whether it had the form of Go's driver, whose settings mean other things
+ * A parsed data source URL: {@code
+ * [jdbc:]KIND://[USER[:PASSWORD]@]HOST[:PORT]/DATABASE?NAME=VALUE&…}, or SQLFlow's {@code
+ * mysql://USER:PASSWORD@tcp(HOST:PORT)/…}. For other forms, only the kind is parsed.
+ * @param kind the scheme before the first colon
+ * @param rest the text after that colon, without credentials and query
+ * @param settings the decoded query parameters, in order
+ * @param goForm whether the URL has the syntax of Go's driver, whose options differ
  */
 public record SourceUrl(
     String kind,
@@ -58,7 +55,7 @@ public record SourceUrl(
         goForm);
   }
 
-  /** With the settings of a form such as {@code jdbc:mariadb:sequential://…?…} parsed too. */
+  /** Also parses the query of a URL such as {@code jdbc:mariadb:sequential://…?…}. */
   SourceUrl withSettings() {
     int question = rest.indexOf('?');
     if (question < 0) {
@@ -68,7 +65,7 @@ public record SourceUrl(
     return new SourceUrl(kind, rest.substring(0, question), user, password, parsed, goForm);
   }
 
-  /** As JDBC has it, without user and password. */
+  /** The JDBC URL, without user and password. */
   String jdbcUrl() {
     StringBuilder url = new StringBuilder("jdbc:").append(kind).append(':').append(rest);
     char before = '?';
@@ -79,7 +76,7 @@ public record SourceUrl(
     return url.toString();
   }
 
-  /** SQLFlow's {@code hive://…?auth=NOSASL&session.NAME=VALUE} as Hive's driver has it. */
+  /** Converts SQLFlow's {@code hive://…?auth=NOSASL&session.NAME=VALUE} for Hive's driver. */
   String hiveUrl() {
     StringBuilder url = new StringBuilder("jdbc:hive2:").append(rest);
     if (settings.getOrDefault("auth", "").equalsIgnoreCase("NOSASL")) {
@@ -119,14 +116,14 @@ public record SourceUrl(
     return settings;
   }
 
-  /** A plus sign is a plus sign: this is no form of a web page. */
+  /** Percent-decodes text. Unlike in HTML forms, a plus sign stays a plus sign. */
   private static String decode(String text) {
     try {
       return text.indexOf('%') < 0
           ? text
           : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      return text; // A percent sign that was meant as one.
+      return text; // The percent sign is literal.
     }
   }
 }

@@ -135,7 +135,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
           case BLOB -> "concat('x', hex(" + value + "))";
           case JSON -> text("to_json(" + value + ")");
           case TIMESTAMPTZ -> text("unix_micros(" + value + ")");
-          // The product has the widest type of its kind, and so one text form.
+          // Multiplying by 1 widens the interval to its most general type, which has one text form.
           case INTERVAL -> text(value + " * 1");
           default -> text(value);
         };

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Where a database in memory puts what does not fit: beside the node's own database, which nobody
- * else may read, in a directory that names its process. A process that was killed leaves its
- * directory behind; the next one removes it.
+ * The spill directory of an in-memory database. It is in the private directory of the server's
+ * default database, and named after its process. The next process deletes one that a killed process
+ * left.
  */
 final class SpillDirectory {
   private static final String PREFIX = "memory-";
@@ -16,7 +16,7 @@ final class SpillDirectory {
 
   private SpillDirectory() {}
 
-  /** This process's directory; the engine makes it when it needs it and removes it at its end. */
+  /** This process's spill directory. DuckDB creates it on demand and deletes it on close. */
   static Path beside(Path database) throws IOException {
     Path parent = database.toAbsolutePath().getParent();
     if (parent == null) {

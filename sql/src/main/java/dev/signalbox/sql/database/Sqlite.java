@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.sqlite.JDBC;
 
 /**
- * SQLite, in this process. A program has one session: a reader whose rows nobody takes would hold
- * up the writer before it.
+ * SQLite, in this process. A program uses one session, because a reader with unconsumed rows would
+ * block the writer.
  */
 final class Sqlite extends JdbcDatabase {
   private static final String BUSY_WAIT_MS = "60000";
@@ -30,7 +30,7 @@ final class Sqlite extends JdbcDatabase {
   private static final Pattern NAMED =
       Pattern.compile("no such (?:column|table|function): (.*)\\)");
 
-  /** The primary result code, in the low byte of what the driver tells, as a SQLSTATE. */
+  /** Maps primary result codes (the low byte of the driver's code) to SQLSTATEs. */
   private static final Map<Integer, String> SQL_STATES =
       Map.of(
           1, "42000", 5, "55P03", 6, "55P03", 7, "53200", 8, "25006", 9, "57014", 10, "58030", 13,
@@ -46,9 +46,9 @@ final class Sqlite extends JdbcDatabase {
       System.setProperty("org.sqlite.lib.path", library);
     }
     Properties settings = new Properties();
-    // Programs wait for each other, for SQLite lets one write at a time.
+    // Programs wait for each other, because SQLite allows one writer at a time.
     settings.setProperty("busy_timeout", BUSY_WAIT_MS);
-    // The driver would take it as relative to where the process was started.
+    // The driver would resolve a relative path against the process's initial directory.
     boolean plain = !path.isEmpty() && !path.startsWith(":") && !path.startsWith("file:");
     String absolute = plain ? Workdir.resolve(path) : path;
     Connection connection = JDBC.createConnection(JDBC.PREFIX + absolute, settings);
@@ -63,7 +63,10 @@ final class Sqlite extends JdbcDatabase {
     return Dialect.SQLITE;
   }
 
-  /** As a table: {@code select value from signalbox_params where name = 'name'}. */
+  /**
+   * Declares the parameters as a table: {@code select value from signalbox_params where name =
+   * 'name'}.
+   */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
     if (params.isEmpty()) {
@@ -90,7 +93,7 @@ final class Sqlite extends JdbcDatabase {
 
   @Override
   public boolean inTransaction() throws SQLException {
-    // SQLite has no other way to ask than to begin one.
+    // The only way to detect an open transaction is to try to begin one.
     try (Statement ask = connection().createStatement()) {
       ask.execute("begin");
       ask.execute("rollback");
@@ -103,7 +106,7 @@ final class Sqlite extends JdbcDatabase {
     }
   }
 
-  /** Each value has a type of its own; the column's declared one says what it stands for. */
+  /** Converts a value by its storage class, and interprets it by the column's declared type. */
   @Override
   public Value value(ResultSet rows, int column, String type) throws SQLException {
     String declared = type.toUpperCase(Locale.ROOT);
@@ -152,7 +155,7 @@ final class Sqlite extends JdbcDatabase {
     Matcher named = NAMED.matcher(message);
     String word = near.find() ? near.group(1) : named.find() ? named.group(1) : "";
     int at = word.isEmpty() ? -1 : body.indexOf(word);
-    // SQLite names what is wrong, not where: it is told only if it can be one place alone.
+    // SQLite reports the token but no position. Report one only if the token occurs once.
     return at >= 0 && body.indexOf(word, at + 1) < 0
         ? Failure.at(message, state, body, at)
         : Failure.withoutPlace(message, state);

@@ -9,7 +9,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** What the program says to people: lines on stderr. */
+/** Writes messages for the user to stderr. */
 public final class StderrLog {
   private final PrintStream err;
   private final Secrets secrets;
@@ -23,7 +23,7 @@ public final class StderrLog {
     this.secrets = secrets;
   }
 
-  /** The same, but its lines go into the output, in order with all else there. */
+  /** Returns a log that writes to the given stream, in order with its other content. */
   public StderrLog within(OutputStream output) {
     return new StderrLog(new PrintStream(output, true, StandardCharsets.UTF_8), secrets);
   }
@@ -38,7 +38,7 @@ public final class StderrLog {
     // Clients pass a task's output on unchanged, and database errors quote data.
     String shown = ControlCharacters.escape(secrets.blot(text));
     err.println(shown);
-    // A task supervisor looks for the error in the last 2 KiB, so a long one ends with its first
+    // The task supervisor looks for the error in the last 2 KiB, so repeat a long error's first
     // line.
     int newline = shown.indexOf('\n');
     if (ErrorCode.isCoded(shown)
@@ -49,7 +49,7 @@ public final class StderrLog {
     }
   }
 
-  /** What no line, and no message anywhere, may show. */
+  /** The secrets to mask in all messages. */
   public Secrets secrets() {
     return secrets;
   }

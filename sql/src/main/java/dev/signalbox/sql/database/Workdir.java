@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The directory that relative paths in a program are relative to. Databases open files by system
- * calls, so it is the process's own; Java has no call to change it.
+ * The working directory for a program's relative paths. Databases open files natively, so the
+ * process's real working directory must change. Java has no API for that.
  */
 public final class Workdir {
   private String current;
@@ -28,7 +28,7 @@ public final class Workdir {
     return current;
   }
 
-  /** The process works there from now on; where it works already costs nothing. */
+  /** Changes the process's working directory, unless it is already the given one. */
   public void change(String directory) throws RefusedException {
     if (directory.equals(current)) {
       return;
@@ -41,7 +41,9 @@ public final class Workdir {
     current = directory;
   }
 
-  /** The absolute form of a path, for code which asks Java for it, which does not know. */
+  /**
+   * Resolves a path against the real working directory, because the JVM still uses the initial one.
+   */
   static String resolve(String path) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/self/cwd")).resolve(path).toString();
@@ -50,7 +52,7 @@ public final class Workdir {
     }
   }
 
-  /** Apart, so that a process that runs one program need not load it. */
+  /** A separate class, so that a process that runs only one program need not load it. */
   private static final class Native {
     // The launcher allows native access; the one pointer lives as long as the call.
     @SuppressWarnings("restricted")

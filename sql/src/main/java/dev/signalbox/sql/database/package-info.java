@@ -1,6 +1,6 @@
 /**
- * The databases that programs run on: how each is opened, cancelled and read, how its values become
- * typed ones, and how it fails. Must not know the program around a statement.
+ * Opens, cancels and reads each kind of database, and converts its values and errors. Must not know
+ * the program that a statement belongs to.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.sql.database;

@@ -212,7 +212,9 @@ public final class Attributes {
     return groupItems(value(name)).stream().map(Attributes::items).toList();
   }
 
-  /** XGBoost's own form of nested lists is a string. If it is malformed, it is the only item. */
+  /**
+   * Also parses XGBoost's string form of nested lists. A malformed string becomes the only item.
+   */
   static List<Expression> groupItems(Expression value) {
     if (!(value instanceof Text(String text, _))) {
       return items(value);

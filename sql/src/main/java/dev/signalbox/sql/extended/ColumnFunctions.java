@@ -11,7 +11,9 @@ import java.util.List;
 
 /** Checks the functions of a COLUMN clause. Whether they fit the data is checked in training. */
 final class ColumnFunctions {
-  /** The first parameter is the input. The second, if there is one, has numbers. */
+  /**
+   * The column functions. The first parameter is the input column, and any second one is numeric.
+   */
   private enum Signature {
     DENSE(1, 4, "column[, shape, delimiter, type]"),
     SPARSE(2, 6, "column, shape[, delimiter, type, pair_delimiter, key_type]"),
@@ -98,7 +100,7 @@ final class ColumnFunctions {
     if (names.contains(call.function())) {
       return Signature.valueOf(call.function());
     }
-    // Early versions of SQLFlow called DENSE so.
+    // NUMERIC was the name of DENSE in early versions of SQLFlow.
     String meant = call.function().equals("NUMERIC") ? "DENSE" : call.function();
     throw error(
         "unknown column function %s.%s\nThe column functions are %s."

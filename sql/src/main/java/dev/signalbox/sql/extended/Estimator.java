@@ -25,7 +25,7 @@ public enum Estimator {
     this.label = label;
   }
 
-  /** As a statement writes it. */
+  /** The name used in SQL statements. */
   public String label() {
     return label;
   }
@@ -46,7 +46,7 @@ public enum Estimator {
     return Stream.concat(ownAttributes().stream(), EvaluateAttributes.TRAINING.stream()).toList();
   }
 
-  /** Without those that all estimators with a label share. */
+  /** The attributes of this estimator, without those common to all supervised estimators. */
   List<AttributeSpec> ownAttributes() {
     return isXgboost() ? TreeAttributes.of(this) : NetAttributes.of(this);
   }

@@ -21,17 +21,17 @@ public sealed interface Expression {
     }
   }
 
-  /** The function's name is in upper case. */
+  /** A function call. The name is in upper case. */
   record Call(String function, List<Expression> arguments, int offset) implements Expression {
     public Call {
       arguments = List.copyOf(arguments);
     }
   }
 
-  /** A negated number is a {@link Numeral} instead. */
+  /** A unary operation. A negated number is a {@link Numeral} instead. */
   record Unary(String operator, Expression operand, int offset) implements Expression {}
 
-  /** The offset is the operator's. */
+  /** A binary operation. The offset is that of the operator. */
   record Binary(Expression left, String operator, Expression right, int offset)
       implements Expression {}
 }

@@ -7,7 +7,7 @@ import dev.signalbox.core.error.ErrorCode;
 public final class ExtendedException extends RuntimeException implements Coded {
   private static final long serialVersionUID = 1;
 
-  /** For a failure that has no place in the text. */
+  /** The offset of an error that has no position in the text. */
   public static final int NO_OFFSET = -1;
 
   private final ErrorCode code;
@@ -33,7 +33,7 @@ public final class ExtendedException extends RuntimeException implements Coded {
     return code;
   }
 
-  /** In chars of the program's text. */
+  /** The error's position in the program's text, in chars. */
   public int offset() {
     return offset;
   }

@@ -91,7 +91,10 @@ public final class Parser {
     return parsed;
   }
 
-  /** On a database server the image writes the tables, so only the text can be checked. */
+  /**
+   * Rejects writing a table that the query reads. On a database server the container writes the
+   * tables itself, so only the SQL text can be checked.
+   */
   private static void requireUnread(Run run, Dialect dialect) {
     for (List<String> read : TableReferences.in(run.select(), dialect)) {
       for (Name table : run.tables()) {

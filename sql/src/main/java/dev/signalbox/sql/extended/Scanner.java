@@ -218,7 +218,7 @@ final class Scanner {
     return new ExtendedException(ErrorCode.SQL_EXTENDED_SYNTAX, message, offset);
   }
 
-  /** A user's word for an error message. */
+  /** Quotes and shortens a word for an error message. */
   static String quoted(String word) {
     boolean fits = word.codePointCount(0, word.length()) <= SHOWN_CHARS_MAX;
     return '"'

@@ -29,7 +29,7 @@ public enum VariableType {
     this.upper = upper;
   }
 
-  /** As a statement writes it. */
+  /** The name used in SQL statements. */
   public String label() {
     return label;
   }

@@ -6,11 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tables and views that a statement names. What is behind a view, a trigger or a function is
- * not among them.
- *
+ * The tables and views that a statement names. Excludes those used through views, triggers or
+ * functions.
  * @param reads those that it reads
- * @param writes those that it makes, changes or drops
+ * @param writes those that it creates, changes or drops
  */
 public record Access(Set<TableName> reads, Set<TableName> writes) {
   public Access {
@@ -18,7 +17,7 @@ public record Access(Set<TableName> reads, Set<TableName> writes) {
     writes = Set.copyOf(writes);
   }
 
-  /** What both use and one of them writes, so that their order counts: for people. */
+  /** Names the conflict, if both statements use a table and one of them writes it. */
   Optional<String> shared(Access other) {
     Set<String> written = keys(writes);
     Set<String> writtenThere = keys(other.writes);

@@ -37,7 +37,7 @@ final class AccessReader {
     this.parser = parser;
   }
 
-  /** Nothing if the statement is not understood, or is about something else than tables. */
+  /** Empty if the statement cannot be parsed, or does not operate on tables. */
   Optional<Access> read(Statement statement) {
     return statement.kind() == Statement.Kind.EXTENDED
         ? Parser.tryParse(statement, dialect).flatMap(this::read)
@@ -48,7 +48,7 @@ final class AccessReader {
     return parser.parse(SqlText.of(SqlToken.of(sql, dialect))).flatMap(AccessReader::access);
   }
 
-  /** A model is a table. */
+  /** Finds the tables of an extended statement. Models count as tables. */
   private Optional<Access> read(ExtendedStatement statement) {
     Access named = named(statement);
     Set<TableName> reads = new HashSet<>(named.reads());

@@ -10,8 +10,8 @@ import net.sf.jsqlparser.parser.feature.Feature;
 import net.sf.jsqlparser.statement.Statement;
 
 /**
- * JSqlParser, within limits: it recurses as deep as a statement nests, and is slow on some. What is
- * too much for it is not parsed.
+ * Runs JSqlParser with size, depth and time limits, because it is recursive and can be slow. A
+ * statement beyond the limits is not parsed.
  */
 final class BoundedParser implements AutoCloseable {
   private static final int CHARS_MAX = 64 * 1024;
@@ -19,7 +19,7 @@ final class BoundedParser implements AutoCloseable {
   private static final long STATEMENT_MS_MAX = 10_000;
   private static final long STACK_BYTES = 16L * 1024 * 1024;
 
-  /** What it made of a statement. */
+  /** A parsed statement and its syntax tree. */
   record Parsed(Statement statement, Node root) {}
 
   private final ExecutorService thread =
@@ -43,7 +43,7 @@ final class BoundedParser implements AutoCloseable {
           ? Optional.empty()
           : Optional.of(new Parsed(statement, root));
     } catch (Exception | StackOverflowError e) {
-      // Whatever it is: the statement is not understood, which callers expect of some.
+      // Any failure means that the statement cannot be parsed, which callers handle.
       return Optional.empty();
     }
   }

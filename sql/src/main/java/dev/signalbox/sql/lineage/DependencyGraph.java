@@ -21,11 +21,10 @@ public record DependencyGraph(List<Node> nodes) {
   private static final String NOT_UNDERSTOOD = "it cannot be parsed, or does not use tables";
 
   /**
-   * A statement.
-   *
-   * @param number from 1, as in the program
-   * @param access empty if the statement is not understood, or is not about tables
-   * @param after what it depends on; what these depend on in turn is left out
+   * A statement in the graph.
+   * @param number its number in the program, from 1
+   * @param access empty if the statement cannot be parsed, or does not operate on tables
+   * @param after its direct dependencies, without transitive ones
    */
   public record Node(int number, Optional<Access> access, List<Edge> after) {
     public Node {
@@ -44,10 +43,9 @@ public record DependencyGraph(List<Node> nodes) {
   }
 
   /**
-   * A reason to come later.
-   *
-   * @param on the number of an earlier statement
-   * @param why for people
+   * A dependency on an earlier statement.
+   * @param on the number of that statement
+   * @param why the reason shown to the user
    */
   public record Edge(int on, String why) {}
 
@@ -55,7 +53,6 @@ public record DependencyGraph(List<Node> nodes) {
     nodes = List.copyOf(nodes);
   }
 
-  /** The graph of a program. */
   public static DependencyGraph of(SplitProgram program, Dialect dialect) {
     if (program.statements().size() > STATEMENTS_MAX) {
       return chain(program.statements().size());

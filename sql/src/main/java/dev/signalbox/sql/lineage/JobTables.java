@@ -34,7 +34,7 @@ public final class JobTables {
   private final Function<TaskSpec, Optional<Dialect>> dialects;
   private final Function<String, String> largeFiles;
 
-  /** The items of a loop share their program. */
+  /** A cache, because the tasks of a loop share one program. */
   private final Map<Program, TableUse> scanned = new HashMap<>();
 
   private Map<String, byte[]> files = Map.of();
@@ -48,7 +48,7 @@ public final class JobTables {
     this.largeFiles = largeFiles;
   }
 
-  /** For a client, which does not know the kind of a named data source. */
+  /** Adds the job's tables on a client, which does not know the dialects of named data sources. */
   public static JobSpec addTo(JobSpec job) {
     return addTo(job, task -> Dialect.ofUrl(Datasource.of(task)), _ -> "");
   }
@@ -71,7 +71,7 @@ public final class JobTables {
     return job.withTasks(tasks.stream().map(task -> withCheckedTables(withTables, task)).toList());
   }
 
-  /** A task's checks record the updates of the tables that it has written. */
+  /** If a task has data checks, the checking task records the updates of the tables it wrote. */
   private static TaskSpec withCheckedTables(JobSpec job, TaskSpec task) {
     if (!CheckedTasks.isChecker(task)) {
       return task;
@@ -94,7 +94,7 @@ public final class JobTables {
           TaskOption.TABLE_SOURCE,
           Datasource.of(task).isEmpty() ? Datasource.DEFAULT : Datasource.of(task));
     }
-    // Each stage of a TO RUN chain has the whole program, which is complete after the last one.
+    // Every stage of a TO RUN chain has the whole program, so only the last stage gets its tables.
     if (!(task.action() instanceof Action.Database database)
         || (RunStage.isInChain(task) && !task.env().containsKey(RunStage.EARLIER_VARIABLE))) {
       return task;

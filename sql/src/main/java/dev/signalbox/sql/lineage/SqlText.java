@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A statement as any parser reads it alike: without comments, names quoted by double quotes, and
- * strings that hold anything remarkable replaced. What is a string in one dialect is none in
- * another, and what is in it names no table.
+ * Normalizes a statement for parsing: removes comments, double-quotes quoted names, and replaces
+ * strings with special characters. String syntax differs between dialects, and strings name no
+ * tables.
  */
 final class SqlText {
   private static final Pattern UNREMARKABLE = Pattern.compile("'[A-Za-z0-9 _.:+-]*'");
@@ -18,7 +18,7 @@ final class SqlText {
     StringBuilder text = new StringBuilder();
     int end = 0;
     for (SqlToken token : tokens) {
-      // What touches goes on touching: 1.5, a.b, <=, ::.
+      // Keep adjacent tokens adjacent: 1.5, a.b, <=, ::.
       if (token.offset() > end) {
         text.append(' ');
       }

@@ -13,14 +13,14 @@ import net.sf.jsqlparser.parser.Node;
 import net.sf.jsqlparser.parser.Token;
 
 /**
- * The tables that a parsed statement names. Taken from the parser's tree, whose grammar makes a
- * node of each, and not from its visitors, which must know where to look.
+ * The tables that a parsed statement names. It walks the syntax tree, which has a node for every
+ * table, because the parser's visitors can miss some.
  */
 final class SqlTree {
   private final Set<TableName> reads = new HashSet<>();
   private final Set<TableName> writes = new HashSet<>();
 
-  /** By key: {@code update o set … from orders o} changes orders. */
+  /** Maps aliases to tables: {@code update o set … from orders o} changes orders. */
   private final Map<String, TableName> aliases = new HashMap<>();
 
   /**
@@ -39,7 +39,7 @@ final class SqlTree {
   }
 
   /**
-   * @param outer keys of the names that a WITH around it defines: these are no tables
+   * @param outer the names that enclosing WITH clauses define, which are not tables
    * @param changes whether the tables that the node itself names are written
    */
   private void walk(Node node, Set<String> outer, boolean changes) {
@@ -64,13 +64,13 @@ final class SqlTree {
             visible.add(own);
           }
           walk(child, visible, false);
-          // Visible to what follows it on its own level, and below that.
+          // A common table expression is visible to its later siblings and their descendants.
           defined.add(own);
         }
         case CCJSqlParserTreeConstants.JJTPARENTHESEDINSERT,
             CCJSqlParserTreeConstants.JJTPARENTHESEDUPDATE,
             CCJSqlParserTreeConstants.JJTPARENTHESEDDELETE,
-            // SELECT … INTO: what it reads stands below FROM.
+            // In SELECT … INTO, a table outside FROM is written.
             CCJSqlParserTreeConstants.JJTPLAINSELECT ->
             walk(child, defined, true);
         case CCJSqlParserTreeConstants.JJTFROMITEM -> {
@@ -89,7 +89,7 @@ final class SqlTree {
     }
   }
 
-  /** Names between dots. */
+  /** Reads a dotted table name. */
   private static TableName name(Node table) {
     List<String> parts = new ArrayList<>();
     Token token = table.jjtGetFirstToken();

@@ -14,8 +14,8 @@ public record TableName(List<String> parts) {
   }
 
   /**
-   * Two names with different keys are names of different things. The last part alone counts, in any
-   * case: {@code t}, {@code s.t} and {@code "T"} may be one.
+   * A conservative comparison key: different keys always mean different tables. It is the last part
+   * in lower case, because {@code t}, {@code s.t} and {@code "T"} may be the same table.
    */
   String key() {
     return parts.getLast().toLowerCase(Locale.ROOT);

@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The tables that a program leaves changed, and the others that it reads, in lower case. It scans
- * tokens, because no parser accepts the syntax of every database, and a missed write starts no job.
+ * The tables that a program changes, and the others that it reads, in lower case. It scans tokens,
+ * because no parser accepts every dialect, and a missed write would fail to trigger dependent jobs.
  */
 final class TableUse {
-  /** Stands for a part of the program that only a run knows. */
+  /** A placeholder for text that is known only at run time. */
   static final String UNKNOWN = "_signalbox_unknown_";
 
   private static final Pattern NOT_A_DATASET =
@@ -40,7 +40,7 @@ final class TableUse {
   private final Set<String> temporary = new HashSet<>();
   private final Set<String> modelsAndResults = new HashSet<>();
 
-  /** What USE or the search path puts before a plain name. */
+  /** The schema for unqualified names, as set by USE or the search path. */
   private String schema = "";
 
   /** The current statement. */
@@ -58,12 +58,15 @@ final class TableUse {
     return writes.stream();
   }
 
-  /** A task may keep these tables of extended statements in another data source. */
+  /**
+   * Whether the table is a model or result of an extended statement, which may be in another data
+   * source.
+   */
   boolean isModelOrResult(String table) {
     return modelsAndResults.contains(table);
   }
 
-  /** Continues in the session of the earlier programs. */
+  /** Scans a program, keeping the session state from earlier calls. */
   TableUse scan(String program) {
     for (Statement statement : Splitter.split(program, dialect).statements()) {
       if (statement.kind() == Statement.Kind.EXTENDED) {
@@ -160,7 +163,7 @@ final class TableUse {
     }
   }
 
-  /** Returns whether such a statement starts here. */
+  /** Records the writes of a DML statement. Returns whether one starts at this position. */
   private boolean changeRows(int verb, FromClauses from) {
     int at = terms.skip(verb + 1, BEFORE_NAME);
     if (terms.is(verb, "INSERT", "REPLACE", "UPSERT", "MERGE")
@@ -188,7 +191,7 @@ final class TableUse {
     }
   }
 
-  /** Returns whether such a statement starts here. */
+  /** Records the writes of a DDL statement. Returns whether one starts at this position. */
   private boolean changeTable(int verb) {
     int at = terms.skip(verb + 1, BEFORE_NAME);
     switch (terms.keyword(verb)) {

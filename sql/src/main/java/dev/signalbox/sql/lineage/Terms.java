@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** A statement's tokens, with each qualified name as one. Any position may be asked for. */
+/**
+ * A statement's tokens, with each qualified name merged into one. Out-of-range positions are
+ * allowed.
+ */
 final class Terms {
   /**
    * The keyword is in upper case, and the name in lower case. Each is empty if the term cannot be
@@ -54,7 +57,7 @@ final class Terms {
     if (quoted && text.length() > 1) {
       return text.substring(1, text.length() - 1);
     }
-    // A name of MySQL may start with a digit.
+    // A MySQL identifier may start with a digit.
     return (token.type() == SqlToken.Type.WORD
             || (token.type() == SqlToken.Type.NUMBER && text.contains("_")))
         ? text

@@ -1,11 +1,10 @@
 package dev.signalbox.sql.split;
 
 /**
- * Oracle and SQL Server: some statements hold what their clients cannot see the end of, so these go
- * on to a line of its own, {@code /} or {@code GO}, or the program's end.
- *
- * <p>In SQL Server a variable lives as long as its batch: what declares one takes the rest of the
- * batch with it.
+ * Finds statement ends for Oracle and SQL Server. Procedural statements extend to a line with only
+ * {@code /} or {@code GO}, or to the end of the program, as in their clients.
+ * <p>A SQL Server variable is scoped to its batch, so a declaration extends to the end of the
+ * batch.
  */
 final class BatchBody implements Body {
   private static final int HEAD_WORDS_MAX = 6;
@@ -74,7 +73,7 @@ final class BatchBody implements Body {
     switch (first) {
       case "IF", "WHILE" -> toLine = true;
       case "BEGIN" -> {
-        // Decided by the second word: a transaction has a semicolon or nothing there, too.
+        // The second word distinguishes a block from BEGIN TRANSACTION and similar statements.
         if (words == 2) {
           toLine =
               switch (word) {

@@ -1,27 +1,26 @@
 package dev.signalbox.sql.split;
 
 /**
- * Knows whether a semicolon ends the statement that it is told word by word, or belongs to what the
- * statement carries. One for each statement.
+ * Consumes a statement's tokens, and decides whether a semicolon ends the statement or is part of
+ * its body. Each statement has its own instance.
  */
 sealed interface Body permits BatchBody, CompoundBody, PlainBody, PostgresBody, TriggerBody {
   /**
-   * Takes the next token.
-   *
-   * @param word a word in upper case, one character of punctuation, or nothing for all else, e.g. a
-   *     string or a quoted name
+   * Consumes the next token.
+   * @param word an upper-case word, a punctuation character, or empty for other tokens, such as
+   * strings and quoted names
    */
   void token(String word);
 
-  /** Whether one that comes now ends the statement; if it does not, it is one of its tokens. */
+  /** Whether a semicolon at this point ends the statement. Otherwise it counts as a token. */
   boolean semicolonEnds();
 
-  /** Whether the lines behind the statement are its data. */
+  /** Whether inline data follows the statement, as with COPY FROM STDIN. */
   default boolean takesData() {
     return false;
   }
 
-  /** What the statement still waits for, for people; nothing if it is whole. */
+  /** What the statement still lacks, for an error message; empty if it is complete. */
   String missing();
 
   static Body of(Dialect dialect) {

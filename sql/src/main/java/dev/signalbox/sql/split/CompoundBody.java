@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The standard's stored routines, as BigQuery, MySQL, MariaDB, Snowflake, Spark and Trino write
- * them: what stands between BEGIN and END is of this statement, and so are the IFs, CASEs and loops
- * in it.
- *
- * <p>Their words are names elsewhere ({@code IF(a, b, c)}, a column {@code end}), so a word opens a
- * block only where a statement of the body may begin.
+ * Finds the end of stored routines in BigQuery, MySQL, MariaDB, Snowflake, Spark and Trino.
+ * Everything between BEGIN and END belongs to the statement, including nested IF, CASE and loop
+ * blocks.
+ * <p>These keywords can also be names ({@code IF(a, b, c)}, a column {@code end}), so they open a
+ * block only where a statement may start.
  */
 final class CompoundBody implements Body {
   private enum Block {
@@ -20,23 +19,23 @@ final class CompoundBody implements Body {
     CASE_EXPRESSION,
     LOOP,
     REPEAT,
-    /** FOR, too: both go on to their DO or LOOP. */
+    /** WHILE or FOR. The header of both ends at DO or LOOP. */
     WHILE
   }
 
   private enum State {
-    /** Not known yet, or no statement that carries others. */
+    /** The statement has not been recognized as a compound one. */
     HEAD,
     /** A routine whose body has not begun. */
     ROUTINE,
     /** Before the BEGIN that comes after declarations. */
     DECLARATIONS,
     BODY,
-    /** A body of one statement, or something that is no routine. */
+    /** A single-statement body, or a statement that is not a routine. */
     SIMPLE
   }
 
-  /** A body of one statement begins with one of these; what comes in it opens nothing. */
+  /** Keywords that start a single-statement body, in which no block can open. */
   private static final Set<String> STARTS =
       Set.of(
           "SELECT",
@@ -58,7 +57,7 @@ final class CompoundBody implements Body {
           "ROLLBACK",
           "VALUES");
 
-  /** Behind these an operand comes, so END is a name there. */
+  /** An operand follows these keywords, so END after them is an identifier. */
   private static final Set<String> BEFORE_OPERAND =
       Set.of(
           "CASE",
@@ -164,7 +163,7 @@ final class CompoundBody implements Body {
           routine = word;
           state = State.ROUTINE;
         }
-        // A user of this name may be its definer.
+        // After "=", the word may be the DEFINER's user name rather than a keyword.
         default -> state = NO_ROUTINE.contains(word) && !last.equals("=") ? State.SIMPLE : state;
       }
     } else {
@@ -189,7 +188,7 @@ final class CompoundBody implements Body {
     }
   }
 
-  /** BEGIN alone, or before these, is a transaction. */
+  /** Decides from the word after BEGIN whether it starts a block or a transaction. */
   private void decideBegin(String word) {
     pendingBegin = false;
     boolean scripts =
@@ -292,7 +291,7 @@ final class CompoundBody implements Body {
     }
   }
 
-  /** Behind its first function a WITH FUNCTION may have a second, before its query. */
+  /** Detects a further function in WITH FUNCTION, which may declare several before its query. */
   private void another(String word) {
     if (first.equals("WITH") && word.equals("FUNCTION") && last.equals(",")) {
       state = State.ROUTINE;

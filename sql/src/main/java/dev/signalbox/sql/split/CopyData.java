@@ -1,12 +1,11 @@
 package dev.signalbox.sql.split;
 
 /**
- * The data behind a {@code COPY … FROM STDIN}: whole lines, up to one that is {@code \.} alone.
- *
- * @param start of the first line
- * @param end of the last line
- * @param markEnd the end of the line that ends them
- * @param defect what is wrong; empty if nothing is
+ * The data lines after a {@code COPY … FROM STDIN}, up to a line with only {@code \.}.
+ * @param start the start offset of the first line
+ * @param end the end offset of the last line
+ * @param markEnd the end offset of the terminator line
+ * @param defect the error message; empty if there is none
  */
 record CopyData(int start, int end, int markEnd, String defect) {
   private static final String MARK = "\\.";

@@ -1,9 +1,8 @@
 package dev.signalbox.sql.split;
 
 /**
- * Why a program cannot be split as it was meant.
- *
- * @param place where what is wrong begins
+ * A syntax problem that prevents splitting a program correctly.
+ * @param place where the problem starts
  * @param message what is wrong and what to do
  */
 public record Defect(TextPosition place, String message) {}

@@ -27,9 +27,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A database's way to write SQL, as far as finding the ends of statements needs it. A new one names
- * the features that set it apart from the standard, and {@link Body} says which of its statements
- * hold semicolons of their own.
+ * The SQL syntax of a database, as far as needed to split statements. Each dialect lists its
+ * non-standard features, and {@link Body} decides which statements contain semicolons.
  */
 public enum Dialect {
   DUCKDB("", NESTED_COMMENTS, DOLLAR_QUOTES, ESCAPE_STRINGS, CR_ENDS_COMMENT),
@@ -81,12 +80,12 @@ public enum Dialect {
       CR_ENDS_COMMENT),
   ORACLE("", QUOTE_OPERATOR),
   SQLSERVER("mssql", NESTED_COMMENTS, BRACKET_NAMES),
-  /** The standard, and what no database means otherwise. */
+  /** Standard SQL, plus extensions that conflict with no database. */
   GENERIC("ansi", BACKTICK_NAMES, DOLLAR_QUOTES);
 
   private final String alias;
 
-  /** A bit for each feature: enums are immutable. */
+  /** A bit set rather than an EnumSet, so that the enum is immutable. */
   private final int features;
 
   Dialect(String alias, Feature... features) {
@@ -98,7 +97,7 @@ public enum Dialect {
     this.features = bits;
   }
 
-  /** By its name or its other name, in any case. */
+  /** Finds a dialect by its name or alias, ignoring case. */
   public static Optional<Dialect> named(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     return Arrays.stream(values())
@@ -123,12 +122,12 @@ public enum Dialect {
         .map(_ -> "sets an unknown dialect; use one of " + String.join(", ", labels()));
   }
 
-  /** Each name that {@link #named} knows first. */
+  /** The names of all dialects, without aliases. */
   public static List<String> labels() {
     return Arrays.stream(values()).map(Dialect::label).toList();
   }
 
-  /** As users write it. */
+  /** The name that users write. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -137,7 +136,7 @@ public enum Dialect {
     return (features & 1 << feature.ordinal()) != 0;
   }
 
-  /** In these a string in double quotes takes backslashes as one in single quotes does. */
+  /** Whether double-quoted text has backslash escapes, like a single-quoted string. */
   boolean doubleQuotesAreStrings() {
     return switch (this) {
       case MYSQL, MARIADB, HIVE, SPARK, CLICKHOUSE, BIGQUERY -> true;
@@ -146,25 +145,25 @@ public enum Dialect {
   }
 
   enum Feature {
-    /** A comment within a comment has an end of its own. */
+    /** Block comments can be nested. */
     NESTED_COMMENTS,
     /** A {@code #} starts a comment up to the line's end. */
     HASH_COMMENTS,
-    /** A {@code #} does so before a space or an exclamation mark only. */
+    /** A {@code #} starts a comment only before a space or an exclamation mark. */
     HASH_SPACE_COMMENTS,
     /** {@code //} starts a comment up to the line's end. */
     SLASH_COMMENTS,
     /** {@code --} is a comment only before a space; {@code 1--1} is arithmetic. */
     DASHES_NEED_SPACE,
-    /** A carriage return alone ends a line's comment, too. */
+    /** A lone carriage return also ends a line comment. */
     CR_ENDS_COMMENT,
-    /** A comment that is open at the program's end is no mistake. */
+    /** An unterminated comment at the end of the program is allowed. */
     OPEN_COMMENT_ENDS,
     /** {@code /*! … *}{@code /} holds code. */
     CODE_COMMENTS,
-    /** A backslash in a string takes the next character with it. */
+    /** A backslash in a string escapes the next character. */
     BACKSLASH_STRINGS,
-    /** A backslash in a name between backticks does so, too. */
+    /** A backslash in a backtick-quoted name escapes the next character. */
     BACKSLASH_NAMES,
     BACKTICK_NAMES,
     BRACKET_NAMES,
@@ -174,13 +173,15 @@ public enum Dialect {
     BARE_DOLLAR_QUOTES,
     /** {@code E'…'}, where a backslash escapes. */
     ESCAPE_STRINGS,
-    /** {@code r'…'}, where it does not. */
+    /** {@code r'…'}, where a backslash is literal. */
     RAW_STRINGS,
     /** {@code '''…'''}, which may contain single quotes. */
     TRIPLE_QUOTES,
     /** {@code q'[…]'}. */
     QUOTE_OPERATOR,
-    /** {@code DELIMITER}, {@code \g} and {@code \G}: its own client takes them, no server does. */
+    /**
+     * {@code DELIMITER}, {@code \g} and {@code \G}, which the client handles instead of the server.
+     */
     CLIENT_COMMANDS
   }
 }

@@ -32,7 +32,10 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchive.class);
   private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
 
-  /** Retained runs never become too old to copy, so a server keeps asking for this much longer. */
+  /**
+   * Extra time for which a server asks for missing runs if any job has its own retention, because
+   * retained runs never become too old to copy.
+   */
   private static final Duration RETAINED_GAP = Duration.ofDays(30);
 
   private static final int COPIED_AT_ONCE = 50;
@@ -49,7 +52,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private volatile RetainedSet selected = RetainedSet.NONE;
   private final RunAssets assets;
 
-  /** Is there as long as runs may be missing that are young enough to be asked for. */
+  /** A marker file that exists while unexpired runs may be missing from this server. */
   private final Path gap;
 
   private volatile boolean lacksRuns;
@@ -64,7 +67,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     if (!retained.load() || history.hasLostSegment()) {
       Files.writeString(gap, "");
     }
-    // After the gap, so that a crash cannot erase the last trace of a loss.
+    // Update the marker after writing the gap file, so that a crash cannot hide a loss.
     retained.updateMarker();
     this.lacksRuns = Files.exists(gap);
   }
@@ -163,23 +166,23 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     return lacksRuns;
   }
 
-  /** Names a file whose runs cannot be read. Some damage shows only after a read has met it. */
+  /** Names a file whose runs cannot be read. Some damage is detected only by a read. */
   public Optional<String> damage() {
     return history.damage();
   }
 
-  /** How often runs have come to be missing. */
+  /** The number of times that a gap of missing runs has been recorded. */
   public synchronized int gaps() {
     return gaps;
   }
 
-  /** Takes in runs that were missing. */
+  /** Adds runs that were missing. */
   public void restore(List<Run> ended) throws IOException {
     try {
       synchronized (expiring) {
         ended.forEach(assets::add);
         assets.flush();
-        // Another server has retained the old ones, and the history would hide them at once.
+        // Old runs go to the retained file, because the history would hide them as expired.
         long beforeMs = history.hiddenBeforeMs();
         List<FinishedRun> rows = ended.stream().map(HistoryArchive::row).toList();
         retained.add(rows.stream().filter(row -> row.endedMs() < beforeMs).toList());
@@ -191,7 +194,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     }
   }
 
-  /** Nothing is missing, unless there has been another gap since. */
+  /** Clears the gap marker, unless another gap was recorded during the restore. */
   public synchronized void restored(int gapsBefore) throws IOException {
     if (gaps == gapsBefore) {
       Files.deleteIfExists(gap);
@@ -200,8 +203,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   }
 
   /**
-   * Drops runs that ended before the time, and tells which.
-   *
+   * Deletes runs that ended before the time, and reports them to {@code dropping}.
    * @return true if there is more to do
    */
   public boolean expire(long endedBeforeMs, History.Dropping dropping)
@@ -209,7 +211,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     return expire(endedBeforeMs, Map.of(), endedBeforeMs, dropping);
   }
 
-  /** The same, but keeps the runs that the retention of these jobs protects now. */
+  /** Deletes expired runs, except those that a job's own retention policy protects. */
   public boolean expire(
       long endedBeforeMs, Map<String, JobRetention> jobs, long nowMs, History.Dropping dropping)
       throws IOException, InterruptedException {
@@ -223,7 +225,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
               ids ->
                   dropping.expired(
                       Arrays.stream(ids).filter(id -> !selected.contains(id)).toArray()));
-      // Afterwards, because deleting runs frees the space that writing assets may need.
+      // Expire assets last: writing them may need the space that deleting runs frees.
       if (!more) {
         assets.expire(endedBeforeMs, selected.assets());
       }
@@ -245,7 +247,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     }
   }
 
-  /** The blobs of the runs that the last expiry has protected. */
+  /** The blobs of the runs that were retained in the last expiry pass. */
   public Set<Blob> retainedBlobs() {
     return selected.blobs();
   }

@@ -2,12 +2,11 @@ package dev.signalbox.server.store.history;
 
 /**
  * Limits of the history.
- *
- * @param segmentRuns a file is sealed when it has this many runs
- * @param pendingRunsMax how many runs may wait for the disk; beyond it append blocks
- * @param pendingBytesMax how many bytes of runs may wait for the disk; beyond it append blocks
- * @param readersMax how many files may be open for reading at a time; readers beyond it wait
- * @param lingerMs how long a run may wait for company before it is written
+ * @param segmentRuns a file becomes read-only when it has this many runs
+ * @param pendingRunsMax append blocks when more runs than this are unwritten
+ * @param pendingBytesMax append blocks when more bytes than this are unwritten
+ * @param readersMax how many files may be open for reading at a time; further readers wait
+ * @param lingerMs how long the writer waits for more runs to fill a batch
  */
 public record HistoryConfig(
     int segmentRuns, int pendingRunsMax, long pendingBytesMax, int readersMax, long lingerMs) {

@@ -8,9 +8,8 @@ import dev.signalbox.server.store.history.Catalog.Sealed;
 import java.util.List;
 
 /**
- * The finished runs at one moment, without the expired ones. Each run is in exactly one part.
- *
- * @param unsealed the runs that are in the open segment or wait for it
+ * A snapshot of the unexpired finished runs. Each run is in exactly one part.
+ * @param unsealed the runs that are in the open segment or queued for it
  */
 record HistorySnapshot(List<RunSet> unsealed, Catalog catalog, SealedIndexes indexes)
     implements RunSet {
@@ -43,7 +42,7 @@ record HistorySnapshot(List<RunSet> unsealed, Catalog catalog, SealedIndexes ind
         && filter.ended().overlaps(info.ended().min(), info.ended().max());
   }
 
-  /** Runs whose output retention has deleted stay hidden, even if the clock is set back. */
+  /** Keeps runs hidden once retention has deleted their output, even if the clock is set back. */
   private static RunFilter within(RunFilter filter, Sealed segment) {
     return segment.reportedBeforeMs() > filter.ended().fromMs()
         ? filter.notEndedBefore(segment.reportedBeforeMs())

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that writes, and the runs that wait for it. A run stays readable in memory until it is
- * committed; a full disk is waited out.
+ * The history's writer thread and its queue. A run stays readable in memory until it is committed.
+ * If the disk is full, the writer retries until there is space.
  */
 final class HistoryWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
@@ -60,7 +60,7 @@ final class HistoryWriter implements AutoCloseable {
   /** Held while the open segment changes, and taken before {@link #lock}. */
   private final ReentrantLock writing = new ReentrantLock();
 
-  /** The open segment's runs that are not pending. Null until a query needs them. */
+  /** Indexes the committed runs of the open segment. Null until a query needs it. */
   private @Nullable OpenIndex openIndex;
 
   private record Entry(long index, List<FinishedRun> runs, long bytes) {}
@@ -116,7 +116,7 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
-  // What is too big by itself goes in when nothing else waits.
+  // Whether the queue has room. An empty queue accepts an entry of any size.
   private boolean fits(int runs, long bytes) {
     return pendingRuns == 0
         || (pendingRuns + runs <= config.pendingRunsMax()
@@ -160,7 +160,7 @@ final class HistoryWriter implements AutoCloseable {
         long number = segments.view().open();
         OpenIndex index = new OpenIndex();
         List<RunRow> rows = number < 0 ? List.of() : rowsOfSegment.apply(number);
-        // After an error that hid a commit, a run is both in the file and pending.
+        // If a commit succeeded but reported an error, a run is both stored and pending.
         rows.stream().filter(row -> !pending.containsKey(row.id())).forEach(index::add);
         locked(() -> openIndex = index);
       }
@@ -169,7 +169,7 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
-  /** Reports runs that a {@link #call} has deleted from the open segment or written to it. */
+  /** Updates the index after a {@link #call} has deleted or added runs in the open segment. */
   void reindex(long[] removed, List<FinishedRun> added) {
     locked(
         () -> {
@@ -193,7 +193,7 @@ final class HistoryWriter implements AutoCloseable {
     return durableIndex;
   }
 
-  /** Runs that are in the open segment or wait for it. */
+  /** The number of runs in the open segment or queued for it. */
   long runs() {
     lock.lock();
     try {
@@ -225,7 +225,7 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
-  /** Something to do with the open segment on the writer's thread, between two transactions. */
+  /** An operation on the open segment. Runs on the writer's thread, between transactions. */
   interface OpenWork<T> {
     T with(OpenSegment open) throws SQLException, IOException;
   }
@@ -266,8 +266,7 @@ final class HistoryWriter implements AutoCloseable {
       writing.lock();
       try {
         written = write();
-        // Last, and after a failure too: whoever waits for a task finds the thread at rest after
-        // it.
+        // Run tasks last, even after a failure, so that the write is over when a task completes.
         runTasks();
       } finally {
         writing.unlock();
@@ -307,7 +306,7 @@ final class HistoryWriter implements AutoCloseable {
       }
       return !queue.isEmpty() || !tasks.isEmpty();
     } catch (InterruptedException e) {
-      // Nobody interrupts this thread but a test framework; it goes on until it is closed.
+      // Only test frameworks interrupt this thread. Keep running until close().
       return true;
     } finally {
       lock.unlock();
@@ -322,7 +321,7 @@ final class HistoryWriter implements AutoCloseable {
         left = changed.awaitNanos(left);
       }
       if (closed) {
-        // Closing: what is left is tried a few times more, without a busy loop.
+        // While closing, retry the remaining writes without a busy loop.
         TimeUnit.MILLISECONDS.sleep(RETRY_MS_MIN);
       }
     } catch (InterruptedException e) {
@@ -356,7 +355,7 @@ final class HistoryWriter implements AutoCloseable {
     }
     List<FinishedRun> runs = new ArrayList<>();
     for (Entry entry : batch) {
-      // After an error that hid a commit, what is there already is not written again.
+      // Skip entries that were stored by a commit that succeeded but reported an error.
       if (entry.index > segment.index()) {
         runs.addAll(entry.runs);
       }
@@ -453,7 +452,7 @@ final class HistoryWriter implements AutoCloseable {
       LOG.warn("history cannot be written, retrying durableIndex={}", durableIndex, e);
     }
     problem = e.getMessage() == null ? e.toString() : e.getMessage();
-    // A connection is kept over a full disk: to open a new one would need space.
+    // Keep the connection if the disk is full, because opening a new one needs space.
     if (!Sqlite.full(e)) {
       closeOpen();
     }
@@ -471,7 +470,7 @@ final class HistoryWriter implements AutoCloseable {
     }
   }
 
-  /** Writes what is pending, for a few seconds at most; the log still has what is left. */
+  /** Writes pending runs for at most a few seconds. The Raft log can reproduce the rest. */
   @Override
   public void close() {
     lock.lock();

@@ -14,9 +14,9 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * The segment that is being written, with its one writing connection. Only the writer's thread
- * calls it. Light columns and bodies are in two tables, so that a list reads a quarter of the
- * pages.
+ * The segment that is being written, with its only write connection. Only the writer's thread uses
+ * it. Small columns and run bodies are in separate tables, so that listing runs reads only a
+ * quarter of the pages.
  */
 final class OpenSegment implements AutoCloseable {
   static final int FORMAT = 1;
@@ -44,9 +44,8 @@ final class OpenSegment implements AutoCloseable {
   }
 
   /**
-   * Opens the file, or makes it.
-   *
-   * @param indexBefore the log index that a new file begins after
+   * Opens or creates the file.
+   * @param indexBefore the log index after which a new file starts
    */
   static OpenSegment open(Path file, long number, long indexBefore)
       throws SQLException, IOException {
@@ -90,7 +89,7 @@ final class OpenSegment implements AutoCloseable {
       connection.commit();
       connection.setAutoCommit(true);
     }
-    // Once for each file: else a power loss could take its name with all that was synced into it.
+    // Sync the directory, or a power loss could lose the new file despite its synced content.
     Path dir = file.toAbsolutePath().getParent();
     if (dir != null) {
       Disk.sync(dir);
@@ -101,7 +100,7 @@ final class OpenSegment implements AutoCloseable {
     return number;
   }
 
-  /** The log index up to which everything is here or in an earlier segment. */
+  /** The last log index whose runs are all in this segment or an earlier one. */
   long index() {
     return index;
   }
@@ -110,7 +109,7 @@ final class OpenSegment implements AutoCloseable {
     return runs;
   }
 
-  /** Writes the runs and the index that they lead to, all or nothing. */
+  /** Atomically writes the runs and the new log index. */
   void write(List<FinishedRun> batch, long newIndex) throws SQLException {
     try {
       for (FinishedRun run : batch) {
@@ -137,7 +136,7 @@ final class OpenSegment implements AutoCloseable {
     runs += batch.size();
   }
 
-  /** Deletes those of the runs that are here. */
+  /** Deletes the runs, ignoring ids that are not in this segment. */
   void delete(long[] ids) throws SQLException {
     int deleted = 0;
     try (PreparedStatement run = connection.prepareStatement("DELETE FROM run WHERE id = ?");
@@ -156,7 +155,7 @@ final class OpenSegment implements AutoCloseable {
     runs -= deleted;
   }
 
-  /** Brings what is committed safely onto the disk. */
+  /** Syncs committed transactions to disk. */
   void sync() throws IOException {
     Path wal = wal(file);
     for (Path path : Files.exists(wal) ? List.of(wal, file) : List.of(file)) {
@@ -164,10 +163,7 @@ final class OpenSegment implements AutoCloseable {
     }
   }
 
-  /**
-   * Makes indexes and moves everything from the WAL into the file. After it the file is complete by
-   * itself and must not be written to.
-   */
+  /** Creates indexes and checkpoints the WAL. The file is then self-contained and read-only. */
   SegmentInfo seal() throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String column : List.of("name", "queue", "state")) {

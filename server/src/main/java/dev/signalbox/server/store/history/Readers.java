@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Open connections for reading, the least recently used closed first. As many are in use at a time
- * as there may be open; who comes then waits. A native call holds its carrier thread, so calls are
- * kept short.
+ * An LRU pool of read connections. Callers wait while all connections are in use. A native call
+ * pins its carrier thread, so calls must be short.
  */
 final class Readers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
@@ -34,20 +33,18 @@ final class Readers implements AutoCloseable {
     this.inUse = new Semaphore(readersMax);
   }
 
-  /** Names a connection's file; a sealed file is opened in another way than an open one. */
+  /** Identifies a connection's file. Sealed (read-only) segments are opened in another mode. */
   record Key(long number, boolean sealed) {}
 
   private record Idle(Key key, SegmentReader reader) {}
 
-  /** Something to read. */
   interface Read<T> {
     T from(SegmentReader reader) throws SQLException;
   }
 
   /**
    * Reads from one segment.
-   *
-   * @param gone the answer if the segment has been dropped in the meantime
+   * @param gone the result if the segment has been deleted in the meantime
    */
   <T> T read(Key key, T gone, Read<T> read) throws SQLException {
     inUse.acquireUninterruptibly();
@@ -114,7 +111,7 @@ final class Readers implements AutoCloseable {
         : view.open() == key.number;
   }
 
-  /** Closes what is idle of segments that are no longer read that way. */
+  /** Closes idle connections to segments that have since been sealed or deleted. */
   void retire() {
     Deque<Idle> old = new ArrayDeque<>();
     synchronized (this) {

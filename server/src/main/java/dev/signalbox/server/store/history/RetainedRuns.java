@@ -30,7 +30,7 @@ final class RetainedRuns implements AutoCloseable {
 
   private final Path file;
 
-  /** Exists beside the file, so that a lost file differs from one that was never needed. */
+  /** A marker file that distinguishes a lost database file from one that was never created. */
   private final Path marker;
 
   private final History history;
@@ -39,7 +39,7 @@ final class RetainedRuns implements AutoCloseable {
   private @Nullable SegmentReader reader;
   private @Nullable Hidden hidden;
 
-  /** The runs that the history no longer shows while it hides those that ended before the time. */
+  /** The retained runs that the history does not show at the expiry cutoff {@code beforeMs}. */
   private record Hidden(long beforeMs, RunSet runs, int count) {}
 
   private record Union(RunSet recent, RunSet retained) implements RunSet {
@@ -150,7 +150,7 @@ final class RetainedRuns implements AutoCloseable {
     return rows.values().stream().filter(row -> row.endedMs() < ms).mapToLong(RunRow::id);
   }
 
-  /** The runs of the history and these, each once. */
+  /** The union of the history's runs and the retained runs, without duplicates. */
   RunSet snapshot() {
     while (true) {
       long beforeMs = history.hiddenBeforeMs();
@@ -167,8 +167,8 @@ final class RetainedRuns implements AutoCloseable {
   }
 
   /**
-   * A run is in both places from its copying until it expires, and again if the server crashes in
-   * between.
+   * Finds the retained runs that the history does not show. A copied run is also in the history
+   * until it expires there, and a crash can make it reappear.
    */
   private synchronized Hidden hidden(long beforeMs) {
     if (hidden == null || hidden.beforeMs() != beforeMs) {

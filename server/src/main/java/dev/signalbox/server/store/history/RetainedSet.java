@@ -20,9 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The runs that the retention of their jobs protects at one moment, and the files that they need.
- */
+/** A snapshot of the runs protected by per-job retention, and of the files that they need. */
 final class RetainedSet {
   static final RetainedSet NONE = new RetainedSet(Map.of());
 
@@ -68,7 +66,7 @@ final class RetainedSet {
               .filter(row -> retention.ageMs() == 0 || row.endedMs() >= nowMs - retention.ageMs())
               .forEach(row -> select(archive, row.id(), selected));
         });
-    // Not transitive: a result names the run that produced it.
+    // One level is enough, because a reused result refers directly to the run that produced it.
     for (Needs needs : List.copyOf(selected.values())) {
       needs.sources().forEach(id -> select(archive, id, selected));
     }

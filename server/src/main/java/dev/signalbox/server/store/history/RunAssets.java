@@ -46,7 +46,7 @@ final class RunAssets {
     }
   }
 
-  /** Makes all that was added durable. */
+  /** Writes all added assets durably. */
   synchronized void flush() throws IOException {
     for (Assets assets : List.copyOf(unwritten.values())) {
       Path file = directory.resolve(assets.id());
@@ -62,7 +62,7 @@ final class RunAssets {
     }
   }
 
-  /** Returns the reference itself if the files are not here. */
+  /** Resolves a reference to assets. Returns it unchanged if this server lacks the files. */
   Assets find(Assets reference) {
     if (reference.isWhole() || !ID.matcher(reference.id()).matches()) {
       return reference;

@@ -22,8 +22,7 @@ import java.util.stream.IntStream;
 
 /**
  * An immutable columnar index of finished runs, read in place from a buffer. Only the distinct
- * traits are on the heap, so many distinct names cost no memory.
- *
+ * {@code RunTraits} are on the heap, so many distinct names cost no memory.
  * <p>Rows are sorted by id. They are also grouped twice: by traits, and by name and traits. Within
  * a group they are sorted by end time. A count therefore takes a few binary searches per matching
  * group, however many runs the group has.
@@ -49,11 +48,10 @@ final class RunIndex implements RunSet {
 
   /**
    * One grouping of the rows.
-   *
-   * @param rows row numbers, group after group
+   * @param rows row numbers, ordered by group
    * @param starts where each group starts in {@code rows}, and where the last one ends
-   * @param traits of each group
-   * @param firstOfKey the first group of each name, and the number of groups
+   * @param traits the traits of each group
+   * @param firstOfKey the first group of each name, followed by the number of groups
    */
   private record Groups(Column rows, Column starts, Column traits, Column firstOfKey) {
     static Groups read(ByteBuffer in) {
@@ -61,7 +59,7 @@ final class RunIndex implements RunSet {
     }
   }
 
-  /** Receives a stretch of a group's rows that pass all of a filter but its creation time. */
+  /** Receives a range of rows that match a filter. The creation time is not checked yet. */
   private interface Matches {
     void accept(RunState state, Column rows, int from, int to);
   }

@@ -79,7 +79,7 @@ final class RunIndexEncoder {
     column(starts);
   }
 
-  /** A group is a stretch of the order in which both the key and the traits stay the same. */
+  /** Writes the groups. A group is a range of {@code order} with equal keys and traits. */
   private void writeGroups(int[] order, long[] keyOfRow) {
     int[] starts =
         IntStream.range(0, order.length)

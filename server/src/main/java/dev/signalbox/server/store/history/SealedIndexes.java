@@ -34,7 +34,7 @@ final class SealedIndexes {
   private final LongFunction<List<RunRow>> rowsOfSegment;
   private final Map<Long, RunIndex> loaded = new ConcurrentHashMap<>();
 
-  /** Only one segment's rows are on the heap at a time. Fair, so that queries get their turn. */
+  /** Limits the heap to one segment's rows at a time. Fair, so that queries do not starve. */
   private final ReentrantLock loading = new ReentrantLock(true);
 
   SealedIndexes(Segments segments, LongFunction<List<RunRow>> rowsOfSegment) {
@@ -88,7 +88,7 @@ final class SealedIndexes {
   private Optional<RunIndex> map(Sealed segment) {
     byte[] header = header(segment);
     try (FileChannel channel = FileChannel.open(file(segment))) {
-      // Checked through a copy, so that pages which no query needs are never mapped in.
+      // Verify a heap copy, so that the mapping loads only the pages that queries need.
       byte[] bytes = Disk.read(channel, 0, (int) Math.min(channel.size(), 1 << 30));
       int end = bytes.length - Integer.BYTES;
       if (end < header.length

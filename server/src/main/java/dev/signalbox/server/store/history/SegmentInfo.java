@@ -5,18 +5,17 @@ import dev.signalbox.core.codec.ByteWriter;
 import java.util.Arrays;
 
 /**
- * What is known in memory about a sealed segment, so that most are never opened for a read. An old
- * run that ended late widens min and max, hence the blocks: sorted numbers (id / 1024) that say
- * where its ids really are, about a hundred for 50,000 runs.
- *
- * @param number names the file
- * @param index the last log index in it or before it
- * @param runs how many runs it has, never 0
+ * An in-memory summary of a sealed segment, which lets reads skip most segments. One long-lived run
+ * would widen a min/max range of ids, so {@code blocks} lists the sorted values of id / 1024
+ * instead: about a hundred for 50,000 runs.
+ * @param number the number in the file's name
+ * @param index the last log index in this segment or an earlier one
+ * @param runs the number of runs, never 0
  */
 record SegmentInfo(long number, long index, long runs, Span created, Span ended, long[] blocks) {
   private static final int BLOCK_SHIFT = 10;
 
-  /** Both ends belong to it. */
+  /** An inclusive range. */
   record Span(long min, long max) {}
 
   static long block(long id) {
@@ -27,7 +26,7 @@ record SegmentInfo(long number, long index, long runs, Span created, Span ended,
     return Arrays.binarySearch(blocks, block(id)) >= 0;
   }
 
-  /** No id of this segment that is less than the given one is greater than this; -1: none is. */
+  /** An upper bound for this segment's ids below {@code beforeId}, or -1 if there are none. */
   long idBoundBelow(long beforeId) {
     if (beforeId <= 0) {
       return -1;

@@ -72,7 +72,7 @@ final class SegmentReader implements AutoCloseable {
     return found;
   }
 
-  /** Ids of runs that ended in the span of time, the end left out. */
+  /** Ids of runs that ended from {@code fromMs} (inclusive) to {@code beforeMs} (exclusive). */
   long[] endedBetween(long fromMs, long beforeMs, int limit) throws SQLException {
     String query = "SELECT id FROM run WHERE ended_ms >= ? AND ended_ms < ? ORDER BY id LIMIT ?";
     return ids(query, fromMs, beforeMs, limit).toArray();
@@ -104,7 +104,7 @@ final class SegmentReader implements AutoCloseable {
         body);
   }
 
-  // The driver gives null for a blob of no bytes.
+  // The driver returns null for an empty blob.
   private static byte[] bytes(byte @Nullable [] value) {
     return value == null ? FinishedRun.NOTHING : value;
   }

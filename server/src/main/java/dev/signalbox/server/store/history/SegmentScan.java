@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.stream.LongStream;
 
-/** Finds out by reading all of a segment what {@link SegmentInfo} says about it. */
+/** Computes a {@link SegmentInfo} by reading the whole segment. */
 final class SegmentScan {
   private SegmentScan() {}
 

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which files there are. The view that readers use is replaced as a whole, so that a run is always
+ * Tracks the history's segment files. The readers' view is replaced atomically, so a run is always
  * in exactly one of its segments.
  */
 final class Segments {
@@ -26,8 +26,7 @@ final class Segments {
   private static final String SUFFIX = ".db";
 
   /**
-   * What there is to read.
-   *
+   * The readable segments.
    * @param open the number of the segment being written; -1 while there is none
    */
   record View(Catalog catalog, long open) {
@@ -46,8 +45,7 @@ final class Segments {
 
   /**
    * Finds the sealed segments.
-   *
-   * @param damages receives what is missing or bad, by segment number
+   * @param damages receives a message for each missing or damaged segment, by number
    */
   static Segments load(Path dir, Map<Long, String> damages) throws IOException {
     List<Long> numbers = numbers(dir);
@@ -72,7 +70,7 @@ final class Segments {
     return new Segments(dir, catalog);
   }
 
-  /** All but the newest are sealed; that one is left to the writer. */
+  /** Rebuilds the catalog from the files. Skips the newest one, which the writer opens. */
   private static Catalog scan(Path dir, List<Long> numbers, Map<Long, String> damages)
       throws IOException {
     List<Sealed> sealed = new ArrayList<>();
@@ -94,7 +92,7 @@ final class Segments {
     return catalog;
   }
 
-  // A segment that expired leaves the catalog first and the disk then; a crash comes between.
+  // Deletes expired files left by a crash between the catalog update and their deletion.
   private static void deleteDropped(Path dir, Catalog catalog, List<Long> numbers)
       throws IOException {
     Set<Long> listed = new HashSet<>();
@@ -127,9 +125,7 @@ final class Segments {
     return numbers;
   }
 
-  /**
-   * The number of the segment to write: what lies there after the last sealed one, or a new one.
-   */
+  /** The number of the segment to write: an existing unsealed file, or else a new one. */
   long nextNumber() throws IOException {
     long last = lastSealed() == null ? 0 : view.catalog.sealed().getLast().number();
     List<Long> numbers = numbers(dir);
@@ -164,12 +160,12 @@ final class Segments {
     return dir.resolve("0".repeat(Math.max(0, 8 - digits.length())) + digits + SUFFIX);
   }
 
-  /** The segment is there to be read while it is written. */
+  /** Makes the segment that is being written visible to readers. */
   synchronized void opened(long number) {
     view = new View(view.catalog, number);
   }
 
-  /** The segment that was open never changes again. */
+  /** Adds the open segment to the catalog as read-only. */
   synchronized void sealed(SegmentInfo info) throws IOException {
     List<Sealed> sealed = new ArrayList<>(view.catalog.sealed());
     sealed.add(new Sealed(info, Files.size(file(info.number())), Long.MIN_VALUE, 0));
@@ -177,8 +173,8 @@ final class Segments {
   }
 
   /**
-   * Hides runs; written to disk with the next change of the catalog. What was hidden and is not
-   * told as reported comes back when the time goes back: a clock was wrong.
+   * Hides runs that ended before the time. The cutoff is saved with the next catalog change. If a
+   * wrong clock is set back, hidden runs reappear unless they were reported as expired.
    */
   synchronized void hide(long endedBeforeMs) {
     view = new View(new Catalog(view.catalog.sealed(), endedBeforeMs), view.open);

@@ -9,16 +9,16 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
-/** How connections to SQLite are made, and what its errors mean. */
+/** Opens SQLite connections and classifies their errors. */
 final class Sqlite {
   private Sqlite() {}
 
-  /** The one connection that writes a file; makes the file if there is none. */
+  /** Opens a file's only write connection, and creates the file if necessary. */
   static Connection writer(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
-    // A transaction survives a kill of the process; a power loss may take the last ones back, whole
-    // and in order, which the log's replay then repeats. flush() syncs.
+    // Commits survive a process kill. A power loss may roll back the latest transactions, which the
+    // Raft log's replay then repeats. flush() syncs.
     config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
     config.setBusyTimeout(2_000);
     config.setCacheSize(-8_192);
@@ -30,7 +30,7 @@ final class Sqlite {
   static Connection liveReader(Path file) throws SQLException {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(2_000);
-    // Not opened read-only: such a connection could not end a left-over WAL.
+    // Open read-write, because a read-only connection cannot clean up a leftover WAL.
     config.setPragma(SQLiteConfig.Pragma.CACHE_SIZE, "-512");
     return withPragma(connect(file, "?mode=rw", config), "query_only = 1");
   }
@@ -55,7 +55,7 @@ final class Sqlite {
 
   private static Connection connect(Path file, String parameters, SQLiteConfig config)
       throws SQLException {
-    // A URI, since a plain path with a question mark in it would be taken apart.
+    // Use a URI, because the driver would split a plain path at a question mark.
     String uri = file.toAbsolutePath().toUri().toASCIIString().replace("?", "%3f");
     return config.createConnection("jdbc:sqlite:" + uri + parameters);
   }

@@ -11,8 +11,8 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /**
- * Where SQLite's native library lies. By itself the driver unpacks it into the temporary directory
- * at every start, which takes longer than all else that a start of the history does.
+ * Caches SQLite's native library on disk. By default the driver unpacks it into the temporary
+ * directory at every start, which takes longer than the rest of opening the history.
  */
 final class SqliteLibrary {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteLibrary.class);
@@ -33,7 +33,7 @@ final class SqliteLibrary {
       }
       System.setProperty(PATH, own.toString());
     } catch (IOException e) {
-      // The driver still has its own, slower way.
+      // The driver falls back to unpacking the library itself.
       LOG.warn("the SQLite library could not be unpacked dir={}", own, e);
     }
   }

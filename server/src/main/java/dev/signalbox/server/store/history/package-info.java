@@ -1,6 +1,6 @@
 /**
- * Finished runs, in SQLite segments of which only the newest changes, and on the other servers. It
- * may lose what the log still has, but never what a snapshot relies on.
+ * Stores finished runs in SQLite segments, and finds them on other servers. Only the newest segment
+ * changes. It may lose runs that the Raft log can reproduce, but none that a snapshot relies on.
  */
 @NullMarked
 package dev.signalbox.server.store.history;

@@ -15,29 +15,29 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * An output in the bucket. The object starts with the frames, as in their file. A large one
- * continues with the texts and records of its {@link Checkpoints}, and the size of the records as
- * eight bytes. From 16 MiB, copies of the end of the texts and of the frames follow, so that one
- * request reads the end of any log.
+ * An attempt's output in the archive bucket. The object starts with the output file's frames. For a
+ * large output, the texts and records of its {@link Checkpoints} follow, and then the size of the
+ * records as eight bytes. From 16 MiB, the object ends with copies of the tails of the texts and
+ * frames, so that one request reads the end of any log.
  */
 record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
   /** A larger output stays on the servers, because its index would take too much memory. */
   static final long BYTES_MAX = 64L << 30;
 
-  // These three are part of the object's format.
+  // These three sizes are part of the stored format.
   private static final int TAILS_FROM_BYTES = 16 << 20;
   private static final int FRAME_TAIL_BYTES = 256 * 1024;
   private static final int TEXT_TAIL_BYTES = 8 * 1024;
 
-  /** Both tails and the last records. */
+  /** Large enough to read the frame tail, the text tail and the last index records at once. */
   private static final int BLOCK_BYTES = FRAME_TAIL_BYTES + 2 * TEXT_TAIL_BYTES;
 
-  /** A lost attempt's output stays on its server, because no copy is known to be whole. */
+  /** A lost attempt's output stays on its server, because no copy is known to be complete. */
   static boolean mayMove(Attempt attempt) {
     return attempt.state().terminal() && attempt.state() != AttemptState.LOST && !attempt.silent();
   }
 
-  /** Builds the index anew: the saved one may be incomplete, and the disk full. */
+  /** Writes the object with a new index: the saved one may be incomplete, and the disk full. */
   static void write(ReadableFile frames, OutputStream out) throws IOException {
     if (frames.copyTo(out) < LocalOutputs.INDEXED_BYTES_MIN) {
       return;
@@ -103,7 +103,10 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
     return objects.open(item, 0, item.bytes(), BLOCK_BYTES);
   }
 
-  /** A range of the object whose last {@code copyBytes} are read from before {@code copyEnd}. */
+  /**
+   * A range of the object. Its last {@code copyBytes} are read from their duplicate, which ends at
+   * {@code copyEnd}.
+   */
   private ReadableFile section(long start, long end, long copyEnd, int copyBytes) {
     ReadableFile whole = whole();
     return ReadableFile.of(

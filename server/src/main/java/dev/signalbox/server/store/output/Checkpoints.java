@@ -40,7 +40,7 @@ final class Checkpoints implements AutoCloseable {
   private static final int RECORD_CHECKSUM_AT = CONTENT_CHECKSUM_AT + Integer.BYTES;
   private static final int RECORD_BYTES = RECORD_CHECKSUM_AT + Integer.BYTES;
 
-  /** So many bytes of the output before a checkpoint are part of its checksum. */
+  /** The number of output bytes before a checkpoint that its checksum covers. */
   private static final int SAMPLE_BYTES = 64;
 
   /** The index does not match its checksums or its output. */
@@ -139,7 +139,7 @@ final class Checkpoints implements AutoCloseable {
     return 1 + saved + unsaved.size();
   }
 
-  /** The state at a checkpoint without its open text, which is enough to compare positions. */
+  /** The state at a checkpoint without its unfinished lines. Enough to compare positions. */
   LineSplitter counters(int number) throws IOException {
     return number == 0 ? new LineSplitter() : new LineSplitter(record(number));
   }

@@ -62,8 +62,8 @@ public final class ClusterOutput implements OutputSource {
   private final FrameReader reader;
 
   /**
-   * @param own outputs of attempts that ran here, and whole copies of others
-   * @param parts copies that are not whole
+   * @param own outputs of attempts that ran here, and complete copies of others
+   * @param parts partial copies
    */
   public ClusterOutput(
       Replica replica, KnownAttempts attempts, OutputStore own, OutputStore parts) {
@@ -96,7 +96,7 @@ public final class ClusterOutput implements OutputSource {
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     Optional<List<Located>> frames = reader.read(new Output(run, task, attempt), offset, bytesMax);
-    // A reader at the start gets a notice instead, which ends at offset 1.
+    // At offset 0 the loss is reported as a notice, and offset 1 is the end of that notice.
     if (frames.isEmpty() && offset > 1 && attempts.archive().isUsed()) {
       throw new ServiceException(
           ErrorCode.OUTPUT_LOST,
@@ -124,7 +124,7 @@ public final class ClusterOutput implements OutputSource {
     return new OutputMover(copies, finished);
   }
 
-  /** The output of an attempt of this server's own worker has grown. */
+  /** Called when the output of an attempt on this server's own worker has grown. */
   void grown(AttemptKey key, long bytes) {
     if (bytes >= LocalOutputs.INDEXED_BYTES_MIN) {
       replica
@@ -187,9 +187,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Wakes the readers of runs that have attempts on other servers, because their output grows
-   * without notice. Called a few times a second.
-   *
+   * Wakes the readers of runs with attempts on other servers, which send no notification of new
+   * output. Called a few times a second.
    * @return whether there may be such readers
    */
   public boolean lookAgain() {
@@ -283,8 +282,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Waits until another server has a copy of a complete output, or the attempt is lost. After this
-   * the loss of one machine loses nothing of it.
+   * Waits until another server has a copy of a complete output, or the attempt is lost. The copy
+   * lets the output survive the loss of one machine.
    */
   public void copyElsewhere(AttemptKey key, long size) throws InterruptedException {
     for (boolean first = true; !tryToCopy(key, size); first = false) {
@@ -295,7 +294,10 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
-  /** Empty if it cannot be read. The other server then asks for it, and gets the error. */
+  /**
+   * Reads output to send inline. Empty on failure; the other server then requests it and gets the
+   * error.
+   */
   private ByteString inline(AttemptKey key, int task) {
     try {
       return UnsafeByteOperations.unsafeWrap(
@@ -305,7 +307,7 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
-  /** Returns false if a copy is needed, and no other server took it. */
+  /** Returns false if a copy is needed and no other server stored one. */
   private boolean tryToCopy(AttemptKey key, long size) {
     Optional<Run> run = replica.live(key.run());
     Optional<Member> me = group.members().find(self);
@@ -328,7 +330,7 @@ public final class ClusterOutput implements OutputSource {
               while (others.stub(server, KEEP_MS_MAX).keepOutput(request).getMore()) {}
               return Optional.of(server);
             });
-    // A single voter does not depend on its follower, for the log or for output.
+    // With a single voter, no second copy is required, as for the Raft log.
     return replies.result().isPresent()
         || group.members().voters().size() < 2
         || runOfLive(key).isEmpty();

@@ -37,8 +37,7 @@ final class ClusterQueries implements OutputQueries {
 
   /**
    * This server's outputs.
-   *
-   * @param own the whole ones, and those that are written here
+   * @param own complete outputs, and those being written on this server
    */
   record Here(OutputStore own, LocalOutputs outputs, Copier copier) {}
 
@@ -54,7 +53,7 @@ final class ClusterQueries implements OutputQueries {
     this.here = here;
   }
 
-  /** What the other servers have said, none of which has the current file. */
+  /** Collects the responses of servers that do not have the up-to-date file. */
   private static final class Search {
     private @Nullable Member longestPart;
     private long longestBytes;
@@ -198,7 +197,7 @@ final class ClusterQueries implements OutputQueries {
         .queryOutput(request);
   }
 
-  /** Answers another server, without asking a third. */
+  /** Answers another server's query from local files only. */
   QueryOutputResponse answer(QueryOutputRequest request) throws IOException {
     return request.getPartial()
         ? here.outputs().query(request)

@@ -19,10 +19,10 @@ public final class FrameCursor {
 
   private static final int LENGTH_BYTES = 4;
 
-  /** Enough for the row count of a rows frame, or the place of a row piece. */
+  /** Enough to read the row count of a rows frame, or the offset of a piece within its row. */
   private static final int PEEK_BYTES = 10;
 
-  /** After a skipped body, the next one is probably skipped too. */
+  /** A small read-ahead after a skipped body, because the next is probably skipped too. */
   private static final int SHORT_READ_AHEAD_BYTES = 64;
 
   private final Source source;

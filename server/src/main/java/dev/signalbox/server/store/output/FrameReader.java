@@ -48,7 +48,7 @@ final class FrameReader {
           try {
             return LongRow.read(file, offset);
           } catch (MalformedException e) {
-            // Its other pieces give nothing, and the frames after them are read as usual.
+            // Skip only this piece. Readers ignore the row's other pieces.
             long next = OutputStore.page(file, offset, 1).getFirst().next();
             String damage =
                 ErrorCode.OUTPUT_LOST.message("a row is damaged and lost: " + e.getMessage());

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  * position. Used by one thread.
  */
 final class IndexedOutput {
-  /** A checkpoint follows the first frame that ends this far after the last checkpoint. */
+  /** The minimum distance between checkpoints, which are placed at frame boundaries. */
   static final int STRIDE_BYTES = 128 * 1024;
 
   private static final int READ_AHEAD_BYTES = 16 * 1024;
@@ -30,8 +30,7 @@ final class IndexedOutput {
 
   /**
    * Adds the checkpoints that are missing.
-   *
-   * @param countedBytesMax if more than this is not indexed, its lines get no numbers
+   * @param countedBytesMax if more bytes than this are unindexed, their lines are not numbered
    */
   IndexedOutput(ReadableFile frames, Checkpoints checkpoints, long countedBytesMax)
       throws IOException {
@@ -58,12 +57,12 @@ final class IndexedOutput {
     }
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // A virtual thread that reads files is never unmounted.
+  @SuppressWarnings("ThreadPriorityCheck") // File reads never unmount a virtual thread.
   static void letOthersRun() {
     Thread.yield();
   }
 
-  /** Declares that no frame will follow, which completes the open lines. */
+  /** Marks the end of the output, which completes any unfinished lines. */
   void finish(String notice) {
     if (!finished) {
       finished = true;
@@ -86,7 +85,7 @@ final class IndexedOutput {
     return unindexedBytes;
   }
 
-  /** The counters and the open lines at the end. */
+  /** The counters and unfinished lines at the end of the output. */
   LineSplitter end() {
     return end;
   }
@@ -96,7 +95,7 @@ final class IndexedOutput {
     return end.offset() + (finished ? FrameCodec.HEADER_BYTES : 0);
   }
 
-  /** Gives the sink the lines from its start on, at least up to the position. */
+  /** Passes lines to the sink, from {@code sink.start()} to at least {@code until}. */
   void scan(LineSplitter.Sink sink, long until) throws IOException {
     LineSplitter state = resumeBefore(sink.start());
     FrameCursor cursor = cursor(state);
@@ -119,7 +118,7 @@ final class IndexedOutput {
     return new FrameCursor(source, state.offset(), size, READ_AHEAD_BYTES);
   }
 
-  /** Moves a position forwards over parts that have nothing on the tracks. */
+  /** Advances a position past ranges that have no items on the given tracks. */
   long skipForwards(long position, Set<Track> tracks) throws IOException {
     if (end.last(tracks) < position) {
       return Math.max(position, limit());
@@ -128,7 +127,7 @@ final class IndexedOutput {
     return Math.max(position, checkpoints.counters(number - 1).offset());
   }
 
-  /** Moves an exclusive end backwards over parts that have nothing on the tracks. */
+  /** Moves an exclusive end position back past ranges that have no items on the given tracks. */
   long skipBackwards(long position, Set<Track> tracks) throws IOException {
     int number = first(state -> state.offset() >= position);
     LineSplitter after = number < checkpoints.count() ? checkpoints.counters(number) : end;

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What the state and the history say about where an output can be. */
+/** Looks up attempts in the state and the history to decide where their output can be. */
 public final class KnownAttempts {
   private final RecentRuns runs;
   private final OtherServers others;
@@ -71,8 +71,8 @@ public final class KnownAttempts {
   }
 
   /**
-   * The notice for a lost attempt whose server has left the cluster, if no other has its whole
-   * output.
+   * The notice for a lost attempt whose server has left the cluster, if no other server has its
+   * complete output.
    */
   Optional<String> lostWithServer(Output output) {
     return find(output)

@@ -123,7 +123,7 @@ public final class LineSearch {
     return expression.matcher(text.text(StandardCharsets.UTF_8)).find();
   }
 
-  /** People search for what they see, and a colour code may be between two words. */
+  /** Strips ANSI colour codes, so that a search matches the visible text. */
   private static Slice withoutColours(Slice lines) {
     String text = lines.text(StandardCharsets.ISO_8859_1);
     int code = text.indexOf(ESCAPE);

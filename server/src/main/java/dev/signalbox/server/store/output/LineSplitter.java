@@ -12,13 +12,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Turns frames into lines, and counts lines and rows. Its state can be saved and resumed at any
- * frame boundary.
- *
- * <p>Lines are ordered by their position, which is the file offset of the byte that completes them:
- * the line feed, or the first byte that does not fit into a piece. A line therefore stays whole
- * when the other stream interrupts it, and a growing file never gets a line before an existing one.
- * A notice and the end of the output complete the open lines, at the offsets of a frame header.
+ * Splits frames into lines, and counts lines and rows. Long lines are split into pieces. The state
+ * can be saved and resumed at any frame boundary.
+ * <p>Lines are ordered by position: the file offset of the line feed, or of the first byte that
+ * does not fit into a piece. So interleaved stdout and stderr do not break lines, and new lines
+ * always sort after existing ones. A notice or the end of the output completes unfinished lines,
+ * which get positions within a frame header.
  */
 final class LineSplitter {
   static final int PIECE_BYTES_MAX = 16 * 1024;
@@ -66,13 +65,13 @@ final class LineSplitter {
     /** If false, these lines are only counted. */
     boolean mayWant(Track track, Slice lines);
 
-    /** Returns false if it wants no more. The splitter's state is then undefined. */
+    /** Returns false to stop the scan. The splitter's state is then undefined. */
     boolean accept(Piece piece);
   }
 
   private long offset;
 
-  /** Negative after a frame was skimmed, because line numbers are then unknown. */
+  /** The line count. Negative after {@link #skim} has made it unknown. */
   private long lines;
 
   private long rows;
@@ -89,10 +88,10 @@ final class LineSplitter {
   /** By stream: the time of its last frame, or 0. Checkpoints do not store it. */
   private final long[] timeMs = new long[2];
 
-  /** At the start of an output. */
+  /** Creates a splitter at the start of an output. */
   LineSplitter() {}
 
-  /** With the counters that {@link #writeCounters} has written, and no open text. */
+  /** Restores the counters written by {@link #writeCounters}, without unfinished lines. */
   LineSplitter(ByteBuffer counters) {
     offset = counters.getLong();
     lines = counters.getLong();
@@ -133,7 +132,7 @@ final class LineSplitter {
     return new Slice(text.array(), 0, text.size());
   }
 
-  /** When the open text of a stream last grew; 0 if that is unknown. */
+  /** When the stream's unfinished line last grew; 0 if that is unknown. */
   long openTimeMs(Track stream) {
     return timeMs[stream.ordinal()];
   }
@@ -142,7 +141,7 @@ final class LineSplitter {
     open[stream.ordinal()].raw(text.bytes(), text.from(), text.length());
   }
 
-  /** Applies the cursor's frame. Returns false if it is damaged, or if the sink wants no more. */
+  /** Applies the cursor's frame. Returns false if it is damaged, or the sink stops the scan. */
   boolean apply(FrameCursor frame, Sink sink) throws IOException {
     boolean more = true;
     try {
@@ -162,8 +161,8 @@ final class LineSplitter {
   }
 
   /**
-   * Like {@link #apply} without a sink, but gives up line numbers. Most log frames end with a line
-   * feed, and then nothing else of them is read.
+   * A faster {@link #apply} that has no sink and does not count lines. If a log frame ends with a
+   * line feed, as most do, the rest of its body is not read.
    */
   boolean skim(FrameCursor frame) throws IOException {
     boolean stdout = frame.kind() == FrameCodec.KIND_STDOUT;
@@ -180,10 +179,9 @@ final class LineSplitter {
   }
 
   /**
-   * Completes the open lines. They and the notice get positions within a frame header at {@link
+   * Emits the unfinished lines. They and the notice get positions within a frame header at {@link
    * #offset}.
-   *
-   * @param notice follows them unless it is empty
+   * @param notice emitted after the lines, unless it is empty
    */
   boolean finish(String notice, Sink sink) {
     for (Track stream : STREAMS) {

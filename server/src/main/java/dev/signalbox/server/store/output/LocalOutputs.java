@@ -31,10 +31,10 @@ public final class LocalOutputs {
   private static final int RANGE_BYTES_MAX = 2 * 1024 * 1024;
   private static final long INDEX_PAUSE_MS = 2;
 
-  /** A query that finds more than this without an index does not take the time to count lines. */
+  /** A query omits line numbers if more bytes than this are unindexed, to save time. */
   private static final long COUNTED_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** Gives the checkpoints their saved index. */
+  /** Opens the saved index for the checkpoints. */
   @FunctionalInterface
   interface Index {
     void open(Checkpoints checkpoints) throws IOException;
@@ -45,11 +45,11 @@ public final class LocalOutputs {
   private final LongSupplier nanoTime;
   private final Executor background;
 
-  /** The outputs that a thread is indexing, and whether they have grown since it last looked. */
+  /** The outputs being indexed, and whether each has grown since the last indexing pass. */
   private final ConcurrentHashMap<Output, Boolean> indexing = new ConcurrentHashMap<>();
 
   /**
-   * @param own whole outputs, those that are written here, and all indexes
+   * @param own complete outputs, those being written here, and all indexes
    * @param parts partial copies
    */
   public LocalOutputs(
@@ -76,7 +76,7 @@ public final class LocalOutputs {
         Thread.sleep(INDEX_PAUSE_MS);
       } while (!indexing.remove(output, false));
     } catch (IOException e) {
-      // Queries work without the index, and start another try.
+      // Queries work without the index, and trigger indexing again.
       indexing.remove(output);
       LOG.debug("event=output-not-indexed run={} reason=\"{}\"", output.run(), e.toString());
     } catch (InterruptedException e) {
@@ -168,7 +168,7 @@ public final class LocalOutputs {
 
   /** A missing file is an empty output. */
   ReadableFile open(Output output) throws IOException {
-    // A partial copy may become whole, and move, at any moment.
+    // Check "own" twice, because a partial copy may be completed and moved there at any time.
     for (OutputStore store : List.of(own, parts, own)) {
       Optional<ReadableFile> file = store.open(output);
       if (file.isPresent()) {
@@ -187,7 +187,7 @@ public final class LocalOutputs {
       discardIndex(output);
     }
     if (size(output.run(), output.task(), output.attempt()) < 0) {
-      // Retention has just deleted the output, and will not come back for its index.
+      // Retention deleted the output meanwhile, so the new index would be orphaned.
       Checkpoints.delete(base(output));
     }
   }
@@ -201,7 +201,7 @@ public final class LocalOutputs {
     return own.base(output.run(), output.task(), output.attempt());
   }
 
-  /** How much of an output is here; -1 if there is no file. */
+  /** The size in bytes of this server's copy of an output; -1 if there is no file. */
   public long size(RunId run, int task, int attempt) {
     return Math.max(parts.size(run, task, attempt), own.size(run, task, attempt));
   }

@@ -26,7 +26,7 @@ final class LogWindows {
   private static final int DEFAULT_LINES = 200;
   private static final int WINDOW_BYTES_MAX = 1024 * 1024;
 
-  /** About what a line takes in a response besides its text. */
+  /** The approximate size of a line in a response, excluding its text. */
   private static final int LINE_OVERHEAD_BYTES = 32;
 
   private static final int FIRST_RANGE_BYTES = 8 * 1024;
@@ -42,8 +42,8 @@ final class LogWindows {
   private final int limit;
 
   /**
-   * @param request a valid one
-   * @param outOfTime asked after each range
+   * @param request a validated request
+   * @param outOfTime checked after each range
    */
   LogWindows(IndexedOutput output, ReadLogRequest request, BooleanSupplier outOfTime) {
     this.output = output;
@@ -146,7 +146,7 @@ final class LogWindows {
         return new Window(lines, lines.getFirst().piece().position(), before);
       }
       at = start == 0 ? 0 : output.skipBackwards(start, tracks);
-      // Without a search, one more line is cheap to find, and shows that this is not the beginning.
+      // Without a search, look for one more line: it cheaply shows whether earlier lines exist.
       if ((lines.size() == count && !search.isEmpty()) || mustStop(lines)) {
         break;
       }
@@ -158,7 +158,7 @@ final class LogWindows {
     return Math.min(range * RANGE_GROWTH, search.isSlow() ? SLOW_RANGE_BYTES_MAX : RANGE_BYTES_MAX);
   }
 
-  /** Only a search may stop without a line. */
+  /** Whether time is up. Only a search may stop before it has found a line. */
   private boolean mustStop(Collection<Found> lines) {
     return outOfTime.getAsBoolean() && !(search.isEmpty() && lines.isEmpty());
   }

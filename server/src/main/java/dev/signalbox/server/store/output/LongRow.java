@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Joins the pieces of a row that is longer than a frame, straight from the file. */
 final class LongRow {
-  /** A frame's header, and a piece's two numbers. */
+  /** The size of a frame header plus two varints: the piece's offset and the row's size. */
   private static final int BEGINNING_BYTES = FrameCodec.HEADER_BYTES + 2 * 5;
 
   private final ReadableFile file;
@@ -25,9 +25,9 @@ final class LongRow {
   }
 
   /**
-   * @param offset of the first piece
-   * @return the row; empty as long as it is not all there
-   * @throws MalformedException if the pieces make no row
+   * @param offset the offset of the first piece
+   * @return the row; empty while it is incomplete
+   * @throws MalformedException if the pieces do not form a row
    */
   static Optional<Located> read(ReadableFile file, long offset) throws IOException {
     return new LongRow(file).join(offset);
@@ -47,14 +47,14 @@ final class LongRow {
       if (isPiece && !take(beginning, at, end)) {
         return Optional.empty();
       }
-      // What lies between the pieces is still to be read by itself.
+      // Do not advance past other frames between the pieces: the caller must still read them.
       next = isPiece && next == at ? end : next;
       at = end;
     } while (got < packed.length);
     return Optional.of(new Located(FrameCodec.rows(packed), next));
   }
 
-  /** Whether the row may be all there: most that are not are found out with their first piece. */
+  /** Reads a piece. Returns false if the row is incomplete, which the first piece usually shows. */
   private boolean take(ByteReader beginning, long at, long end) throws IOException {
     int place = beginning.count(FrameCodec.ROW_BYTES_MAX);
     int total = beginning.count(FrameCodec.ROW_BYTES_MAX);

@@ -16,10 +16,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Outputs that were not written here: those of other members, as far as somebody here wanted to
- * read them, and what workers send that are connected here. Each part is the beginning of the same
- * whole. A copy that is whole moves to this member's own outputs, so what is found there is never a
- * part.
+ * Local copies of outputs written elsewhere: fetched on demand from other servers, or sent by
+ * connected workers. A partial copy is always a prefix of the output. Only complete copies move to
+ * this server's own store.
  */
 final class OutputCopies {
   private static final int PIECE_BYTES = 1024 * 1024;
@@ -59,9 +58,8 @@ final class OutputCopies {
   }
 
   /**
-   * A piece of an output as another member has it.
-   *
-   * @param whole whether nothing follows it
+   * A chunk of output read from another server.
+   * @param whole whether this chunk ends the output
    */
   record Piece(byte[] data, boolean whole) {}
 
@@ -72,18 +70,17 @@ final class OutputCopies {
   }
 
   /**
-   * Makes sure that as much of an output is here as there is elsewhere, up to an offset.
-   *
-   * @return where to read it
+   * Copies the available output from the source, up to an offset.
+   * @return the store that has the copy
    */
   OutputStore fetch(Output output, long until, Source source) throws IOException {
     synchronized (lock(output)) {
-      // Somebody else may have fetched the rest of it in the meantime.
+      // Another thread may have completed the copy in the meantime.
       long size = own.size(output.run(), output.task(), output.attempt());
       if (size >= 0) {
         return own;
       }
-      // Before the file is created, because the output may have moved to the bucket.
+      // Read before creating the file, because the output may have moved to the bucket.
       Piece piece =
           source.read(
               Math.max(0, parts.size(output.run(), output.task(), output.attempt())), PIECE_BYTES);
@@ -112,7 +109,7 @@ final class OutputCopies {
     }
   }
 
-  /** Deletes this server's files of an output, unless they have more than the bucket. */
+  /** Deletes this server's files of an output, unless they are longer than the archived copy. */
   void release(Output output, long archivedBytes) throws IOException {
     synchronized (lock(output)) {
       if (indexes.size(output.run(), output.task(), output.attempt()) <= archivedBytes) {
@@ -123,10 +120,9 @@ final class OutputCopies {
   }
 
   /**
-   * Adds what the worker itself has sent, if it goes on where the copy ends.
-   *
-   * @param last whether nothing follows it
-   * @return how much is here now
+   * Appends data from a worker, unless that would leave a gap.
+   * @param last whether the data ends the output
+   * @return the stored size in bytes
    */
   long append(Output output, long offset, byte[] data, boolean last) throws IOException {
     synchronized (lock(output)) {
@@ -142,7 +138,7 @@ final class OutputCopies {
         if (size < offset || size > offset + data.length) {
           return size;
         }
-        // What is here already is the same.
+        // Skip the bytes that are already stored.
         size = Disk.append(out, data, (int) (size - offset));
         grown(output, size);
         if (!last) {

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds an output for those who read it in order: here, on another server, or in the bucket. */
+/** Locates an output for sequential reading: locally, on another server, or in the bucket. */
 final class OutputFinder {
   static final long READ_MS_MAX = 5_000;
   private static final Logger LOG = LoggerFactory.getLogger(OutputFinder.class);
@@ -133,15 +133,15 @@ final class OutputFinder {
     }
   }
 
-  /** During a replay, the state can have an earlier form of a run than the reader has seen. */
+  /** The error for a server that is replaying its log, and is behind what the client has seen. */
   private static ServiceException replayed(RunId run) {
     return new ServiceException(
         ErrorCode.OUTPUT_UNAVAILABLE, "this server is catching up with " + run + "; fetch again");
   }
 
   /**
-   * See {@link OutputSource#isAway}. Output that may have moved is read to its end, or the read
-   * fails.
+   * See {@link OutputSource#isAway}. False for output that may be archived, because reading that
+   * either reaches the end or fails.
    */
   boolean isAway(Output output) {
     return own.size(output.run(), output.task(), output.attempt()) < 0
@@ -204,7 +204,7 @@ final class OutputFinder {
   ReadOutputResponse answer(ReadOutputRequest request) throws IOException {
     Output output =
         new Output(new RunId(request.getRun()), request.getTask(), request.getAttempt());
-    // The run is read first, so the output of an attempt that has ended is complete.
+    // Look up the attempt before reading: if it has ended, the file is known to be complete.
     Optional<Attempt> known = attempts.find(output);
     boolean ranHere = known.filter(a -> a.worker().value().equals(self)).isPresent();
     Optional<ReadableFile> here = own.open(output);

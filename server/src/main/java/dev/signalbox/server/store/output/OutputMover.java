@@ -32,12 +32,12 @@ public final class OutputMover {
     this.copies = copies;
   }
 
-  /** Each has the outputs of at most a thousand runs. */
+  /** Lists the output directories, each of which holds at most a thousand runs. */
   public List<Path> directories() throws IOException {
     return Stream.concat(own.directories().stream(), parts.directories().stream()).toList();
   }
 
-  /** The moves for the runs in a directory that ended before the time. */
+  /** The pending uploads to the bucket for the directory's runs that ended before the time. */
   public List<Move> due(Path directory, long beforeMs) {
     List<Move> moves = new ArrayList<>();
     var byRun =
@@ -68,7 +68,7 @@ public final class OutputMover {
     try (ReadableFile whole = own.open(output).orElse(null)) {
       if (whole != null && whole.size() > archivedBytes) {
         archivedBytes = whole.size();
-        // The index follows the frames.
+        // Leave room for the index, which is stored after the frames.
         long bytesMax = 2 * archivedBytes;
         uploaded = to.put(stem, archivedBytes, bytesMax, out -> ArchivedOutput.write(whole, out));
       }

@@ -14,28 +14,25 @@ public interface OutputSource {
           "more output may be on a server that is not responding; retry when it is back");
 
   /**
-   * The frames that are there to their end, from an offset on. What is damaged comes as a {@link
-   * Frame.Notice}. Nothing for an attempt that has no output.
-   *
+   * Reads complete frames from an offset. Damage is returned as a {@link Frame.Notice}. The list is
+   * empty if the attempt has no output.
    * @param task the task's index
    * @param attempt the attempt's number
    * @param offset 0, or a frame's {@link Located#next}
-   * @param bytesMax stop after so many bytes, but not before one frame
+   * @param bytesMax the size limit, which the first frame may exceed
    */
   List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax);
 
   /**
-   * A row that lies there in pieces, as one {@link Frame.Rows}; empty as long as it is not all
-   * there. What comes after it are frames that may be pieces of it, too, which give nothing more.
-   *
-   * @param offset of its first piece
+   * Joins the pieces of a long row into one {@link Frame.Rows}; empty while the row is incomplete.
+   * Later reads may return pieces of the same row, which the caller should ignore.
+   * @param offset the offset of the first piece
    */
   Optional<Located> joinedRow(RunId run, int task, int attempt, long offset);
 
   /**
-   * The head of the result that an offset is within: rows there belong to it.
-   *
-   * @param offset a frame's
+   * The header frame of the SQL result that contains an offset.
+   * @param offset the offset of a frame
    */
   Optional<Frame.Head> head(RunId run, int task, int attempt, long offset);
 
@@ -44,12 +41,12 @@ public interface OutputSource {
     throw new UnsupportedOperationException("this output can only be read in order");
   }
 
-  /** Whether the attempts of the run record that they wrote nothing. */
+  /** Whether the run's attempts are flagged as silent when they produce no output. */
   default boolean recordsSilence(RunId run) {
     return true;
   }
 
-  /** Whether there may be more of it on a server that does not answer. May take seconds. */
+  /** Whether more output may exist on an unreachable server. May take seconds. */
   default boolean isAway(RunId run, int task, int attempt) {
     return false;
   }
@@ -60,9 +57,8 @@ public interface OutputSource {
   }
 
   /**
-   * A frame and where the one after it begins.
-   *
-   * @param next more than the frame's own offset
+   * A frame and the offset of the next one.
+   * @param next greater than the frame's own offset
    */
   record Located(Frame frame, long next) {}
 }

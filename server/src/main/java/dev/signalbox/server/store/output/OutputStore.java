@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The files that attempts write their frames to, a thousand runs a directory. Safe from any thread;
- * a file may grow while it is read.
+ * The output files of attempts, with a thousand runs per directory. Thread-safe. A file may grow
+ * while it is read.
  */
 public final class OutputStore implements OutputSource {
   private static final int RUNS_PER_DIRECTORY = 1_000;
@@ -50,21 +50,20 @@ public final class OutputStore implements OutputSource {
   private final FrameReader reader = new FrameReader((output, _) -> open(output));
   private volatile boolean used;
 
-  /** Outputs lie below the directory, which is made when it is needed. */
+  /** Stores outputs under the directory, which is created on demand. */
   public OutputStore(Path dir) {
     this.dir = dir;
     String[] there = dir.toFile().list();
     this.used = there != null && there.length > 0;
   }
 
-  /** Whether there was never any output here, as far as it is known. Cheap. */
+  /** Whether the store was empty at startup and has not been used since. Does no I/O. */
   public boolean isEmpty() {
     return !used;
   }
 
   /**
-   * The file for an attempt's frames; its directory exists then.
-   *
+   * Returns the path for an attempt's frames, and creates its directory.
    * @param task the task's index
    */
   public Path file(RunId run, int task, int attempt) throws IOException {
@@ -80,7 +79,7 @@ public final class OutputStore implements OutputSource {
     return path(run, task, attempt);
   }
 
-  /** How much of an output is here; -1 if nothing ever was. */
+  /** The size of the output file in bytes; -1 if it does not exist. */
   public long size(RunId run, int task, int attempt) {
     try {
       return Files.size(path(run, task, attempt));
@@ -89,7 +88,7 @@ public final class OutputStore implements OutputSource {
     }
   }
 
-  /** The bytes of an output as they lie in its file, for a copy elsewhere. */
+  /** Reads raw bytes of an output file, for copying to another server. */
   public byte[] bytes(RunId run, int task, int attempt, long offset, int bytesMax)
       throws IOException {
     try (FileChannel channel =
@@ -137,11 +136,10 @@ public final class OutputStore implements OutputSource {
   }
 
   /**
-   * The whole frames of a file from an offset on. A missing file is empty. Damage ends the list
-   * with a notice.
-   *
-   * @param offset 0 or where a frame began or ended
-   * @param bytesMax stop after so many bytes, but not before one frame; 4 MiB at most
+   * Reads complete frames from an offset. A missing file is empty. Damage ends the list with a
+   * notice.
+   * @param offset a frame boundary
+   * @param bytesMax the size limit, capped at 4 MiB; the first frame may exceed it
    */
   static List<Located> page(Path file, long offset, int bytesMax) throws IOException {
     try (ReadableFile frames = ReadableFile.open(file).orElseGet(ReadableFile::empty)) {
@@ -172,7 +170,7 @@ public final class OutputStore implements OutputSource {
       }
       int end = at + LENGTH_BYTES + length;
       if (end > bytes.length) {
-        // Cut by the page, or by a writer that has not finished: it is not there yet.
+        // The frame extends past this page, or is still being written.
         break;
       }
       try {
@@ -226,10 +224,9 @@ public final class OutputStore implements OutputSource {
   }
 
   /**
-   * Deletes all output of the runs, with its indexes. What is not there is not missed.
-   *
-   * @param oldestLiveId a directory whose runs are all older goes when it is empty; others stay,
-   *     since a live attempt may be about to make its file there
+   * Deletes all output of the runs, with its indexes. Ignores missing files.
+   * @param oldestLiveId an empty directory is deleted only if all its runs are older than this,
+   * because a live attempt may be about to create a file there
    */
   public void delete(long[] runIds, long oldestLiveId) throws IOException {
     Map<Long, Set<Long>> byGroup =
@@ -259,13 +256,13 @@ public final class OutputStore implements OutputSource {
         made.remove(group);
         Files.deleteIfExists(directory);
       } catch (DirectoryNotEmptyException e) {
-        // Runs that end later take it with them.
+        // The directory is deleted later, with its remaining runs.
         return;
       }
     }
   }
 
-  /** The run's number in a file's name; -1 for a file that is none of ours. */
+  /** Parses the run's number from a file name; -1 if it is not an output or index file. */
   private static long runOf(Path file) {
     String name = file.getFileName().toString();
     int dash = name.indexOf('-');

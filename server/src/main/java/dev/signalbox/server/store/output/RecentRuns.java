@@ -31,7 +31,7 @@ final class RecentRuns {
     return run;
   }
 
-  /** For when runs were deleted. */
+  /** Call this after deleting runs. */
   synchronized void clear() {
     ended.clear();
   }

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Finds the head of the result that some place in a file is within. Walks over the frames without
- * reading them, and remembers how far it came: who reads a file page by page has each part walked
- * once.
+ * Finds the header frame of the SQL result that contains a file offset. It skips frame bodies and
+ * caches its position, so paging through a file scans each part once.
  */
 final class ResultHeads {
   private static final int FILES_REMEMBERED_MAX = 1_000;
@@ -30,12 +29,12 @@ final class ResultHeads {
         }
       };
 
-  /** All frames before a place have been walked over; the head of the open result, or none. */
+  /** How far a file has been scanned, and the offset of the current result's header or NONE. */
   private record Mark(long at, long head) {
     static final Mark START = new Mark(0, NONE);
   }
 
-  /** Where the head of the result begins that has begun and not ended before the offset. */
+  /** The offset of the header of the result that is in progress at the given offset. */
   OptionalLong before(Output output, ReadableFile file, long offset) throws IOException {
     Mark from;
     synchronized (marks) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one ListResults request. The index leads it past the rows. */
+/** Answers one ListResults request. Uses the index to skip rows. */
 final class ResultList {
   private static final int RESULTS_MAX = 200;
   private static final int PAGE_BYTES_MAX = 1024 * 1024;

@@ -1,10 +1,12 @@
 package dev.signalbox.server.store.output;
 
-/** What a reader can look for in an output. Ordinals are part of the index format. */
+/**
+ * The kinds of items in an output that readers can select. Ordinals are part of the index format.
+ */
 enum Track {
   STDOUT,
   STDERR,
   NOTICE,
-  /** The heads of results and the ends of statements. */
+  /** Result headers and end-of-statement frames. */
   STATEMENT
 }

@@ -8,8 +8,8 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 
 /**
- * Counts a call until its answer is sent, and what comes in of its message, which gRPC keeps until
- * it is whole.
+ * Counts a call as active until its response is sent. Also counts its inbound bytes, which gRPC
+ * buffers until the message is complete.
  */
 final class CallTracer extends ServerStreamTracer {
   private final InboundBytes inbound;
@@ -40,7 +40,7 @@ final class CallTracer extends ServerStreamTracer {
     }
   }
 
-  /** What it throws ends the call, as a message that is larger than allowed does. */
+  /** An exception from this method ends the call, as an oversized message does. */
   @Override
   public void inboundWireSize(long bytes) {
     try {

@@ -55,7 +55,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     return call;
   }
 
-  /** Ends the call from another thread. To its handler it looks as if the client had left. */
+  /** Ends the call from another thread. The handler sees this as a cancellation by the client. */
   synchronized void interrupt(ServiceException reason) {
     if (!closed) {
       close(Statuses.of(reason), new Metadata());
@@ -94,12 +94,12 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
       return;
     }
     closed = true;
-    // An error usually has no headers, but "not found" can be out of date too.
+    // Mark errors as stale too, because "not found" can be out of date.
     if (!headersSent && call.stale()) {
       if (status.getCode() == Status.Code.NOT_FOUND) {
         sendHeaders(new Metadata());
       } else {
-        // Headers would keep gRPC's clients from retrying.
+        // Use a trailer, because gRPC clients do not retry once they have received headers.
         trailers.put(STALE, "true");
       }
     }

@@ -12,9 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The threads that move bytes: one that accepts and a few that serve, each with buffers of its own.
- */
+/** Netty's event loops: one acceptor thread and a few I/O threads with their own buffers. */
 record EventLoops(
     EventLoopGroup boss, EventLoopGroup workers, Class<? extends ServerChannel> channelType)
     implements AutoCloseable {
@@ -36,7 +34,7 @@ record EventLoops(
 
   @Override
   public void close() {
-    // Nobody waits for the threads: they hold nothing.
+    // The threads hold no resources, so there is no need to wait for them.
     var _ = boss.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     var _ = workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }

@@ -35,9 +35,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the operation table over gRPC, with each call through the dispatcher.
- *
- * @param blocking runs what may block
+ * Serves the operation table over gRPC. Every call passes through the dispatcher.
+ * @param blocking the executor for blocking work
  */
 record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
   /** The table's entries, grouped by service as reflection needs them. */

@@ -29,13 +29,13 @@ import java.util.logging.Logger;
 public final class GrpcServer implements AutoCloseable {
   private static final int METADATA_BYTES_MAX = 16 * 1024;
 
-  /** Members send each other whole entries of the log, which hold what clients have sent. */
+  /** Extra message size for Raft log entries between servers, which wrap client requests. */
   private static final int MEMBER_BYTES_MORE = 256 * 1024;
 
-  /** Fetches that wait are calls too, and many may share one connection. */
+  /** High, because many long-polling fetches may share one connection. */
   private static final int CALLS_PER_CONNECTION_MAX = 10_000;
 
-  /** Far above what a client's cancels make, far below what wears a server down. */
+  /** The RST_STREAM limit: far above normal cancellations, and far below a harmful flood. */
   private static final int RESETS_PER_WINDOW_MAX = 2_000;
 
   private static final int RESET_WINDOW_SECONDS = 10;
@@ -46,11 +46,11 @@ public final class GrpcServer implements AutoCloseable {
   private final HealthStatusManager health;
   private final EventLoops loops;
 
-  /** Held, because the JDK forgets the level of a logger that nobody holds. */
+  /** A strong reference, because a garbage-collected JDK logger loses its level. */
   private final Logger quiet;
 
   private GrpcServer(Server server, HealthStatusManager health, EventLoops loops) {
-    // It writes a stack trace for every message that a client makes too large.
+    // This logger prints a stack trace for every oversized client message.
     this.quiet = Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerStream");
     quiet.setLevel(Level.SEVERE);
     this.server = server;
@@ -59,11 +59,10 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Starts to listen; health says NOT_SERVING until {@link #serving}.
-   *
-   * @param api asked for once, after everything that can be prepared without it
-   * @param blocking runs what may block, e.g. one virtual thread for each task
-   * @throws IOException if it cannot listen there
+   * Starts listening. The health status is NOT_SERVING until {@link #serving}.
+   * @param api called once, as late as possible
+   * @param blocking the executor for blocking work, such as one virtual thread per task
+   * @throws IOException if the address cannot be bound
    */
   public static GrpcServer start(
       Binding binding, Supplier<Api> api, Dispatcher dispatcher, Executor blocking)
@@ -83,7 +82,7 @@ public final class GrpcServer implements AutoCloseable {
     Gate gate = dispatcher.gate();
     HealthStatusManager health = new HealthStatusManager();
     GrpcBinding binding = new GrpcBinding(dispatcher, blocking);
-    // Everything that is answered from memory runs on the event loops; what may block leaves them.
+    // Calls served from memory run on the event loops. Blocking work uses another executor.
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 at.address(), InternalNettyServerCredentials.create(new TlsDetection(at.tls())))
@@ -129,7 +128,7 @@ public final class GrpcServer implements AutoCloseable {
     return table;
   }
 
-  /** Health says from now on that calls are answered. */
+  /** Makes the health service report SERVING. */
   public void serving() {
     health(ServingStatus.SERVING);
   }
@@ -145,8 +144,8 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Stops: health says so first, then calls under way get a short time to end. Who waits for news
-   * must be woken before ({@link dev.signalbox.server.raft.replica.Wakeups#close}).
+   * Reports NOT_SERVING, briefly drains active calls, and stops. Wake long-polling calls first with
+   * {@link dev.signalbox.server.raft.replica.Wakeups#close}.
    */
   @Override
   public void close() {

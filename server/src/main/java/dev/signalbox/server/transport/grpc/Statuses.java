@@ -7,14 +7,13 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import java.util.concurrent.CompletionException;
 
-/** Errors in the words of gRPC. */
+/** Converts errors to gRPC statuses. */
 final class Statuses {
-  /** Clients take 8 KiB for all headers of an answer. */
+  /** Clients accept 8 KiB of response headers in total. */
   private static final int HEADER_BYTES_MAX = 6 * 1024;
 
   private Statuses() {}
 
-  /** Of whatever went wrong. */
   static Status of(Throwable failure) {
     if (failure instanceof CompletionException && failure.getCause() != null) {
       return of(failure.getCause());
@@ -23,7 +22,7 @@ final class Statuses {
       return e.getStatus();
     }
     if (failure instanceof ProgramEnded e) {
-      // It would fail again: nobody should repeat the call by himself.
+      // A retry would fail again, so use a status that clients do not retry automatically.
       Status status = e.cancelled() ? Status.CANCELLED : Status.FAILED_PRECONDITION;
       return status.withDescription(cut(String.valueOf(e.getMessage())));
     }
@@ -35,9 +34,7 @@ final class Statuses {
         .withCause(e);
   }
 
-  /**
-   * A text travels in a header, where all but plain ASCII takes three bytes for each of its own.
-   */
+  /** Truncates text to fit a header, where percent-encoding triples each non-ASCII byte. */
   private static String cut(String text) {
     int bytes = 0;
     for (int at = 0; at < text.length(); ) {

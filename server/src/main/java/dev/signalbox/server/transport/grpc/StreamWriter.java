@@ -6,15 +6,15 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Where a stream's messages go out, no faster than the client takes them: nothing is queued but
- * what the connection itself has room for. Written by one thread.
+ * Writes a response stream with backpressure: only the connection itself buffers messages. Used by
+ * one writer thread.
  */
 final class StreamWriter<T> implements Handler.Sink<T> {
   private final ServerCallStreamObserver<T> call;
   private final Presence client = new Presence();
   private final Object changed = new Object();
 
-  /** Must be made before the method that handles the call returns. */
+  /** Must be constructed before the call's handler method returns. */
   StreamWriter(StreamObserver<T> observer) {
     call = (ServerCallStreamObserver<T>) observer;
     call.setOnReadyHandler(this::signal);

@@ -39,7 +39,7 @@ record TlsDetection(ServerTls tls) implements InternalProtocolNegotiator.Protoco
 
   @Override
   public void close() {
-    // It holds no resources.
+    // There are no resources to release.
   }
 
   /** Adds gRPC's own negotiator, which starts when it gets the event. */

@@ -1,6 +1,6 @@
 /**
- * The API over gRPC: one server on one port, with health and reflection. Owns how calls, streams
- * and errors look in gRPC and the bounds of its connections. What the calls do is the service's.
+ * Serves the API, health and reflection over gRPC on one port. Owns the gRPC form of calls, streams
+ * and errors, and the connection limits. The services implement the calls.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.transport.grpc;

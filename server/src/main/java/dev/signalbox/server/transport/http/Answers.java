@@ -11,7 +11,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** How answers and errors look in HTTP. */
+/** Writes HTTP responses and errors. */
 final class Answers {
   static final String JSON = "application/json";
 
@@ -35,7 +35,7 @@ final class Answers {
     if (e.status() == ErrorCode.Status.UNAUTHENTICATED
         || e.status() == ErrorCode.Status.FORBIDDEN
         || e.retryAfterMs() > 0) {
-      // These are decided before the body is read.
+      // These errors occur before the request body is read.
       response.skipBody();
     }
     if (e.status() == ErrorCode.Status.UNAUTHENTICATED) {
@@ -56,7 +56,7 @@ final class Answers {
     response.send(new byte[0]);
   }
 
-  /** The bytes of the answer to a request that takes too long to come in. */
+  /** The raw HTTP response for a request that did not arrive in time. */
   byte[] tooSlow(Duration requestMax) {
     String text = "the request did not arrive within " + requestMax.toSeconds() + " s";
     String body = json(Error.newBuilder().setCode(ErrorCode.HTTP_TIMEOUT.id()).setMessage(text));
@@ -73,7 +73,7 @@ final class Answers {
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Headers that every answer has: it is not kept, not guessed about, not framed. */
+  /** Sets the headers that disable caching, MIME sniffing and framing on every response. */
   void guard(Exchange response) {
     response.setHeader("Cache-Control", "no-store");
     response.setHeader("X-Content-Type-Options", "nosniff");

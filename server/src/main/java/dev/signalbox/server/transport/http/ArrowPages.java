@@ -12,7 +12,7 @@ import java.util.Map;
 final class ArrowPages {
   static final String MEDIA_TYPE = ArrowStream.MEDIA_TYPE;
 
-  /** Describes a page without a body. */
+  /** The API description of a response without a body. */
   static final String EMPTY = "With Arrow: there are no rows yet. Fetch again with the new token.";
 
   private static final String TOKEN = "Signalbox-Token";
@@ -23,7 +23,7 @@ final class ArrowPages {
   private static final String ATTEMPT = "Signalbox-Attempt";
   private static final String STATEMENT = "Signalbox-Statement";
 
-  /** The headers of a page, with and without rows, and what they say. */
+  /** The response headers of every page, with their descriptions. */
   static final Map<String, String> HEADERS =
       Map.of(
           TOKEN, "With Arrow: the token for the next page.",
@@ -31,7 +31,7 @@ final class ArrowPages {
           STATUS, "With Arrow: the run's status code.",
           NOTICE, "With Arrow: the notices that precede the rows, if any.");
 
-  /** Those that a page with rows has besides. */
+  /** The additional headers of a page that has rows. */
   static final Map<String, String> HEADERS_OF_ROWS =
       Map.of(
           TASK, "With Arrow: the task that returned the rows.",
@@ -59,7 +59,7 @@ final class ArrowPages {
       answers.sendNothing(response);
       return;
     }
-    // A value that does not fit is told before any byte: the bytes of a row come when all of it do.
+    // Buffer the body, so that a value that Arrow cannot hold still gets an error response.
     BufferedBody body =
         new BufferedBody(
             () -> {
@@ -103,7 +103,7 @@ final class ArrowPages {
     response.setHeader("Content-Type", MEDIA_TYPE);
   }
 
-  /** What a header can carry. */
+  /** Truncates text and replaces the characters that a header cannot contain. */
   private static String ascii(String text) {
     String cut = text.length() <= NOTICE_CHARS_MAX ? text : text.substring(0, NOTICE_CHARS_MAX);
     return cut.replaceAll("[^ -~]", "?");

@@ -34,7 +34,7 @@ final class Bodies {
   private static final Pattern UNKNOWN_FIELD =
       Pattern.compile("Cannot find field: (\\S{1,64}) in message signalbox\\.v1\\.(\\w+)");
 
-  /** What a message takes while it is read can be fifty times the bytes of its body. */
+  /** Limits concurrent parsing of large bodies, which can take 50 times their size in memory. */
   private static final int LARGE_AT_ONCE = 2;
 
   private static final int LARGE_BYTES = 64 * 1024;
@@ -66,7 +66,7 @@ final class Bodies {
         });
   }
 
-  /** The body as text: a job's document. */
+  /** Reads the body as the text of a job file. */
   String document(Exchange request) throws IOException {
     String type = request.header("Content-Type").orElse("");
     if (!isJson(type) && !type.toLowerCase(Locale.ROOT).startsWith("application/yaml")) {
@@ -78,7 +78,7 @@ final class Bodies {
     return body(request, Bodies::text);
   }
 
-  /** What is made of it is made while it still counts as coming in. */
+  /** Reads and parses the body. Its bytes count against the inbound limit until it is parsed. */
   private <T> T body(Exchange request, Function<byte[], T> made) throws IOException {
     if (request.contentLength() > bytesMax) {
       throw tooLarge();
@@ -106,7 +106,7 @@ final class Bodies {
     }
   }
 
-  /** Leaves the stream open: to close it means to read on, past what was malformed. */
+  /** Leaves the stream open, because closing it would keep reading past malformed data. */
   private byte[] bytes(Exchange request, InboundBytes.Request coming) {
     try {
       return new Counted(request.body(), coming).readNBytes(bytesMax + 1);
@@ -117,7 +117,7 @@ final class Bodies {
     }
   }
 
-  /** A body as it comes in. */
+  /** Counts a body's bytes as they arrive. */
   private static final class Counted extends FilterInputStream {
     private final InboundBytes.Request coming;
 
@@ -160,7 +160,7 @@ final class Bodies {
     } catch (InvalidProtocolBufferException e) {
       throw bad(explained(message, String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
-      // The parser lets some of its own through, e.g. for numbers out of range.
+      // The parser leaks some unchecked exceptions, such as for numbers out of range.
       throw bad(explained(message, "a value is not valid"));
     }
   }
@@ -176,7 +176,7 @@ final class Bodies {
               : owner.getFields().stream().map(FieldDescriptor::getJsonName).toList();
       hint = "." + Nearest.hint(unknown.group(1), names);
     }
-    // The first line says what; the next ones would advertise the parser.
+    // Only the first line describes the problem. The others are about the parser.
     String first = problem.lines().findFirst().orElse("").replaceAll("([a-z]+\\.)+\\w+: ", "");
     return "the body is not a valid " + message.getName() + ": " + Bounds.cut(first, 300) + hint;
   }

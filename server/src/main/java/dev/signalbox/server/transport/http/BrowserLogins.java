@@ -44,7 +44,9 @@ record BrowserLogins(Answers answers) {
         : value;
   }
 
-  /** Whether the request's credential is one that a browser adds by itself. */
+  /**
+   * Whether the request authenticates with the session cookie, which browsers add automatically.
+   */
   static boolean usesCookie(Exchange exchange) {
     return cookie(exchange, SESSION).isPresent() && exchange.header("Authorization").isEmpty();
   }
@@ -84,7 +86,7 @@ record BrowserLogins(Answers answers) {
   /** Moves a token from the Authorization header into the cookie, which scripts cannot read. */
   Route.Work login(Route.Rpc rpc) {
     return (exchange, call, request) -> {
-      // Otherwise a cookie could renew itself.
+      // Reject cookie logins, or a session cookie could renew itself forever.
       if (usesCookie(exchange)) {
         throw invalid("a login needs the header \"Authorization: Bearer TOKEN\"");
       }

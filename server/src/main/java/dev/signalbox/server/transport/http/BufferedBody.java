@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body that is held until it is whole, so that it can still be refused. Only when it becomes too
- * large for that does the answer begin before its end.
+ * Buffers a response body, so that an error can still replace it. Switches to streaming only if the
+ * body exceeds the buffer.
  */
 final class BufferedBody extends OutputStream {
   private static final int HELD_BYTES_MAX = 24 * 1024 * 1024;
@@ -19,9 +19,7 @@ final class BufferedBody extends OutputStream {
   private final Supplier<OutputStream> begin;
   private @Nullable OutputStream out;
 
-  /**
-   * @param begin begins the answer
-   */
+  /** @param begin sends the response headers and returns the body's stream */
   BufferedBody(Supplier<OutputStream> begin) {
     this.begin = begin;
   }
@@ -42,13 +40,13 @@ final class BufferedBody extends OutputStream {
       held.writeTo(out);
       held.reset();
     }
-    // The web server copies what it is given.
+    // Write in slices, because the web server copies each write.
     for (int from = 0; from < count; from += SLICE_BYTES) {
       out.write(bytes, offset + from, Math.min(SLICE_BYTES, count - from));
     }
   }
 
-  /** Ends the answer if it has begun; else its whole body is still to be sent. */
+  /** Returns the buffered body to send. If streaming has begun, ends it and returns null. */
   byte @Nullable [] rest() throws IOException {
     if (out == null) {
       return held.toByteArray();

@@ -151,7 +151,7 @@ final class Connections implements AutoCloseable {
       }
       try {
         if (stage == Stage.RECEIVING) {
-          // Nothing else is being written, so it fits into the socket's buffer.
+          // No other write is in progress, so the response fits into the socket's buffer.
           endPoint.flush(ByteBuffer.wrap(timeoutResponse.get()));
         }
       } catch (IOException e) {
@@ -171,7 +171,7 @@ final class Connections implements AutoCloseable {
       endPoint.close();
     }
 
-    /** A client that only stops sending looks the same as one that has left. */
+    /** Watches for a disconnect. A half-closed connection looks the same as a closed one. */
     synchronized void watch(Presence client) {
       try {
         channel.register(selector, SelectionKey.OP_READ, this);
@@ -184,12 +184,13 @@ final class Connections implements AutoCloseable {
     }
 
     /**
-     * A readable socket without data is at its end. The first such event may be left over from data
-     * that Jetty has read since. Jetty reads nothing while a call waits, so the second is certain.
+     * Detects a disconnect: a readable socket without data is at EOF. The first such event may be
+     * for data that Jetty has since read. Jetty reads nothing while a call waits, so the second
+     * event is conclusive.
      */
     private synchronized void readable() {
       Presence client = waiting;
-      // A TLS client sends a last record when it closes. A call that waits gets no other data.
+      // With TLS, the only data that arrives while a call waits is the client's closing record.
       if (client == null || (!(endPoint instanceof EndPoint.Wrapper) && hasData())) {
         unwatch();
       } else if (seenEmpty) {

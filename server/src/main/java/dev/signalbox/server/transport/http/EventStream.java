@@ -13,15 +13,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Server-sent events: a page of a run's story each, whose id is the token after it. Who comes back
- * with the last id goes on where it stood.
+ * Streams a run as server-sent events, one page per event. An event's id is the token for the next
+ * page, so a client can resume with the last id.
  */
 final class EventStream {
   static final String MEDIA_TYPE = "text/event-stream";
 
   private static final byte[] STILL_HERE = utf8(": still here\n\n");
 
-  /** More than an answer from the other end of the world takes. */
+  /** Longer than an intercontinental round trip. */
   private static final long PROBE_MS = 500;
 
   private final Answers answers;
@@ -31,11 +31,11 @@ final class EventStream {
   }
 
   /**
-   * Sends all pages to the end of the run. What is refused before the first page is an error of the
-   * call; later it is an event.
-   *
-   * @param printed what sizes the pages
-   * @param resumed whether the client comes back: then an end with nothing new tells it to stop
+   * Sends all pages until the run ends. An error before the first page is an HTTP error, and a
+   * later one is an event.
+   * @param printed measures the size of the pages
+   * @param resumed whether the client is reconnecting; if the run has ended and nothing is new, the
+   * response makes it stop
    */
   void send(Exchange response, Following following, PrintedPage printed, boolean resumed)
       throws IOException, InterruptedException {
@@ -59,7 +59,7 @@ final class EventStream {
         write(out, ApiErrors.from(e));
         break;
       }
-      // Asked before, so that the messages need not be kept while their text is being written.
+      // Read the flag first, so that the page can be garbage-collected during the write.
       end = page.getEnd();
       write(out, page, printed);
       if (client.left()) {
@@ -71,8 +71,8 @@ final class EventStream {
   }
 
   /**
-   * The client sends no more. If it does not read either, then what is written now is refused, and
-   * the next write fails; if it does, a later one will.
+   * Probes a client that has stopped sending. If it has disconnected, this write causes a reset and
+   * the next write fails. If it still reads, a later write detects the disconnect.
    */
   private static void probe(OutputStream out) throws IOException, InterruptedException {
     TimeUnit.MILLISECONDS.sleep(PROBE_MS);

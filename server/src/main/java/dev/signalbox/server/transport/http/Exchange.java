@@ -121,7 +121,7 @@ final class Exchange {
         : new Aborted("the client has left");
   }
 
-  /** The start of the next request on this connection is unknown. */
+  /** Rejects the request and closes the connection, because the next request's start is unknown. */
   private ServiceException unframed(String problem) {
     setHeader("Connection", "close");
     return bad(problem);
@@ -143,7 +143,7 @@ final class Exchange {
     }
   }
 
-  /** Tells a waiting call when the client disconnects. */
+  /** Returns a handle that notifies a waiting call when the client disconnects. */
   Presence client() {
     return new Presence(connection::watch);
   }
@@ -190,7 +190,7 @@ final class Exchange {
     // Otherwise nginx holds events back until its buffer is full.
     setHeader("X-Accel-Buffering", "no");
     if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
-      // Also with "Connection: close", so that a client can tell a complete body from a cut one.
+      // Use chunks even with "Connection: close", so that clients can detect a truncated body.
       setHeader("Transfer-Encoding", "chunked");
     }
     boolean head = method().equals("HEAD");

@@ -9,12 +9,12 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Follows the tokens of a document through the fields of its message, and finds values of another
- * JSON type than their field has. The parser of messages would make them into what it needs: a
- * number into text, an array of one into that one. Names that are no fields are left to it.
+ * Checks that each JSON value has the type of its protobuf field. The protobuf parser would coerce
+ * instead: a number to a string, or a one-element array to its element. Unknown fields are left to
+ * that parser.
  */
 final class FieldTypes {
-  /** What a value may be in JSON; null may always be. */
+  /** The JSON types. Null is allowed for every field. */
   private enum Type {
     TEXT("text"),
     NUMBER("a number"),
@@ -30,17 +30,16 @@ final class FieldTypes {
   }
 
   /**
-   * What a value is of.
-   *
-   * @param name as the document has it, or that of the array that it is in
-   * @param field empty if there is none
-   * @param whole whether it is all of a field that is repeated or a map
+   * The field that a JSON value belongs to.
+   * @param name the value's key in the document, or the key of its enclosing array
+   * @param field empty if the field is unknown
+   * @param whole whether the value is an entire repeated field or map, not one element
    */
   private record Slot(String name, Optional<FieldDescriptor> field, boolean whole) {}
 
   /**
-   * What is open: an object whose names are fields, or a map or an array whose values are of one
-   * field; neither if nothing is known of what is in it.
+   * An enclosing JSON object or array. {@code message} is set for a message, {@code values} for a
+   * map or repeated field, and neither if the type is unknown.
    */
   private record Level(
       String name, Optional<Descriptor> message, Optional<FieldDescriptor> values) {}
@@ -48,18 +47,15 @@ final class FieldTypes {
   private final Deque<Level> open = new ArrayDeque<>();
   private String name = "";
 
-  /**
-   * @param message of the document, whose first token has been taken
-   */
+  /** @param message the type of the document, whose first token has already been consumed */
   FieldTypes(Descriptor message) {
     open.push(new Level("", Optional.of(message), Optional.empty()));
   }
 
   /**
-   * Takes the document's next token.
-   *
-   * @param text of a name
-   * @return what is wrong with it
+   * Consumes the document's next token.
+   * @param text the field name, if the token is one
+   * @return the type error, if any
    */
   Optional<String> take(JsonToken token, String text) {
     switch (token) {
@@ -119,7 +115,7 @@ final class FieldTypes {
           case VALUE_NULL -> true;
           case START_ARRAY -> wanted == Type.ARRAY;
           case START_OBJECT -> wanted == Type.OBJECT;
-          // Text stands for numbers of 64 bits, too, and for the words of an enum.
+          // JSON strings also represent 64-bit numbers and enum values.
           case VALUE_STRING -> wanted == Type.TEXT || wanted == Type.NUMBER;
           case VALUE_TRUE, VALUE_FALSE -> wanted == Type.TRUTH;
           default -> wanted == Type.NUMBER;

@@ -49,9 +49,8 @@ public final class HttpServer implements AutoCloseable {
   private final Connections connections;
 
   /**
-   * What is served.
-   *
-   * @param api first asked for by a request, which may wait for it
+   * The API and metrics to serve.
+   * @param api first called during a request, and may block
    */
   public record Served(Supplier<Api> api, Metrics metrics) {}
 
@@ -61,10 +60,9 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Starts to serve.
-   *
+   * Starts the server.
    * @param hostNames names for this host, besides IP addresses and localhost, that clients may use
-   * @throws IOException if the address cannot be listened at
+   * @throws IOException if the address cannot be bound
    */
   public static HttpServer start(
       Binding binding, List<String> hostNames, Served served, Dispatcher dispatcher)
@@ -82,7 +80,7 @@ public final class HttpServer implements AutoCloseable {
     Gate gate = dispatcher.gate();
     Supplier<Services> services = () -> served.api().get().services();
     Answers answers = new Answers();
-    // The routes need all protobuf descriptors, so they wait for the first request.
+    // Build the routes on the first request, because they load all protobuf descriptors.
     Supplier<List<Route>> routes = Suppliers.memoize(() -> routes(served, answers, gate.limits()));
     Router router =
         new Router(
@@ -135,7 +133,7 @@ public final class HttpServer implements AutoCloseable {
         new ServerConnector(
             jetty, 1, 1, HttpsDetection.factory(tls), new HttpConnectionFactory(http));
     connector.setAcceptQueueSize(BACKLOG);
-    // Connections has the timeouts.
+    // The Connections class enforces the timeouts instead.
     connector.setIdleTimeout(0);
     return connector;
   }
@@ -191,8 +189,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Stops. Who waits for news must be woken before ({@link
-   * dev.signalbox.server.raft.replica.Wakeups#close}).
+   * Stops the server. Wake long-polling calls first with {@link
+   * dev.signalbox.server.raft.replica.Wakeups#close}.
    */
   @Override
   public void close() {

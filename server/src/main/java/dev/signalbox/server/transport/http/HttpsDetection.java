@@ -28,12 +28,13 @@ final class HttpsDetection extends SslContextFactory.Server {
             // Jetty would create an engine here, which slows the start of a server without TLS.
           }
         };
-    // Its host check would reject a proxy's Host header. OriginCheck validates that header.
+    // Jetty's host check would reject a proxy's Host header. OriginCheck validates that header.
     https.setEnsureSecureRequestCustomizer(false);
     return new DetectorConnectionFactory(https) {
       @Override
       public Connection newConnection(Connector connector, EndPoint endPoint) {
-        // After a detection, Jetty may close a half-closed connection before it has sent a 400.
+        // Skip detection without TLS: after it, Jetty may drop a half-closed connection before
+        // sending a 400.
         return tls.isOn()
             ? super.newConnection(connector, endPoint)
             : connector

@@ -17,11 +17,11 @@ import dev.signalbox.api.v1.Task;
 import java.util.Set;
 
 /**
- * How messages look in JSON. A class of its own, since all descriptors are made when it is loaded:
- * with the first answer, not while the server starts.
+ * Prints messages as JSON. This is a separate class so that the protobuf descriptors load with the
+ * first response, not at startup.
  */
 final class JsonForm {
-  /** Fields that are there even when they are empty, so that scripts need not ask whether. */
+  /** Fields that are printed even when empty, so that scripts need no presence check. */
   static final Set<FieldDescriptor> ALWAYS =
       Set.of(
           ApplyJobsResponse.getDescriptor().findFieldByName("changes"),

@@ -13,13 +13,13 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Writes a row that is longer than a frame in the JSON form of its message, bit by bit: as one text
- * it would take its memory several times.
+ * Streams the JSON of a row that is longer than a frame. Building one string would take several
+ * times the row's size in memory.
  */
 final class LongRowJson {
   private static final int LONG_BYTES = 1024 * 1024;
 
-  /** Three bytes are four characters of base64. */
+  /** A multiple of three, because base64 encodes three bytes as four characters. */
   private static final int SLICE_BYTES = 3 * 16 * 1024;
 
   private final OutputStream out;
@@ -36,7 +36,7 @@ final class LongRowJson {
   static void write(Response response, OutputStream out) throws IOException {
     Response blank = response.toBuilder().setRow(Row.getDefaultInstance()).build();
     String around = JsonForm.print(blank);
-    // The row is the last field, and is empty.
+    // The JSON ends with an empty row. Insert the values before the two closing braces.
     ascii(around.substring(0, around.length() - 2), out);
     new LongRowJson(out).values(response.getRow().getValuesList());
     ascii("}}", out);

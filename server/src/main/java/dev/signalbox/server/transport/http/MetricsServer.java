@@ -46,9 +46,8 @@ public final class MetricsServer implements AutoCloseable {
   }
 
   /**
-   * Starts to serve.
-   *
-   * @throws IOException if the address cannot be listened at
+   * Starts the server.
+   * @throws IOException if the address cannot be bound
    */
   public static MetricsServer start(InetSocketAddress address, HttpServer.Served served, Gate gate)
       throws IOException {

@@ -16,12 +16,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Joins ES modules into one, because a browser needs a third longer for a page of many files. Each
+ * Bundles ES modules into one script, because separate files take a third longer to load. Each
  * module becomes a function that returns its exports.
- *
- * <p>It relies on the form that the formatter gives to the UI's sources, and rejects imports and
- * exports that it does not understand, and import cycles. It drops indentation and comments that
- * start a line, also within a template literal.
+ * <p>It relies on the formatting of the UI's sources, and rejects import cycles and unknown forms
+ * of import and export. It drops indentation and comments that start a line, even within a template
+ * literal.
  */
 final class ModuleLinker {
   private static final Pattern IMPORT =
@@ -43,7 +42,7 @@ final class ModuleLinker {
 
   private final Set<String> onDemand = new TreeSet<>();
 
-  /** The modules that the entry's script already contains, if this is another script. */
+  /** When linking a lazily loaded script: the modules that the entry script already contains. */
   private final Set<String> provided;
 
   /** The variables of the provided modules that this script uses. */

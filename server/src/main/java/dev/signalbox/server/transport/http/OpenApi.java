@@ -179,7 +179,7 @@ final class OpenApi {
 
   private Map<String, Object> content(String mediaType, @Nullable Descriptor message) {
     if (mediaType.equals(ArrowPages.MEDIA_TYPE) || mediaType.equals(Route.Answer.BYTES)) {
-      return ordered(mediaType, ordered()); // Bytes: no words of JSON Schema describe them.
+      return ordered(mediaType, ordered()); // JSON Schema cannot describe raw bytes.
     }
     Object schema =
         message != null
@@ -190,7 +190,7 @@ final class OpenApi {
 
   // ---- messages ------------------------------------------------------------------------------
 
-  /** A reference to the message's schema, which is made with all it needs. */
+  /** Returns a reference to the message's schema, and generates it with its dependencies. */
   private Map<String, Object> schema(Descriptor message) {
     return switch (message.getFullName()) {
       case "google.protobuf.Duration" ->
@@ -203,7 +203,7 @@ final class OpenApi {
   private Map<String, Object> reference(Descriptor message) {
     String name = message.getFullName().replace("signalbox.v1.", "");
     if (!schemas.containsKey(name)) {
-      // Known before its fields are looked at: messages may hold themselves.
+      // Register the schema before visiting its fields, because messages can be recursive.
       Map<String, Object> properties = new LinkedHashMap<>();
       Map<String, Object> object =
           ordered("type", "object", "additionalProperties", false, "properties", properties);

@@ -19,12 +19,12 @@ final class OriginCheck {
   private static final Pattern IP_ADDRESS =
       Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+\\]");
 
-  /** What a browser says of its own address bar, and of pages of this very server. */
+  /** The Sec-Fetch-Site values for direct navigation and for this server's own pages. */
   private static final Set<String> FETCH_SITES = Set.of("none", "same-origin");
 
   private final Set<String> names = new TreeSet<>();
 
-  /** Knows these names besides localhost. */
+  /** Accepts these host names in addition to localhost. */
   OriginCheck(List<String> hostNames) {
     hostNames.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
   }
@@ -37,9 +37,9 @@ final class OriginCheck {
    * @param linkable whether the route is the web UI or a step of a login
    */
   void check(Exchange request, boolean linkable) {
-    // Only HTTP/1.0 clients, such as health checks, can omit it. Browsers never do.
+    // Only HTTP/1.0 clients, such as health checks, can omit Host. Browsers never do.
     Optional<String> host = request.header("Host");
-    // A rebound name would fail the TLS handshake.
+    // With TLS, DNS rebinding already fails at the handshake.
     if (!request.peer().encrypted() && host.isPresent() && !isOurs(host.get())) {
       throw rejected(
           "Host", host.get(), "use an IP address, or add the name to the setting http-hosts");

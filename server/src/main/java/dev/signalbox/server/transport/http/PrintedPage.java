@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A page in JSON. What a part takes is known only once it is printed, so parts are printed while
- * the page is filled, and kept until it is sent. For one reader, a page after the other.
+ * A response page in JSON. A part's size is known only once it is printed, so parts are printed
+ * while the page is filled, and cached until it is sent. Serves one client, one page at a time.
  */
 final class PrintedPage implements Sizing {
   private final Answers answers;
@@ -25,7 +25,7 @@ final class PrintedPage implements Sizing {
     this.answers = answers;
   }
 
-  /** With the comma after it. A row that is longer than a frame is only printed when it is sent. */
+  /** The part's size, including its comma. A row longer than a frame is printed only when sent. */
   @Override
   public int bytes(Message part) {
     if (part instanceof Response response && LongRowJson.isLong(response)) {
@@ -36,17 +36,17 @@ final class PrintedPage implements Sizing {
     return printed.length + 1;
   }
 
-  /** Whether the page is too large to be held as a whole. */
+  /** Whether the page is too large to buffer. */
   static boolean isLong(FetchResponse page) {
     return page.getResponsesList().stream().anyMatch(LongRowJson::isLong);
   }
 
-  /** Writes the page, whose responses were all sized here. */
+  /** Writes the page. Each of its responses must have been passed to {@link #bytes}. */
   void write(FetchResponse page, OutputStream out) throws IOException {
     write(page.toBuilder().clearResponses(), "responses", page.getResponsesList(), out);
   }
 
-  /** Sends any response. The parts of a page or a list were all sized here. */
+  /** Sends any response. The parts of a page or list must have been passed to {@link #bytes}. */
   void send(Exchange exchange, Message response) throws IOException {
     switch (response) {
       case FetchResponse page when isLong(page) -> {
@@ -63,14 +63,14 @@ final class PrintedPage implements Sizing {
     }
   }
 
-  /** The page as a whole. */
+  /** Returns the whole page as JSON. */
   byte[] take(FetchResponse page) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     write(page, bytes);
     return bytes.toByteArray();
   }
 
-  /** The list, whose runs were all sized here. */
+  /** Returns the list as JSON. Each of its runs must have been passed to {@link #bytes}. */
   byte[] take(ListResponse list) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     write(list.toBuilder().clearRuns(), "runs", list.getRunsList(), bytes);
@@ -81,7 +81,7 @@ final class PrintedPage implements Sizing {
       Message.Builder rest, String name, List<? extends Message> sized, OutputStream page)
       throws IOException {
     String frame = answers.json(rest);
-    // In a string the quotes would be escaped: this is the list itself.
+    // This cannot match inside a string value, where the quotes would be escaped.
     int at = frame.indexOf("\"" + name + "\":[]") + name.length() + 4;
     page.write(utf8(frame.substring(0, at)));
     for (int i = 0; i < sized.size(); i++) {

@@ -56,7 +56,7 @@ record RequestReader(Bodies bodies, WebhookBodies webhooks) {
     return request.build();
   }
 
-  /** A job's name may contain a slash, which a path has as {@code %2F}. */
+  /** Decodes a path variable. A slash in a job's name arrives as {@code %2F}. */
   private static String decoded(String named) {
     try {
       return URLDecoder.decode(named.replace("+", "%2B"), StandardCharsets.UTF_8);

@@ -180,7 +180,7 @@ final class RestBinding {
       chunks = reading.next(client);
     }
     if (client.left()) {
-      // Nothing could be written that would show whether it still reads.
+      // This format has no keep-alive message to test whether the client is still reading.
       throw new Exchange.Aborted("the client has left");
     }
     out.close();

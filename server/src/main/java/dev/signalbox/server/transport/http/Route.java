@@ -33,7 +33,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     static final String BYTES = "application/octet-stream";
   }
 
-  /** Handles a request and sends the response. The thread is its own, and may block. */
+  /** Handles a request and sends the response. Runs on the request's own thread, and may block. */
   interface Work {
     void handle(Exchange exchange, CallContext call, Message request) throws Exception;
   }
@@ -106,7 +106,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     return rule.hasPost() && !takesJobFile() && !isWebhook() && !freeFields().isEmpty();
   }
 
-  /** An action such as {@code :resume} is complete without a body, which has only options. */
+  /** Whether a body is required. For an action such as {@code :resume}, it is optional. */
   boolean requiresJson() {
     return takesJson() && fixedField().isEmpty();
   }
@@ -118,7 +118,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
         : freeFields().stream().map(FieldDescriptor::getJsonName).toList();
   }
 
-  /** The request field of a query parameter, unless the route's work reads it itself. */
+  /** The request field of a query parameter; empty if the route's handler reads it directly. */
   Optional<FieldDescriptor> queryField(String name) {
     return freeFields().stream().filter(field -> field.getJsonName().equals(name)).findFirst();
   }

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 
 /** Takes each HTTP request through the origin check and the dispatcher to its route. */
 final class Router {
-  /** A request without a route, and any request but the liveness probe while the server starts. */
+  /**
+   * The name reported for requests without a route. During startup, only the liveness probe is
+   * routed.
+   */
   private static final String UNROUTED = "(none)";
 
   private final OriginCheck origins;
@@ -54,7 +57,7 @@ final class Router {
    * @throws Exchange.Aborted if the response is incomplete
    */
   void handle(Exchange exchange) {
-    // Before the gate opens, the services behind the routes may not exist yet.
+    // During startup, the services behind the routes may not exist yet.
     boolean routed = dispatcher.gate().isOpen() || exchange.path().equals(ServerRoutes.LIVENESS);
     Optional<Route> route = routed ? find(exchange) : Optional.empty();
     Dispatcher.Call call =
@@ -131,7 +134,7 @@ final class Router {
   }
 
   private Optional<Route> find(Exchange exchange) {
-    // Jetty omits the body of the response.
+    // Treat HEAD as GET. Jetty omits the response body.
     String method = exchange.method().equals("HEAD") ? "GET" : exchange.method();
     return at(exchange.path()).filter(route -> route.method().equals(method)).findFirst();
   }

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What holds for fields beyond their types, in the words of JSON Schema. Every number is the one
- * that is enforced; a schema may allow more than that, never less.
+ * JSON Schema constraints on the API's fields. The numbers are the limits that the server enforces.
+ * A schema may be more permissive than the server, but never stricter.
  */
 final class SchemaBounds {
   static final String RUN_ID = "^r[1-9][0-9]{0,17}$";
@@ -38,7 +38,7 @@ final class SchemaBounds {
   private static final Map<String, Object> WAIT =
       Map.of("pattern", "^[0-9]+(\\.[0-9]{1,9})?s$", "description", "0s or more");
 
-  /** A year has eight digits of seconds. */
+  /** A duration of up to a year, which has eight digits in seconds. */
   private static final Map<String, Object> SPAN =
       Map.of(
           "pattern",
@@ -70,7 +70,7 @@ final class SchemaBounds {
           OpenApi.ordered("type", "string", "pattern", Bounds.LABEL_PATTERN));
   private static final Map<String, Object> TOKEN = Map.of("maxLength", TokenCodec.CHARS_MAX);
 
-  /** Fields that must be there in what is sent, and in an answer are. */
+  /** Fields that are required in requests, and always present in responses. */
   private static final Set<String> REQUIRED =
       Set.of(
           "JobDocument.text",
@@ -93,7 +93,7 @@ final class SchemaBounds {
           "Task.name",
           "Task.state");
 
-  /** Of fields that are query parameters. */
+  /** Constraints on fields that are query parameters. */
   private static final Map<String, Map<String, Object>> OF_QUERIES =
       Map.ofEntries(
           entry(
@@ -158,7 +158,7 @@ final class SchemaBounds {
             entry("Attempt.state", Map.of("enum", words(AttemptState.values()))));
   }
 
-  /** What holds for the field; a field that is repeated or a map is meant as a whole. */
+  /** The field's constraints. For a repeated field or a map, they apply to the collection. */
   Map<String, Object> of(FieldDescriptor field) {
     boolean listing = field.getContainingType().getName().matches("List\\w*Request");
     return switch (listing ? field.getName() : "") {
@@ -168,7 +168,7 @@ final class SchemaBounds {
     };
   }
 
-  /** What holds for the message as a whole. */
+  /** The constraints on the message as a whole. */
   Map<String, Object> of(Descriptor message) {
     List<String> required = new ArrayList<>();
     for (FieldDescriptor field : message.getFields()) {
@@ -190,7 +190,7 @@ final class SchemaBounds {
     return bounds;
   }
 
-  /** The fields that something is said about, e.g. {@code RunRequest.priority}. */
+  /** The fields that have constraints, such as {@code RunRequest.priority}. */
   Stream<String> keys() {
     return Stream.of(byField.keySet(), OF_QUERIES.keySet(), REQUIRED).flatMap(Set::stream);
   }

@@ -58,7 +58,7 @@ record ServerRoutes(
     text(exchange, ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
   }
 
-  /** Any server takes every call, as long as there is a leader. */
+  /** A server is ready if the cluster has a leader, because any server can then handle any call. */
   static boolean isReady(ClusterService cluster) {
     return cluster.describe(Caller.NOBODY).getMembersList().stream()
         .anyMatch(ClusterInfo.Member::getLeads);

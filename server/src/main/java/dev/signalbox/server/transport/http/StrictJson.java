@@ -16,29 +16,26 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds what is not JSON as RFC 8259 has it, which the parser of messages lets pass: quotes of
- * other kinds, text after the document, names that come twice, halves of surrogate pairs, values of
- * another type than their field has.
+ * Detects input that the protobuf parser accepts but strict JSON (RFC 8259) does not: non-standard
+ * quotes, trailing text, duplicate names, unpaired surrogates, and values of the wrong type.
  */
 final class StrictJson {
   static final int DEPTH_MAX = 100;
 
   private static final int NUMBER_CHARS_MAX = 1_000;
 
-  /** What its messages say about the parser rather than the text. */
+  /** Matches the parts of Jackson's error messages that describe parser internals. */
   private static final Pattern PARSER_ONLY =
       Pattern.compile(" ?\\(start marker at .*|, from `[^`]*`", Pattern.DOTALL);
 
   private final JsonFactory factory;
 
-  /**
-   * @param charsMax of a document
-   */
+  /** @param charsMax the maximum length of a document */
   StrictJson(int charsMax) {
     factory =
         JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            // What clients send does not stay in memory for ever.
+            // Do not keep client-supplied field names in memory forever.
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .streamReadConstraints(
                 StreamReadConstraints.builder()
@@ -51,9 +48,8 @@ final class StrictJson {
   }
 
   /**
-   * What is wrong with the text, and where; empty if it is one JSON object.
-   *
-   * @param message what it is the form of
+   * Returns the error and its location; empty if the text is one valid JSON object.
+   * @param message the expected message type
    */
   Optional<String> problem(String text, Descriptor message) {
     try (JsonParser parser = factory.createParser(text)) {

@@ -36,7 +36,7 @@ final class WebPages {
       "htm":"@lib/htm.module.js"}}\
       """;
 
-  /** The page around the sandbox of an HTML artifact, which inherits its policy. */
+  /** The page that wraps an HTML artifact's sandbox, which inherits its Content-Security-Policy. */
   private static final String PREVIEW_FRAME = "preview/frame.html";
 
   private static final String PREVIEW_POLICY =
@@ -87,7 +87,7 @@ final class WebPages {
       throw new ServiceException(
           ErrorCode.HTTP_NOT_FOUND, "the web UI has no file " + Quoting.quote(name));
     }
-    // During an upgrade the page may be from another version. It gets ours, but must not cache it.
+    // During an upgrade, a page may request another version's file. Serve ours, but uncached.
     if (version.equals(files.get().version())) {
       exchange.setHeader("Cache-Control", "max-age=31536000, immutable");
     }

@@ -61,7 +61,7 @@ final class WebhookBodies {
     }
   }
 
-  /** Returns the uploads that must be closed to make room. */
+  /** Accounts for received bytes, and returns the uploads that must be closed to make room. */
   synchronized List<Runnable> hold(Runnable upload, int bytes) {
     uploads.merge(upload, bytes, Integer::sum);
     heldBytes += bytes;

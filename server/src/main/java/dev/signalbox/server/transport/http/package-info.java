@@ -1,6 +1,6 @@
 /**
- * The API over HTTP: REST with JSON, and events for following. Owns paths, bodies, the OpenAPI
- * document and what keeps web pages of other sites out. What the calls do is the service's.
+ * Serves the API over HTTP, as JSON REST and server-sent events. Owns paths, bodies, the OpenAPI
+ * document and cross-site protection. The services implement the calls.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.transport.http;

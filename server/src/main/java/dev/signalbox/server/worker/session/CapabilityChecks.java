@@ -14,12 +14,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Checks in the background what the policies need of this machine, and repeats the checks. */
+/** Periodically checks, in the background, the capabilities that policies need on this machine. */
 public final class CapabilityChecks {
   private static final Duration RECHECK = Duration.ofSeconds(30);
   private static final Duration RECHECK_FAILED = Duration.ofSeconds(10);
 
-  /** One more than there are container engines, which may all hang. */
+  /** One more than the number of container engines, whose checks may all hang. */
   private static final int RUNNING_MAX = 4;
 
   private final Function<Capability, String> check;

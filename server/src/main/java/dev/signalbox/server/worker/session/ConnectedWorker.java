@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A worker at the other end of a session. It is told all in the order in which this server learned
- * it; messages are made and sent on a thread of their own, for who tells holds the state's lock.
+ * The server's proxy for a remote worker in one session. Messages keep their order. They are built
+ * and sent on a separate thread, because callers hold the state's lock.
  */
 final class ConnectedWorker implements WorkerPort {
   private final QueueCommand.RegisterWorker worker;
@@ -34,15 +34,15 @@ final class ConnectedWorker implements WorkerPort {
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(Thread.ofVirtual().name("signalbox-session").factory());
 
-  /** What the worker's clock will say when a lease ends, by what ours will. */
+  /** Maps lease deadlines on this server's clock to the worker's clock. */
   private final Map<Long, Long> leaseEnds = new ConcurrentHashMap<>();
 
-  /** Who waits to hear how far an attempt's input is. */
+  /** Futures that wait for the worker to report how much of an attempt's input it has received. */
   private final Map<AttemptKey, CompletableFuture<InputTaken>> inputs = new ConcurrentHashMap<>();
 
   /**
-   * @param index how far this server knows the log
-   * @param opening opens the secrets of an attempt, for which the worker has no key
+   * @param index supplies this server's current log index
+   * @param opening decrypts an attempt's secrets, because the worker has no key
    */
   ConnectedWorker(
       QueueCommand.RegisterWorker worker,
@@ -59,12 +59,12 @@ final class ConnectedWorker implements WorkerPort {
     return worker;
   }
 
-  /** A lease is about to be told that ends then, by our clock and by the worker's. */
+  /** Records a lease's deadline on both clocks, before {@link #renew} sends it. */
   void leaseEnds(long endNs, long workersNs) {
     leaseEnds.put(endNs, workersNs);
   }
 
-  /** Says that the session has begun. */
+  /** Sends an empty message to confirm that the session has started. */
   void greet() {
     send(message -> {});
   }
@@ -123,7 +123,7 @@ final class ConnectedWorker implements WorkerPort {
     return answer;
   }
 
-  /** So far it has taken what one of its attempts reads. */
+  /** Called when the worker reports how much of an attempt's input it has received. */
   void taken(AttemptKey key, InputTaken taken) {
     CompletableFuture<InputTaken> answer = inputs.remove(key);
     if (answer != null) {
@@ -143,22 +143,22 @@ final class ConnectedWorker implements WorkerPort {
             }
           });
     } catch (RejectedExecutionException e) {
-      // The session is over: the next one begins with all that the worker must know.
+      // The session has ended. The next one starts by sending the worker its full state.
       return;
     }
   }
 
-  /** The worker is gone, or has another session. */
+  /** Called when the worker has disconnected or opened another session. */
   void end() {
     sending.shutdown();
   }
 
-  /** Sends the worker to another server. */
+  /** Ends the stream, so that the worker reconnects to another server. */
   void leave() {
     try {
       sending.execute(stream::onCompleted);
     } catch (RejectedExecutionException e) {
-      return; // It has gone already.
+      return; // The session has already ended.
     }
     end();
   }

@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What attempts write, on its way to the server of a session while they write it. A piece goes when
- * the one before has arrived; what is written meanwhile is sent in one. All of it stays here until
- * the end of its attempt is decided: another server may have to get it from the beginning.
+ * Uploads attempts' output to the session's server as it is written. Each output has one piece in
+ * flight, and data written meanwhile is batched. The file stays until the attempt's end is decided,
+ * because another server may need it from the start.
  */
 final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutputUploads.class);
   private static final int PIECE_BYTES = 512 * 1024;
   private static final long RETRY_MS = 200;
 
-  /** Where a piece goes. */
+  /** Sends a piece of output to the server. */
   @FunctionalInterface
   interface Server {
     /** Throws if it is not known whether the piece has arrived. */
@@ -37,10 +37,9 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
   record Piece(AttemptKey key, long offset, byte[] data, boolean last) {}
 
   /**
-   * What the server says.
-   *
-   * @param size how much of the output it has
-   * @param done whether it wants no more
+   * The server's acknowledgement.
+   * @param size how many bytes of the output it has
+   * @param done whether it needs no more
    */
   record Arrived(long size, boolean done) {}
 
@@ -54,7 +53,7 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     this.server = server;
   }
 
-  /** One output on its way. */
+  /** The upload of one attempt's output. */
   private final class Upload {
     private final AttemptKey key;
     private final CompletableFuture<Void> safe = new CompletableFuture<>();
@@ -138,12 +137,12 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     }
   }
 
-  /** Where an attempt writes. No two attempts of a cluster have the same fence. */
+  /** The attempt's output file, named by its fencing token, which is unique in the cluster. */
   Path file(AttemptKey key) {
     return directory.resolve(key.fence() + ".frames");
   }
 
-  /** Deletes what nobody waits for: all but these. */
+  /** Deletes the output files of all attempts except the given ones. */
   void retain(List<AttemptKey> keys) throws IOException {
     List<Path> kept = keys.stream().map(this::file).toList();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
@@ -167,13 +166,13 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     return upload;
   }
 
-  /** Completes when the server has all of it. */
+  /** Completes when the server has the whole output. */
   @Override
   public CompletionStage<Void> copied(AttemptKey key, long bytes) {
     return bytes == 0 ? CompletableFuture.completedStage(null) : grown(key, bytes, true).safe;
   }
 
-  /** Nobody waits for it any more. */
+  /** Stops the attempt's upload and deletes its output file. */
   void forget(AttemptKey key) {
     Upload upload = uploads.remove(key);
     if (upload != null) {

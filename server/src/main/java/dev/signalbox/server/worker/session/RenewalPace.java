@@ -33,7 +33,7 @@ final class RenewalPace {
     unanswered++;
   }
 
-  /** The server's interval is 0 if it is of an earlier release. */
+  /** Records the server's renewal interval. Servers of earlier releases send 0. */
   synchronized void told(long intervalMs) {
     wanted = Duration.ofMillis(Math.max(intervalMs, RenewalInterval.SHORTEST.toMillis()));
   }
@@ -44,7 +44,7 @@ final class RenewalPace {
     unanswered = 0;
   }
 
-  /** The server is still sending the worker's attempts, and the next lease follows them. */
+  /** Resets the timeout while the server sends the worker's attempts, which precede the lease. */
   synchronized void receiving(long nowNs) {
     progressNs = nowNs;
   }
@@ -55,7 +55,7 @@ final class RenewalPace {
 
   /** How long to wait for the lease before asking again. */
   synchronized Duration retry() {
-    // The first request only registers the worker.
+    // Retry sooner before the first lease, because the first request only registers the worker.
     return lease == null
         ? Comparators.min(RenewalInterval.SHORTEST, wanted.dividedBy(10).multipliedBy(unanswered))
         : Comparators.max(RenewalInterval.SHORTEST, interval().dividedBy(5));

@@ -63,9 +63,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A worker's end of a session with one server. It is over when the server is gone, or has not let
- * the worker go on for a while; the next one, with whichever server, begins with all that the
- * worker must know, so nothing has to be carried over.
+ * The worker's side of a session with one server. It ends when the server disconnects or stops
+ * renewing the lease. The next session, with any server, starts by receiving the worker's full
+ * state, so nothing is carried over.
  */
 public final class ServerSession implements Reports, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSession.class);
@@ -75,15 +75,14 @@ public final class ServerSession implements Reports, AutoCloseable {
   private static final long CREDENTIALS_MS_MAX = 120_000;
   private static final long REPORT_MS_MAX = 15_000;
 
-  /** The last piece of an output is answered when it has a copy on another server. */
+  /** Long, because an output's last piece is acknowledged only once a second server has a copy. */
   private static final long OUTPUT_MS_MAX = 600_000;
 
   /**
-   * What a worker is in all its sessions.
-   *
-   * @param seen the newest entry of the log that it was told of
-   * @param outputs where its attempts write
-   * @param intervalMs the last renewal interval that a server has given it, or 0
+   * The worker's state that lasts across sessions.
+   * @param seen the highest log index that a server has sent
+   * @param outputs the directory for attempts' output
+   * @param intervalMs the last renewal interval from a server, or 0
    */
   public record Self(
       QueueCommand.RegisterWorker worker,
@@ -107,14 +106,14 @@ public final class ServerSession implements Reports, AutoCloseable {
   private volatile String mismatch = "";
   private @Nullable WorkerPort worker;
 
-  /** The highest level whose reports the server can decode. */
+  /** The highest feature level whose reports the server can decode. */
   private volatile FeatureLevel readable = FeatureLevel.CURRENT;
 
   private @Nullable Capabilities reported;
 
   /**
-   * @param channel to the server; closed with the session
-   * @param made gives the worker when there is a first lease
+   * @param channel the channel to the server; closed with the session
+   * @param made creates the worker when the first lease arrives
    */
   public ServerSession(
       Self self, ManagedChannel channel, Function<ServerSession, WorkerPort> made) {
@@ -127,12 +126,11 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   /**
-   * Works until the session is over.
-   *
+   * Runs the session until it ends.
    * @param certificate called after each lease request; the session ends if it returns true
-   * @return whether the server has let the worker work
+   * @return whether the server granted a lease
    * @throws IOException if this build does not support the feature level of the cluster, or the
-   *     cluster rejects this worker
+   * cluster rejects this worker
    */
   public boolean run(BiPredicate<Channel, GoOnResponse> certificate)
       throws IOException, InterruptedException, ExecutionException {
@@ -194,7 +192,7 @@ public final class ServerSession implements Reports, AutoCloseable {
       }
       return Optional.of(response);
     } catch (StatusRuntimeException e) {
-      // One that is only slow may still let it go on.
+      // Keep the session after a timeout, because a slow server may still renew the lease.
       if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
         end(e);
       }
@@ -202,7 +200,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  /** The server asks until it has all results, which also repeats a report that was lost. */
+  /** Reports check results. The server asks until it has them all, so a lost report is resent. */
   private void reportCapabilities(List<String> wanted) {
     self.capabilities().want(wanted.stream().map(Capability::parse).toList());
     Capabilities found = self.capabilities().poll();
@@ -223,14 +221,14 @@ public final class ServerSession implements Reports, AutoCloseable {
     ClusterTrust.rejection(reason)
         .ifPresent(cause -> LOG.warn("event=server-not-trusted reason=\"{}\"", cause));
     if (over.complete(null)) {
-      // A server that is away is asked again and again.
+      // An unreachable server is retried repeatedly, so log those failures at debug level.
       boolean told = begun() || status.getCode() != Status.Code.UNAVAILABLE;
       LOG.atLevel(told ? Level.INFO : Level.DEBUG)
           .log("event=session-over reason=\"{}\"", reason.getMessage());
     }
   }
 
-  // ---- what the server tells -----------------------------------------------------------------
+  // ---- messages from the server ----
 
   private static FeatureLevel readableBy(Begin begin) {
     if (begin.getReadsLevel5()) {
@@ -252,7 +250,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     return known;
   }
 
-  /** In order, one after the other. */
+  /** Handles the server's messages in order, one at a time. */
   private final class Told implements StreamObserver<WorkResponse> {
     private final List<WorkerPort.Held> held = new ArrayList<>();
 
@@ -300,7 +298,7 @@ public final class ServerSession implements Reports, AutoCloseable {
                         .setOffset(taken.offset())
                         .setClosed(taken.closed())
                         .build();
-                // If it gets lost, the client sends the part again.
+                // If this acknowledgement is lost, the client resends the input chunk.
                 var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
               });
     }
@@ -326,9 +324,8 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  // ---- what the worker tells -----------------------------------------------------------------
+  // ---- messages to the server ----
 
-  /** Where an attempt writes. */
   public Path outputFile(AttemptKey key) {
     return uploads.file(key);
   }
@@ -376,7 +373,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     if (!readable.has(Feature.DATASETS)
         && command instanceof AttemptCommand.ReportEnded end
         && !end.datasets().isNone()) {
-      // The server would fail to decode it, however often it is repeated.
+      // Do not retry: this older server can never decode the report.
       return CompletableFuture.completedStage(
           new Decision.Rejected(
               Decision.Reason.FEATURE_LEVEL, "datasets need feature level 4; upgrade the servers"));
@@ -409,7 +406,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
               @Override
               public void onCompleted() {
-                // The answer has come before.
+                // onNext has already handled the response.
               }
             });
     return decided;

@@ -23,7 +23,7 @@ import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.worker.session.Credentials;
 import dev.signalbox.worker.session.WorkerPort;
 
-/** What a worker is told, as messages and back. */
+/** Converts a worker's instructions to and from protobuf messages. */
 final class SessionMessages {
   private SessionMessages() {}
 

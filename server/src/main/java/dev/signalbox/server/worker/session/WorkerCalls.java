@@ -69,11 +69,11 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A server's end of its workers' sessions. What may wait leaves the event loop. */
+/** The server's side of worker sessions. Blocking work runs off the event loop. */
 public final class WorkerCalls implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerCalls.class);
 
-  /** A worker that is silent for this long may have a session elsewhere. */
+  /** After this long without contact, a worker may have moved to another server. */
   private static final long SILENT_NS_MAX = 5_000_000_000L;
 
   /**
@@ -125,7 +125,9 @@ public final class WorkerCalls implements AutoCloseable {
         WorkersGrpc.getCheckIdentityMethod(), (_, _) -> CheckIdentityResponse.getDefaultInstance());
   }
 
-  /** With the shared key, a worker's word for who it is must do. */
+  /**
+   * Rejects a caller that acts for another worker. With the shared key, the claimed id is trusted.
+   */
   private static void requireSelf(Caller caller, String worker) throws StatusException {
     if (!isSelf(caller, worker)) {
       throw denied("worker " + caller.name() + " cannot act for " + Quoting.quote(worker));
@@ -144,7 +146,10 @@ public final class WorkerCalls implements AutoCloseable {
             worker -> isSelf(caller, worker.value())));
   }
 
-  /** An attempt that is not known passes: its fence makes a report harmless. */
+  /**
+   * Rejects calls about another worker's attempt. Unknown attempts pass, because fencing makes
+   * their reports harmless.
+   */
   private void requireOwn(Caller caller, AttemptKey key) throws StatusException {
     Optional<Attempt> attempt =
         replica
@@ -181,7 +186,7 @@ public final class WorkerCalls implements AutoCloseable {
     }
     var stream = (ServerCallStreamObserver<WorkResponse>) observer;
     WorkerId id = new WorkerId(request.getWorker());
-    // Only servers hold the state, so a worker must not lower its budget.
+    // Only servers hold the replicated state, so a worker must not lower the state's size limit.
     var capacity = Capacity.fromBytes(request.getCapacity().toByteArray()).withStateBytes(0);
     ConnectedWorker worker =
         new ConnectedWorker(
@@ -200,7 +205,7 @@ public final class WorkerCalls implements AutoCloseable {
     stream.setOnCancelHandler(
         () -> {
           if (session.equals(sessions.get(id.value()))) {
-            // Most likely it has exited. If not, its next renewal gets it new tasks again.
+            // The worker has probably exited. If not, it gets tasks again after its next renewal.
             blocking.execute(() -> cluster.leases().signOff(worker.worker(), session.build()));
           }
           end(session);
@@ -232,7 +237,7 @@ public final class WorkerCalls implements AutoCloseable {
     }
   }
 
-  /** Sends all workers to other servers: this one is stopping. */
+  /** Ends all sessions at shutdown, so that the workers reconnect to other servers. */
   @Override
   public void close() {
     sessions.values().forEach(session -> session.worker().leave());

@@ -1,7 +1,6 @@
 /**
- * What workers that are processes of their own and the servers of their cluster say to each other:
- * both ends of a session. Knows how to carry orders, reports and output; must not know what an
- * attempt is, nor how it runs.
+ * Both sides of the session between a separate worker process and a server. Carries instructions,
+ * reports and output. Must not know what an attempt is or how it runs.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.server.worker.session;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CellsTest {
   @Test
-  void valuesKeepTheirTypesWhereClientsHaveThem() {
+  void valuesKeepTheTypesThatClientsSupport() {
     assertThat(cell(Value.newBuilder().setNull(true))).isEqualTo("NULL");
     assertThat(cell(Value.newBuilder().setBool(true))).isEqualTo(true);
     assertThat(cell(Value.newBuilder().setInt(Long.MIN_VALUE))).isEqualTo(Long.MIN_VALUE);
@@ -21,7 +21,7 @@ final class CellsTest {
   }
 
   @Test
-  void timestampsAreInUtcAndThoseThatClientsCannotHaveAreText() {
+  void timestampsAreUtcAndUnsupportedOnesAreText() {
     assertThat(cell(Value.newBuilder().setTimestamp("2024-02-29T23:59:59.123456")))
         .isEqualTo("2024-02-29T23:59:59.123456Z");
     assertThat(cell(Value.newBuilder().setTimestampTz("1969-12-31T23:59:59.5Z")))
@@ -33,7 +33,7 @@ final class CellsTest {
   }
 
   @Test
-  void allElseIsTextWithoutLoss() {
+  void otherTypesBecomeLosslessText() {
     assertThat(cell(Value.newBuilder().setDecimal("1.50"))).isEqualTo("1.50");
     assertThat(cell(Value.newBuilder().setDate("2024-01-02"))).isEqualTo("2024-01-02");
     assertThat(cell(Value.newBuilder().setTime("24:00:00"))).isEqualTo("24:00:00");

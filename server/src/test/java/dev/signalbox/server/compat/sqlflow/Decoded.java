@@ -20,7 +20,9 @@ final class Decoded {
     return (Long) value(cell);
   }
 
-  /** NULL is the text {@code NULL}, a timestamp has its text, bytes are a ByteString. */
+  /**
+   * Decodes a cell. NULL becomes the text {@code NULL}, a timestamp text, and bytes a ByteString.
+   */
   static Object value(Any cell) {
     try {
       if (cell.is(Row.Null.class)) {

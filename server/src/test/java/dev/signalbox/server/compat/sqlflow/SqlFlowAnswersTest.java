@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an answer holds. */
+/** Tests the content of SQLFlow responses. */
 final class SqlFlowAnswersTest extends SqlFlowFixture {
   // ---- submitting ----------------------------------------------------------------------------
 
   @Test
-  void aProgramBecomesOneSqlTaskThatIsCancelledWhenNobodyFetches() {
+  void programBecomesOneSqlTaskWithAFetchTimeout() {
     Response response = run("select 1; select 2", "");
     assertThat(response.getResponseCase()).isEqualTo(ResponseCase.JOB);
     Submission submission = engine.run(FIRST).submission();
@@ -47,7 +47,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void passwordsOfTheSessionAreNowhere() {
+  void sessionPasswordsAreNotExposed() {
     Session session =
         Session.newBuilder()
             .setDbConnStr("mysql://root:geheim1@tcp(127.0.0.1:3306)/?maxAllowedPacket=0")
@@ -65,7 +65,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void whatCannotBeRunIsRefusedAtOnce() {
+  void invalidProgramIsRejectedImmediately() {
     assertThat(refused(() -> run(" \n", "")).getMessage())
         .isEqualTo("SB-SPEC-400: tasks.program.sql: it is empty");
     assertThat(refused(() -> run("x".repeat(3_000_000), "")).getMessage())
@@ -74,10 +74,10 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
         .contains("data source \"defualt\" does not exist. Did you mean \"default\"?");
   }
 
-  // ---- what an answer holds ------------------------------------------------------------------
+  // ---- response content ----
 
   @Test
-  void statementsWithoutRowsAndOneResultAreOneAnswer() throws Exception {
+  void statementsWithoutRowsShareAResponseWithOneResult() throws Exception {
     FetchRequest request = begin();
     write(done(1, 0), done(2, 3), head(3, "a", "b"));
     write(new Frame.Rows(List.of(row(1, "x"), row(2, "y"))), done(3, 2));
@@ -99,7 +99,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void eachResultOfAStatementHasAnAnswer() throws Exception {
+  void eachResultOfAStatementGetsItsOwnResponse() throws Exception {
     FetchRequest request = begin();
     write(head(1, "a"), rows(0, 2), head(1, "b"), rows(0, 1), done(1, 3));
     succeed();
@@ -111,7 +111,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void eachResultWithRowsHasAnAnswerAndOneWithoutRowsHasNoEnd() throws Exception {
+  void eachNonEmptyResultGetsAResponseAndAnEmptyOneHasNoEndMarker() throws Exception {
     FetchRequest request = begin();
     write(head(1, "a"), done(1, 0), head(2, "b"), rows(0, 2), done(2, 2));
     write(done(3, 5), head(4, "c"), rows(0, 1), done(4, 1));
@@ -166,7 +166,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void rowsOfAnEarlierAnswerAreEndedByALaterOne() throws Exception {
+  void endMarkerMayFollowItsRowsInALaterResponse() throws Exception {
     SqlFlowService quick = service(with(1 << 22, Duration.ofMillis(50), LIMITS.logDelayMax()));
     FetchRequest request = begin();
     write(head(1, "i"), rows(0, 3));
@@ -185,7 +185,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
     SqlFlowService one = service(with(1 << 22, LIMITS.waitMax(), LIMITS.logDelayMax()));
     FetchRequest request = begin();
     write(head(1, "i"), rows(0, 10_000));
-    // Has more than a small answer may, and waits for the rest of the result.
+    // This fetch exceeds the small-response size, and waits for the rest of the result.
     CompletableFuture<FetchResponse> holder = fetching(one, request, new Presence());
     awaitFetches(2);
     FetchResponse small = fetching(one, request, new Presence()).get(10, TimeUnit.SECONDS);
@@ -198,7 +198,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void unsignedNumbersStaySoInLaterAnswers() throws Exception {
+  void numbersStayUnsignedInLaterResponses() throws Exception {
     SqlFlowService small = service(with(250_000, LIMITS.waitMax(), LIMITS.logDelayMax()));
     FetchRequest request = begin();
     write(
@@ -227,7 +227,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
   }
 
   @Test
-  void aRowThatNoAnswerCanHoldIsRefusedWithAdvice() throws Exception {
+  void oversizedRowIsRejectedWithAdvice() throws Exception {
     SqlFlowService small = service(with(200_000, LIMITS.waitMax(), LIMITS.logDelayMax()));
     FetchRequest request = begin();
     write(head(1, "s"), new Frame.Rows(List.of(List.of(Value.Text.of("x".repeat(10_000))))));
@@ -249,7 +249,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void rowsThatComeAgainFromAnAdoptedPodAreLeftOut(boolean earlierRelease) throws Exception {
+  void repeatedRowsFromAnAdoptedPodAreSkipped(boolean earlierRelease) throws Exception {
     FetchRequest request = begin();
     if (earlierRelease) {
       request = job(tokens.encode(Token.start(FIRST, engine.run(FIRST).index())));

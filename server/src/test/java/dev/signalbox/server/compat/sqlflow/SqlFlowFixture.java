@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** A program of a SQLFlow client on a node that the test drives. */
+/** Runs a SQLFlow client's program on a fake server that the test drives. */
 @Timeout(60)
 abstract class SqlFlowFixture {
   static final RunId FIRST = new RunId(1);
@@ -80,7 +80,7 @@ abstract class SqlFlowFixture {
         .join();
   }
 
-  /** A program that runs. */
+  /** Submits and starts a program, and returns its fetch request. */
   FetchRequest begin() {
     FetchRequest request = job(run("select 1", "").getJob().getId());
     engine.assign(FIRST, 0);

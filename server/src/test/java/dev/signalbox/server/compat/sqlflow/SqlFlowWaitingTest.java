@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When a fetch is answered, how a program ends, and what becomes of runs whose client leaves. */
+/** Tests when a fetch returns, how a program ends, and what happens when a client disconnects. */
 final class SqlFlowWaitingTest extends SqlFlowFixture {
   // ---- failures ------------------------------------------------------------------------------
 
   @Test
-  void aFailureIsTheReportOfTheProgramAfterWhatCameBeforeIt() throws Exception {
+  void failureIsReportedAfterTheEarlierOutput() throws Exception {
     FetchRequest request = begin();
     write(done(1, 0), head(2, "a"), rows(0, 2));
-    // The report may overtake what it is about, because it comes through another pipe.
+    // The error text may arrive before the statement's rows, because it uses another pipe.
     log("SB-SQL-422: statement 2 failed at line 3, column 8: no such über\n  3 | select …\n");
     write(rows(2, 1), failed(2, "no such über"));
     log("The statements after it did not run.\n");
@@ -59,7 +59,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aFailureWithNothingBeforeItIsToldAtOnce() {
+  void failureWithoutEarlierOutputIsReportedImmediately() {
     FetchRequest request = begin();
     write(done(1, 0), failed(2, "no"));
     log("SB-SQL-422: statement 2 failed at line 1: no\n");
@@ -68,7 +68,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aProcessThatDiesWithoutAWordIsAFailureToo() throws Exception {
+  void processThatDiesWithoutOutputIsAFailure() throws Exception {
     FetchRequest request = begin();
     write(head(1, "a"), rows(0, 1));
     fail();
@@ -80,7 +80,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aReportOfAProgramThatSucceedsIsItsLog() throws Exception {
+  void errorTextOfASuccessfulProgramIsLogOutput() throws Exception {
     FetchRequest request = begin();
     log("SB-SQL-503: it took a while\nmore\n");
     succeed();
@@ -90,7 +90,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aCancelledProgramSaysWhy() {
+  void cancelledProgramReportsTheReason() {
     FetchRequest request = begin();
     log("SB-SQL-422: statement 1 failed at line 1: cancelled\n");
     engine.end(FIRST, 0, Outcome.exited(143), false);
@@ -101,7 +101,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void whatIsNoTokenOfAProgramIsRefused() {
+  void invalidProgramTokenIsRejected() {
     FetchRequest request = begin();
     assertThat(refused(() -> fetch(job("sb1_AAAA"))).code().id()).isEqualTo("SB-TOKEN-400");
     assertThat(refused(() -> fetch(job(""))).code().id()).isEqualTo("SB-TOKEN-400");
@@ -118,7 +118,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
     assertThat(refused(() -> fetch(request)).code().id()).isEqualTo("SB-RUN-404");
   }
 
-  // ---- when it is answered -------------------------------------------------------------------
+  // ---- response timing ----
 
   @Test
   void aFetchWaitsForTheEndOfTheProgramAndNoLonger() throws Exception {
@@ -137,7 +137,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aResultGoesOutWhenTheNextOneBegins() throws Exception {
+  void resultIsSentWhenTheNextOneStarts() throws Exception {
     FetchRequest request = begin();
     CompletableFuture<FetchResponse> waiting = fetching(service, request, new Presence());
     awaitFetches(2);
@@ -152,7 +152,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aLineOfTheLogWaitsForSomeTimeOnly() throws Exception {
+  void logLineIsSentAfterABoundedDelay() throws Exception {
     SqlFlowService quick = service(with(1 << 22, Duration.ofSeconds(60), Duration.ofMillis(100)));
     FetchRequest request = begin();
     log("training …\n");
@@ -162,7 +162,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void withoutNewsAnAnswerSaysThatItIsStillThere() throws Exception {
+  void idleFetchReturnsAKeepAlive() throws Exception {
     SqlFlowService quick = service(with(1 << 22, Duration.ofMillis(50), Duration.ofMillis(100)));
     FetchRequest request = begin();
     FetchResponse answer = quick.fetch(Caller.ANONYMOUS, request, new Presence());
@@ -173,7 +173,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aServerThatStopsAnswersWithWhatThereIs() throws Exception {
+  void stoppingServerReturnsTheAvailableOutput() throws Exception {
     FetchRequest request = begin();
     CompletableFuture<FetchResponse> waiting = fetching(service, request, new Presence());
     awaitFetches(2);
@@ -184,10 +184,10 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
     assertThat(answer.getEof()).isFalse();
   }
 
-  // ---- clients that leave --------------------------------------------------------------------
+  // ---- client disconnects ----
 
   @Test
-  void aClientThatHangsUpTakesItsRunWithIt() throws Exception {
+  void clientDisconnectCancelsItsRun() throws Exception {
     SqlFlowService strict = service(hangUp(Duration.ofMillis(50)));
     FetchRequest request = begin();
     Presence client = new Presence();
@@ -200,7 +200,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aClientThatComesBackInTimeKeepsItsRun() throws Exception {
+  void clientThatReconnectsInTimeKeepsItsRun() throws Exception {
     var expired = new LinkedBlockingQueue<Runnable>();
     SqlFlowService strict = service(hangUp(Duration.ofMillis(1)), expired::add);
     FetchRequest request = begin();
@@ -217,7 +217,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   }
 
   @Test
-  void aRunThatMayGoOnAloneDoesSo() throws Exception {
+  void runWithoutAFetchTimeoutSurvivesADisconnect() throws Exception {
     SqlFlowService strict = service(hangUp(Duration.ofMillis(50)));
     TaskSpec task = TaskSpec.of("t", new Action.Sql("select 1", "default"));
     RunId alone = engine.submitted(Submission.of(JobSpec.of("j", task)));
@@ -241,7 +241,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
 
   @Test
   @Tag("slow")
-  void whoReadsManyRowsKeepsItsLease() throws Exception {
+  void leaseIsRenewedWhileAClientProcessesManyRows() throws Exception {
     SqlFlowLimits brief =
         new SqlFlowLimits(
             1 << 22,
@@ -254,7 +254,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
     FetchRequest request = begin();
     write(head(1, "i"), rows(0, 4_000));
     fetching(strict, request, new Presence()).get(10, TimeUnit.SECONDS);
-    // It takes four seconds over them, in which nobody fetches: its own fetches were a few.
+    // The client is allowed four seconds for these rows. Most of the fetches are lease renewals.
     awaitFetches(30);
   }
 }

@@ -80,7 +80,7 @@ class BackupFileTest {
   }
 
   @Test
-  void anyRecipientDecryptsAndNobodyElse() throws Exception {
+  void onlyRecipientsCanDecrypt() throws Exception {
     List<KeyPair> keys = new ArrayList<>();
     while (keys.size() < Age.RECIPIENTS_MAX) {
       keys.add(key());
@@ -138,7 +138,7 @@ class BackupFileTest {
   }
 
   @Test
-  void aPrivateKeyIsNoRecipient() throws Exception {
+  void privateKeyIsRejectedAsARecipient() throws Exception {
     String secret = new String(key().getPrivate().getEncoded(), StandardCharsets.US_ASCII);
     for (String wrong : List.of(secret, "", "age1" + "q".repeat(58))) {
       assertThatThrownBy(() -> Age.check(List.of(wrong)))

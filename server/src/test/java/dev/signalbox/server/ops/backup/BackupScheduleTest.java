@@ -45,7 +45,7 @@ class BackupScheduleTest {
   }
 
   @Test
-  void anUnfinishedBackupIsRepeatedEverMoreRarely() {
+  void unfinishedBackupIsRetriedWithBackoff() {
     Map.of("02T03:00", "02T03:05", "02T03:20", "02T03:40", "02T20:00", "03T03:00")
         .forEach(
             (tried, next) ->
@@ -60,7 +60,7 @@ class BackupScheduleTest {
   }
 
   @Test
-  void failedLateAndPausedBackupsAreProblemsThatNoDownloadHides() {
+  void failedLateAndPausedBackupsAreReportedDespiteDownloads() {
     assertThat(times(BackupProgress.NONE, "02T08:59").problem()).isEmpty();
     assertThat(times(BackupProgress.NONE.taken(at("02T09:00"), ""), "02T09:01").problem())
         .contains("has not finished");
@@ -114,7 +114,7 @@ class BackupScheduleTest {
   }
 
   @Test
-  void aBackupThatCannotBeDeletedKeepsNoOther(@TempDir Path temp) throws Exception {
+  void undeletableBackupDoesNotStopPruning(@TempDir Path temp) throws Exception {
     Files.createFile(temp.resolve(name(1, false)));
     Files.createDirectories(temp.resolve(name(2, false)).resolve("undeletable"));
     Files.createFile(temp.resolve(name(3, false)));
@@ -126,7 +126,7 @@ class BackupScheduleTest {
   }
 
   @Test
-  void aRestoreNamesTheNewerBackupsThatItPassesOver(@TempDir Path temp) throws Exception {
+  void restoreListsTheNewerBackupsThatItSkips(@TempDir Path temp) throws Exception {
     for (int second : List.of(1, 3, 4)) {
       Files.createFile(temp.resolve(name(second, false)));
     }

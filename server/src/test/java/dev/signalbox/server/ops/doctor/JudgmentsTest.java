@@ -41,7 +41,7 @@ class JudgmentsTest {
   }
 
   @Test
-  void aSmallDiskNeedsLess() {
+  void smallDiskHasALowerFreeSpaceThreshold() {
     assertThat(space(10 * MIB - 1, 100 * MIB)).isEqualTo(FAILED);
     assertThat(space(10 * MIB, 100 * MIB)).isEqualTo(WARNING);
     assertThat(space(20 * MIB, 100 * MIB)).isEqualTo(OK);
@@ -118,7 +118,7 @@ class JudgmentsTest {
   }
 
   @Test
-  void theWorkerWhoseCertificateEndsFirstIsJudged() {
+  void checksTheWorkerCertificateThatExpiresFirst() {
     long nowMs = NOW.toEpochMilli();
     List<NodeIdentity> nodes =
         List.of(

@@ -151,7 +151,7 @@ class StateMetricsTest {
   }
 
   @Test
-  void beyondTheLimitWhatNeedsAttentionStaysAndTheRestIsCounted() {
+  void seriesLimitKeepsUnhealthySeriesAndCountsTheRest() {
     register(IntStream.range(0, 10_000).mapToObj(n -> "job-" + n).toList());
     for (int n = 0; n < 900; n++) {
       apply(new QueueCommand.ConfigureQueue("queue-" + n, 1));

@@ -49,7 +49,7 @@ class ArchiveConfigTest {
   }
 
   @Test
-  void credentialsAreOnlyLocations() {
+  void credentialsMustBeReferences() {
     ConfigResult result =
         ConfigLoader.load(
             List.of("--s3.secret-key=hunter2", "--s3.endpoint=http://me:hunter2@127.0.0.1"));

@@ -55,7 +55,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void nothingGivenIsAllDefaults() throws Exception {
+  void emptyConfigurationUsesDefaults() throws Exception {
     ServerConfig config = good("");
     assertThat(config.dataDir())
         .isEqualTo(Path.of(System.getProperty("user.home"), ".signalbox").toAbsolutePath());
@@ -135,7 +135,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void onlyWhoTrustsTheNetworkListensToIt() throws Exception {
+  void listeningOnTheNetworkRequiresTrustingIt() throws Exception {
     assertThat(String.join("\n", problems("listen: 0.0.0.0:7070")))
         .contains("anyone who reaches it can run commands here", "--trust-network true");
     ServerConfig config = good("{listen: '0.0.0.0:7070', trust-network: true}");
@@ -147,7 +147,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void alertChannelsSayWhatTheyTell() throws Exception {
+  void parsesAlertChannelEventsAndJobs() throws Exception {
     ServerConfig config =
         good(
             """
@@ -225,7 +225,7 @@ class ConfigLoaderTest {
         "{user: me, password: env:A, token-command: [a]}"
             + " | armada.user: conflicts with armada.token-command; remove one of them"
       })
-  void whatIsSetForArmadaMustGoTogether(String armada, String problem) throws Exception {
+  void armadaSettingsMustBeConsistent(String armada, String problem) throws Exception {
     assertThat(problems("armada: " + armada))
         .singleElement()
         .asString()
@@ -233,7 +233,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void whoJoinsTakesTheNextPortsUnlessTold() throws Exception {
+  void joiningServerUsesTheNextPortsByDefault() throws Exception {
     assertThat(good("data-dir: " + dir.resolve("new"), "--join", "127.0.0.1:7070").listen().grpc())
         .hasToString("127.0.0.1:7070+")
         .satisfies(next -> assertThat(next.ports()).startsWith(7070, 7071).hasSize(10));
@@ -242,7 +242,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void whoHasJoinedOnceGoesBackToItsAddress() throws Exception {
+  void joinedServerReusesItsAddress() throws Exception {
     Files.writeString(dir.resolve("member"), "nkrnkh\n");
     String data = "data-dir: " + dir;
     assertThat(good(data).listen().grpc()).hasToString("127.0.0.1:7070+");
@@ -253,7 +253,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aLocalServerTakesFreePortsUnlessTold() throws Exception {
+  void localServerUsesFreePortsByDefault() throws Exception {
     ConfigResult result = load("", "--local", "--http", "127.0.0.1:99");
     assertThat(result)
         .isInstanceOfSatisfying(
@@ -266,7 +266,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void allProblemsAreToldAtOnceWithTheirPlaces() throws Exception {
+  void reportsAllProblemsWithTheirPositions() throws Exception {
     assertThat(
             problems(
                 """
@@ -328,7 +328,7 @@ class ConfigLoaderTest {
         "\"\u0001\": 1",
         "a: {a: {a: {a: {a: {a: {a: {a: {a: {a: 1}}}}}}}}}",
       })
-  void badFilesAreRefusedWithAPlace(String yaml) throws Exception {
+  void invalidFilesAreRejectedWithAPosition(String yaml) throws Exception {
     assertThat(problems(yaml))
         .isNotEmpty()
         .allSatisfy(
@@ -367,7 +367,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void sizesAndAddressesReadWhatTheyPrint() {
+  void sizesAndAddressesRoundTrip() {
     for (String text : List.of("0B", "1023B", "1KiB", "64MiB", "3GiB", "1025KiB")) {
       assertThat(ByteCount.parse(text)).hasToString(text);
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class EscapingOutputTest {
   @Test
-  void controlsAreShownAndTextStaysHoweverTheBytesAreSplit() throws IOException {
+  void escapesControlCharactersAndKeepsTextAcrossSplitWrites() throws IOException {
     byte[] bytes = "a\u001b[2J\u009b\r\u007f §ě€\t\n".getBytes(UTF_8);
     for (int cut = 0; cut <= bytes.length; cut++) {
       ByteArrayOutputStream shown = new ByteArrayOutputStream();

@@ -27,7 +27,7 @@ final class JsonLayoutTest {
     return event;
   }
 
-  /** As it reaches standard error. */
+  /** Formats the event as it appears on standard error. */
   private static String line(LoggingEvent event) throws IOException {
     var bytes = new ByteArrayOutputStream();
     new EscapingOutput(bytes)

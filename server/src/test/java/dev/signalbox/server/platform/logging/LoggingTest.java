@@ -46,7 +46,7 @@ final class LoggingTest {
   }
 
   @Test
-  void anotherMemberCauseOrLibraryIsNoRepeat() {
+  void differentMemberCauseOrLibraryIsNotSuppressed() {
     assertThat(logged(RATIS, "n1->n2 failed", "refused")).isTrue();
     assertThat(logged(RATIS, "n1->n3 failed", "refused")).isTrue();
     assertThat(logged(RATIS, "n1->n2 failed", "too large")).isTrue();

@@ -12,14 +12,16 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class CompilerPriorityTest {
-  /** Field 19 of the thread's stat, counted behind its name, which may hold blanks. */
+  /**
+   * Reads field 19 of the thread's stat file. Counts from after the name, which may have spaces.
+   */
   private static int nice(Path thread) throws IOException {
     String stat = Files.readString(thread.resolve("stat"));
     return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[16]);
   }
 
   @Test
-  void theOptimizingCompilerAndNobodyElseIsLowered() throws IOException {
+  void lowersOnlyTheOptimizingCompilersPriority() throws IOException {
     int before = nice(Path.of("/proc/self"));
     int lowered = CompilerPriority.lower();
     int found = 0;

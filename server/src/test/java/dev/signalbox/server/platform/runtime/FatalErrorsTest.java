@@ -45,7 +45,7 @@ final class FatalErrorsTest {
         }
         default -> survive(error);
       }
-      // Only ends a test that would hang.
+      // A fallback exit, so that a failing test does not hang.
       Thread.sleep(60_000);
       System.exit(0);
     }

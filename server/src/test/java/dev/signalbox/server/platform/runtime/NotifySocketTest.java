@@ -23,7 +23,9 @@ final class NotifySocketTest {
 
   @TempDir Path temp;
 
-  /** Listens at the kernel's form of an address, and sends to systemd's form of it. */
+  /**
+   * Binds a socket at {@code bound}, notifies the systemd-style address, and returns the message.
+   */
   private static String received(String bound, String variable) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       Libc libc = new Libc(arena);

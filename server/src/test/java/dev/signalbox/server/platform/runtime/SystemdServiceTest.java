@@ -39,7 +39,7 @@ final class SystemdServiceTest {
   }
 
   @Test
-  void aFailureThatMayPassKeepsItsExitCode() {
+  void transientFailureKeepsItsExitCode() {
     assertThat(service.failed("SB-CLUSTER-503: no member is responding", 1)).isEqualTo(1);
   }
 

@@ -27,7 +27,7 @@ final class TickerTest {
   }
 
   @Test
-  void anErrorOfARoundThatChoosesItsDelayDoesSoToo() throws Exception {
+  void errorOfAVariableDelayRoundReachesTheUncaughtExceptionHandler() throws Exception {
     try (Ticker ticker = new Ticker("test")) {
       ticker.again(this::fail, 1);
       assertThat(uncaught.take()).isSameAs(planted);

@@ -32,7 +32,7 @@ class FillCommandsTest {
   }
 
   @Test
-  void aNewLeaderNamesTheFewWorkersThatItHasHeardFrom() {
+  void newLeaderListsOnlyWorkersThatHaveContactedIt() {
     FillCommands commands = at(FeatureLevel.CURRENT);
 
     commands.choose(WORKERS.subList(0, 20));

@@ -12,7 +12,7 @@ final class LeaderClockTest {
       new LeaderClock(() -> Instant.ofEpochMilli(wallMs), () -> monotonicMs * 1_000_000);
 
   @Test
-  void aStepOfTheWallClockIsToldApart() {
+  void detectsWallClockSteps() {
     wallMs += 3_600_000;
     monotonicMs += 10;
     assertThat(clock.millis()).isEqualTo(1_000_010);
@@ -22,14 +22,14 @@ final class LeaderClockTest {
   }
 
   @Test
-  void aNewLeaderCountsTheTimeInWhichNobodyLed() {
+  void newLeaderCountsTheTimeWithoutALeader() {
     clock.begin(900_000, 20_000);
     assertThat(clock.millis()).isEqualTo(980_000);
     assertThat(clock.aheadMs()).isEqualTo(20_000);
   }
 
   @Test
-  void whoLeadsAgainGoesOnWhateverTheWallClockSays() {
+  void reelectedLeaderIgnoresWallClockSteps() {
     clock.begin(0, 0);
     wallMs += 3_600_000;
     monotonicMs += 5;
@@ -38,7 +38,7 @@ final class LeaderClockTest {
   }
 
   @Test
-  void ofALongPauseAnHourCounts() {
+  void longPauseCountsAsOneHour() {
     wallMs += 16L * 24 * 3_600_000;
     clock.begin(1_000_000, 0);
     assertThat(clock.millis()).isEqualTo(1_000_000 + 3_600_000);

@@ -35,7 +35,7 @@ final class ProposerTest {
           Optional::empty);
 
   @Test
-  void anEntryThatTheLogThrowsAtLeavesItsPlaceToOthers() {
+  void appendThatThrowsDoesNotBlockLaterEntries() {
     log.broken = true;
     for (int i = 0; i < 3; i++) {
       CompletionStage<Decision> outcome = proposer.propose(SMALL, Origin.CLIENT);
@@ -47,7 +47,7 @@ final class ProposerTest {
   }
 
   @Test
-  void aCommandThatNoEntryHasRoomForIsRefusedAtOnce() {
+  void oversizedCommandIsRejectedImmediately() {
     Command large = new QueueCommand.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX), 1);
     assertThatThrownBy(() -> proposer.propose(large, Origin.INTERNAL))
         .isInstanceOf(IllegalArgumentException.class);
@@ -56,7 +56,7 @@ final class ProposerTest {
   }
 
   @Test
-  void whatWaitsSharesEntriesThatTheLogTakes() {
+  void waitingCommandsAreBatchedWithinTheEntrySizeLimit() {
     Command third = new QueueCommand.ConfigureQueue("q".repeat(Proposer.ENTRY_BYTES_MAX / 3), 1);
     for (int i = 0; i < 9; i++) {
       proposer.propose(third, i % 2 == 0 ? Origin.INTERNAL : Origin.CLIENT);

@@ -18,7 +18,7 @@ class WorkerLeasesTest {
   }
 
   @Test
-  void whoIsBackWithinItsLeaseKeepsWhatItHas() {
+  void workerThatReturnsWithinItsLeaseKeepsItsAttempts() {
     leases.renew(WORKER, true, s(1));
     assertThat(leases.over(s(11))).isEmpty();
     leases.renew(WORKER, true, s(11));
@@ -26,7 +26,7 @@ class WorkerLeasesTest {
   }
 
   @Test
-  void whatItHasIsGivenToOthersOnlyAfterItHasEndedThere() {
+  void attemptsAreReassignedOnlyAfterTheLeaseHasExpiredOnTheWorker() {
     leases.renew(WORKER, true, s(1));
     assertThat(leases.over(s(13))).isEmpty();
     assertThat(leases.over(s(13.1))).containsExactly(WORKER);
@@ -34,13 +34,13 @@ class WorkerLeasesTest {
   }
 
   @Test
-  void aNewLeaderWaitsForTheLeasesOfTheOneBefore() {
+  void newLeaderWaitsForThePreviousLeadersLeases() {
     assertThat(leases.over(s(12))).isEmpty();
     assertThat(leases.over(s(12.1))).containsExactly(WORKER);
   }
 
   @Test
-  void whoIsSilentGetsNothingNew() {
+  void unresponsiveWorkerGetsNoNewTasks() {
     assertThat(leases.working(0)).as("this leader has not heard of it").isEmpty();
     leases.renew(WORKER, true, s(1));
     assertThat(leases.working(s(4))).containsExactly(WORKER);
@@ -48,7 +48,7 @@ class WorkerLeasesTest {
   }
 
   @Test
-  void whoseDiskIsFullGoesOnAndGetsNothingNew() {
+  void workerWithAFullDiskKeepsItsLeaseButGetsNoNewTasks() {
     leases.renew(WORKER, false, s(1));
     assertThat(leases.working(s(1))).isEmpty();
     assertThat(leases.over(s(13))).isEmpty();

@@ -40,7 +40,7 @@ final class DiskGateTest {
   }
 
   @Test
-  void clientsAreRefusedBelowTheFirstLineAndEverythingBelowTheSecond() throws IOException {
+  void rejectsClientWritesBelowTheSoftLimitAndAllBelowTheHardLimit() throws IOException {
     DiskGate gate = gate();
     assertLines(gate, 64 * MIB, 9 * MIB);
     assertThat(gate.refusal()).isEmpty();
@@ -58,13 +58,13 @@ final class DiskGateTest {
   }
 
   @Test
-  void linesShrinkWithASmallDisk() throws IOException {
+  void thresholdsShrinkOnASmallDisk() throws IOException {
     total = 64 * MIB;
     DiskGate gate = gate();
     assertLines(gate, total / 10, total / 50 + MIB);
   }
 
-  /** Leaves the disk at the line for clients. */
+  /** Checks both thresholds, and leaves the free space at the threshold for clients. */
   private void assertLines(DiskGate gate, long clientFreeMin, long hardFreeMin) {
     usable = clientFreeMin - 1;
     later();
@@ -77,7 +77,7 @@ final class DiskGateTest {
   }
 
   @Test
-  void diskThatCannotBeAskedTakesNothing() throws IOException {
+  void rejectsWritesIfFreeSpaceIsUnknown() throws IOException {
     DiskGate gate = gate();
     broken = true;
     later();
@@ -86,7 +86,7 @@ final class DiskGateTest {
   }
 
   @Test
-  void looksAreSharedForAMomentOnly() throws IOException {
+  void freeSpaceIsCachedBriefly() throws IOException {
     DiskGate gate = gate();
     int before = looks;
     for (int i = 0; i < 100; i++) {

@@ -36,7 +36,7 @@ final class ForwarderTest {
   private int sent;
   private final Forwarder forwarder = new Forwarder(42, () -> state.level(), this::send, timers);
 
-  /** An unknown outcome stands for a lost response, and any other failure for a refusal. */
+  /** Simulates a lost response for an unknown outcome, and a rejection for any other failure. */
   private List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
     sent++;
     Kind failure = failures.poll();

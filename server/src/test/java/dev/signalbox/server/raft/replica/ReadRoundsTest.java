@@ -115,7 +115,7 @@ final class ReadRoundsTest {
   }
 
   @Test
-  void singleServerNeedsNoRound() {
+  void singleServerNeedsNoReadIndexRequest() {
     onlyServer = true;
     assertThat(read()).isCompletedWithValue(true);
     assertThat(requests).isEmpty();

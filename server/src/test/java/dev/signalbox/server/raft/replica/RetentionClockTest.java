@@ -26,7 +26,7 @@ final class RetentionClockTest {
   }
 
   @Test
-  void aClockThatGoesOnIsBelievedAtOnce() {
+  void steadyClockIsTrustedImmediately() {
     RetentionClock clock = clock(Seen.first(wallMs));
     assertThat(clock.millis()).hasValue(wallMs);
     pass(40 * DAY_MS);
@@ -36,7 +36,7 @@ final class RetentionClockTest {
   }
 
   @Test
-  void aClockThatIsWrongForAWhileDeletesNothingThatIsNotOld() {
+  void temporarilyWrongClockDeletesNoRecentRuns() {
     RetentionClock clock = clock(Seen.first(wallMs));
     long beforeMs = wallMs;
     assertThat(clock.millis()).hasValue(beforeMs);
@@ -52,9 +52,9 @@ final class RetentionClockTest {
     assertThat(clock.millis()).hasValue(wallMs);
   }
 
-  /** It has none of its own that goes on without power. */
+  /** Simulates a machine without a battery-backed clock. */
   @Test
-  void runsOfAMachineThatLearnsTheTimeLateAreKeptAsLongAsOthers() {
+  void lateClockSyncDoesNotShortenRetention() {
     RetentionClock clock = clock(Seen.first(wallMs));
     clock.millis();
     long endedMs = wallMs;

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** One of three members, whose log commits at once whatever it is given. */
+/** Tests one of three members, with a log that commits every entry immediately. */
 public final class StateApplierTest {
   private static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -62,7 +62,7 @@ public final class StateApplierTest {
   }
 
   @Test
-  void aLeaderThatNobodyAnswersLetsNoWorkerGoOn() {
+  void leaderWithoutAQuorumRenewsNoLeases() {
     QueueCommand.RegisterWorker other = new QueueCommand.RegisterWorker(new WorkerId("w2"), 4);
     group.confirmed = true;
     lead();
@@ -101,9 +101,9 @@ public final class StateApplierTest {
     assertThat(replica.leases().renew(other, true)).isCompletedWithValue(SETTINGS.lease());
   }
 
-  /** As after a full disk: the snapshot is older than what readers have seen. */
+  /** Simulates recovery from a full disk: the snapshot is older than what readers have seen. */
   @Test
-  void readersSeeWhatTheySawWhileTheLogIsReadAgain() throws Exception {
+  void readsStayMonotonicDuringLogReplay() throws Exception {
     lead();
     long seen = applier.state().index();
     assertThat(seen).isPositive();

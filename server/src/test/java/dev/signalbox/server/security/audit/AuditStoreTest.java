@@ -77,7 +77,7 @@ final class AuditStoreTest {
   }
 
   @Test
-  void aCopyComesInPiecesAndCanBeRepeated() throws IOException {
+  void copyIsChunkedAndRepeatable() throws IOException {
     try (AuditStore from = new AuditStore(dir.resolve("from.db"));
         AuditStore to = new AuditStore(dir.resolve("to.db"))) {
       for (String origin : List.of("n1-a", "n2-b")) {

@@ -27,7 +27,7 @@ class LocalPeersTest {
 
   /** Linux lists a closed socket as root's, which a server that runs as root must not believe. */
   @Test
-  void aClientThatHasClosedItsSocketIsNobody() throws Exception {
+  void closedClientSocketHasNoOwner() throws Exception {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       new Socket(port.getInetAddress(), port.getLocalPort()).close();
       try (Socket accepted = port.accept()) {
@@ -38,7 +38,7 @@ class LocalPeersTest {
   }
 
   @Test
-  void theOwnerIsThatOfTheClientsEndOfTheConnection() {
+  void ownerIsReadFromTheClientSocket() {
     var client = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0xC001);
     var server = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0x1B9E);
     String line =

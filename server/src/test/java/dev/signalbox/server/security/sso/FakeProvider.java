@@ -91,7 +91,7 @@ final class FakeProvider implements AutoCloseable {
     respond("/keys", 200, new JWKSet(next).toJSONObject());
   }
 
-  /** Those of a valid ID token. */
+  /** The claims of a valid ID token. */
   JWTClaimsSet.Builder claims() {
     return new JWTClaimsSet.Builder()
         .issuer(issuer())

@@ -239,7 +239,7 @@ final class LoginsTest {
   }
 
   @Test
-  void aUserWithoutARoleIsToldWhy() throws Exception {
+  void userWithoutARoleGetsAnExplanation() throws Exception {
     provider.issue(provider.claims().claim("groups", List.of("/etl", "staff")));
     assertLoginFails("SB-SSO-403", "\"/etl\", \"staff\"", "auth group set");
     provider.issue(provider.claims().claim("groups", null));
@@ -250,7 +250,7 @@ final class LoginsTest {
   }
 
   @Test
-  void ofManyGroupsTheBoundOnesAndAFewOthersAreStored() throws Exception {
+  void storesBoundGroupsAndALimitedNumberOfOthers() throws Exception {
     List<String> many = new ArrayList<>(IntStream.range(0, 2_000).mapToObj(n -> "a" + n).toList());
     many.add("etl");
     provider.issue(provider.claims().claim("groups", many));

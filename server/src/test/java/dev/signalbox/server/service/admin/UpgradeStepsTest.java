@@ -79,7 +79,7 @@ class UpgradeStepsTest {
   }
 
   @Test
-  void theBudgetIsJudgedBeforeItApplies() {
+  void stateBudgetIsCheckedBeforeItTakesEffect() {
     raise(FeatureLevel.L4);
     register("etl/a", TASK, Schedule.NONE);
     server("n1", 1_000_000);

@@ -47,7 +47,7 @@ final class ValueServiceTest {
   }
 
   @Test
-  void theStateHasWhatOnlyTheClustersKeyOpensUnderTheSameName() {
+  void storedSecretDecryptsOnlyWithTheClusterKeyAndItsName() {
     set("team-a/db", "geheim und lang");
     assertThat(kept("team-a/db")).doesNotContain("geheim");
     TaskSecrets sealed = new TaskSecrets("team-a", Map.of("db", kept("team-a/db")));
@@ -78,7 +78,7 @@ final class ValueServiceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a b", "a/b/c"})
-  void aNameMustBeOne(String name) {
+  void invalidNameIsRejected(String name) {
     SetValueRequest request = SetValueRequest.newBuilder().setName(name).setValue("x").build();
     ServiceException refused =
         catchThrowableOfType(ServiceException.class, () -> secrets.set(CALLER, request));
@@ -97,7 +97,7 @@ final class ValueServiceTest {
   }
 
   @Test
-  void variablesAreShownAndAreNoSecrets() {
+  void variablesAreVisibleAndSeparateFromSecrets() {
     set("bucket", "hidden");
     SetValueRequest request =
         SetValueRequest.newBuilder().setName("team-a/bucket").setValue("").build();
@@ -115,7 +115,7 @@ final class ValueServiceTest {
   }
 
   @Test
-  void whatIsNotThereCannotBeDeleted() {
+  void deletingAMissingValueFails() {
     set("a", "x y z");
     DeleteValueRequest request = DeleteValueRequest.newBuilder().setName("default/a").build();
     assertThat(secrets.delete(CALLER, request).getName()).isEqualTo("a");

@@ -17,7 +17,7 @@ class AlertLinksTest {
   private static final String RUN = UI + "runs/r42";
   private static final String JOB = UI + "jobs/team-a/hourly";
 
-  /** The first detail imitates the line of a link. */
+  /** The first incident's detail text tries to spoof a link line. */
   private static final Digest DIGEST =
       new Digest(
           1,

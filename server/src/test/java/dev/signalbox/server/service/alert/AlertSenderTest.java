@@ -42,7 +42,7 @@ class AlertSenderTest {
   }
 
   @Test
-  void aLeaderWithoutChannelsErasesNoneOfOtherServers() {
+  void leaderWithoutChannelsKeepsThoseOfOtherServers() {
     assertThat(reportedWithoutChannels(false)).isEmpty();
     assertThat(reportedWithoutChannels(true))
         .containsExactly(new AlertCommand.ConfigureAlerts(List.of()));

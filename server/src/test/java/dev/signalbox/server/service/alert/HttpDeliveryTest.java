@@ -86,7 +86,7 @@ class HttpDeliveryTest {
   }
 
   @Test
-  void discordGetsOneCodeBlockAndMayMentionNobody() throws IOException {
+  void discordGetsOneCodeBlockWithMentionsDisabled() throws IOException {
     JsonNode body = received(Kind.DISCORD, "``` @everyone [c](http://d)");
     assertThat(body.get("content").asText().split("```", -1))
         .satisfiesExactly(

@@ -93,7 +93,7 @@ class MailDeliveryTest {
 
   @Test
   @Tag("slow")
-  void aSlowServerGetsNoCopy() {
+  void slowServerGetsNoDuplicate() {
     replyDelay = Duration.ofSeconds(11);
     ops.fail("s1", "gone");
     replyDelay = Duration.ZERO;
@@ -127,7 +127,7 @@ class MailDeliveryTest {
   }
 
   @Test
-  void aFullMailboxDelaysNobodyElse() {
+  void fullMailboxDoesNotDelayOtherRecipients() {
     refusedRecipients.put(BOB, 452);
     ops.fail("s1", "gone");
     ops.fail("s2", "gone");

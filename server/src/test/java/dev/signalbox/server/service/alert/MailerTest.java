@@ -49,7 +49,7 @@ class MailerTest {
   }
 
   @Test
-  void everybodyIsToldWhatFailed() throws Exception {
+  void allRecipientsReceiveTheFailure() throws Exception {
     assertThat(send("", "a@example.org", "b@example.org").taken()).isTrue();
     assertThat(server.getMessages())
         .extracting(WiserMessage::getEnvelopeReceiver)
@@ -63,7 +63,7 @@ class MailerTest {
   }
 
   @Test
-  void aClosedMailboxSilencesNobodyElse() {
+  void closedMailboxDoesNotBlockOtherRecipients() {
     Answer answer = send("", "gone@example.org", "b@example.org");
     assertThat(answer.taken()).isTrue();
     assertThat(answer.text()).contains("some recipients were rejected", "gone@example.org");
@@ -71,7 +71,7 @@ class MailerTest {
   }
 
   @Test
-  void whatReachesNobodyIsStillOwed() {
+  void alertThatReachesNoRecipientStaysPending() {
     assertThat(send("", "gone@example.org").taken()).isFalse();
   }
 

@@ -54,7 +54,7 @@ final class BackfillServiceTest {
   }
 
   @Test
-  void itRunsTheTimesOfTheScheduleThatAreInTheRange() {
+  void runsTheScheduledTimesInTheRange() {
     assertThat(times(request("noon", "2023-01-02T15:00:00Z", "2023-01-04T15:00:00Z")))
         .containsExactly("2023-01-03T12:00:00Z", "2023-01-04T12:00:00Z");
     assertThat(times(request("noon", "2023-01-02", "2023-01-03").setNewestFirst(true)))
@@ -67,7 +67,7 @@ final class BackfillServiceTest {
   }
 
   @Test
-  void withItRunWhatComesAfterItForAllTimesThatAreTouched() {
+  void downstreamJobsRunForAllAffectedTimes() {
     keep("orders", "schedule: '@daily'\nscript: x");
     keep("report", "schedule: '@daily'\nwindow: 3d\nafter: orders\nscript: x");
     keep("yearly", "schedule: '@yearly'\nafter: report\nscript: x");
@@ -92,7 +92,7 @@ final class BackfillServiceTest {
     "noon, 2023-12-41, 2023-12-30, is not a time",
     "byhand, 2023-12-31, 2023-12-31, has no schedule",
   })
-  void aRangeThatCannotBeIsRefused(String job, String from, String to, String why) {
+  void invalidRangeIsRejected(String job, String from, String to, String why) {
     BackfillRequest request = request(job, from, to).build();
     var refused =
         catchThrowableOfType(ServiceException.class, () -> backfills.begin(CALLER, request));
@@ -100,7 +100,7 @@ final class BackfillServiceTest {
   }
 
   @Test
-  void oneIsBegunFollowedAndEnded() {
+  void backfillCanBeStartedTrackedAndEnded() {
     Backfill begun =
         backfills.begin(CALLER, request("noon", "2023-01-02", "2023-01-04").setAtMost(2).build());
     assertThat(begun.getId()).isEqualTo("b1");

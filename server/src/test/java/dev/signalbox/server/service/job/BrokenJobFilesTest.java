@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The example jobs, each with one slip of the kind that people make. */
+/** Tests the example jobs, each with one typical mistake injected. */
 final class BrokenJobFilesTest {
   private static final long SEED = Long.getLong("signalbox.seed", 20_261_217);
   private static final int COUNT = 300;
@@ -40,7 +40,9 @@ final class BrokenJobFilesTest {
   private static final Path EXAMPLES =
       Path.of(System.getProperty("signalbox.test.root", "..")).resolve("examples/jobs");
 
-  /** What is broken, and what it becomes; {@code $1} and so on are parts of it. */
+  /**
+   * A mistake to inject: a pattern and its replacement, which may use groups such as {@code $1}.
+   */
   private record Slip(Pattern right, String wrong) {
     Slip(String right, String wrong) {
       this(Pattern.compile("(?m)" + right), wrong);
@@ -109,12 +111,12 @@ final class BrokenJobFilesTest {
   @Test
   @Tag("slow")
   @Tag("exhaustive")
-  void eachIsToldWithItsPlaceAndNothingOfItsDirectoryIsApplied() throws IOException {
+  void mistakeIsReportedWithItsPositionAndNothingIsApplied() throws IOException {
     checkBrokenFiles(COUNT);
   }
 
   @Test
-  void eachIsToldWithItsPlaceAndNothingOfItsDirectoryIsAppliedInASample() throws IOException {
+  void mistakeIsReportedWithItsPositionAndNothingIsAppliedInASample() throws IOException {
     checkBrokenFiles(40);
   }
 
@@ -149,7 +151,7 @@ final class BrokenJobFilesTest {
         .isZero();
   }
 
-  /** It has its code and its place, which is in the file, and says something. */
+  /** Asserts that the problem has a code, a message, and a position within the file. */
   private static void isClear(Problem problem, String text) {
     List<String> lines = text.lines().toList();
     int line = problem.place().line();

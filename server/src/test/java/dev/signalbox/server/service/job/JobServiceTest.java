@@ -63,7 +63,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void anApplyMakesTheJobsBeAsTheirDocuments() {
+  void applyMakesJobsMatchTheirDocuments() {
     assertThat(apply(files("a", "script: x", "b", "script: y")).getChangesList())
         .extracting(JobChange::getAction)
         .containsExactly("CREATE", "CREATE");
@@ -108,7 +108,7 @@ final class JobServiceTest {
     assertThat(names("")).containsExactly("a", "t/a", "u/a");
     assertThat(names("t")).containsExactly("t/a");
     assertThat(names("default")).containsExactly("a");
-    // A file that says no namespace stands for all that says none.
+    // A file without a namespace would extend the prune to the whole default namespace.
     ApplyJobsRequest.Builder both = files("t/a", "script: x", "stray", "script: x").setPrune(true);
     assertThat(refused(both).text())
         .contains("belong to default, t; apply each namespace separately");
@@ -116,13 +116,13 @@ final class JobServiceTest {
   }
 
   @Test
-  void aDocumentIsOfTheNamespaceThatItSaysOrThatItCameWith() {
+  void namespaceComesFromTheDocumentOrTheRequest() {
     apply(
         files("t/a", "script: x", "t/", "{name: b, script: x}", "c", "{namespace: t, script: x}"));
     assertThat(names("t")).containsExactly("t/a", "t/b", "t/c");
     assertThat(get("t/a", 0).getDocument().getText()).isEqualTo("namespace: \"t\"\nscript: x");
     assertThat(apply(files("t/a", "script: x")).getUnchanged()).isOne();
-    // As it is given out it is taken again.
+    // Applying the returned documents changes nothing.
     ApplyJobsRequest.Builder again = ApplyJobsRequest.newBuilder();
     names("t").forEach(name -> again.addDocuments(get(name, 0).getDocument()));
     assertThat(apply(again).getUnchanged()).isEqualTo(3);
@@ -168,7 +168,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void aTaskRunsOnlyJobsThatAreKeptOrComeWithIt() {
+  void nestedJobMustBeRegisteredOrInTheSameApply() {
     ApplyJobsRequest.Builder alone = files("nightly", "tasks: {a: {job: load}}");
     String missing =
         "SB-JOB-411: a task of nightly runs the job load, which would not be registered; ";
@@ -191,7 +191,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void aTaskGivesAnotherJobOnlyWhatThatTakes() {
+  void nestedJobParametersAreValidated() {
     apply(files("part", "{params: {day: {type: integer}}, script: x}"));
     String main = "{params: {d: 1}, tasks: {a: {job: part, params: {%s}}}}";
     assertThat(refused(files("main", main.formatted("day: 1, dya: 1"))))
@@ -203,7 +203,7 @@ final class JobServiceTest {
         .contains("needs the parameter \"day\"");
     assertThat(refused(files("main", main.formatted("dya: '${params.d}'"))).text())
         .contains("needs the parameter \"day\"");
-    // What a run will know is checked then; and what comes with a job counts, not what was there.
+    // References are checked at run time. A job in the same apply overrides its registered version.
     assertThat(apply(files("main", main.formatted("day: '${params.d}'"))).getChangesCount())
         .isOne();
     String changed = "{params: {dya: {type: text}}, script: x}";
@@ -212,7 +212,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void oneBadDocumentLeavesAllAsItWas() {
+  void oneInvalidDocumentChangesNothing() {
     ServiceException e = refused(files("a", "script: x", "b", "scirpt: y"));
     assertThat(e.getMessage())
         .startsWith("SB-JOB-401: b:1:1: unknown key \"scirpt\" in the job. Did you mean");
@@ -232,7 +232,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void aJobIsRunByItsNameAndItsRunSaysWhichVersionItIsOf() {
+  void jobRunsByNameAndTheRunRecordsItsVersion() {
     apply(files("hello", "{params: {who: you}, command: [echo, '${params.who}'], priority: 3}"));
     apply(files("hello", "{params: {who: all}, command: [echo, '${params.who}'], priority: 3}"));
     RunRequest.Builder request = RunRequest.newBuilder().setJob("hello").putParams("who", "me");
@@ -252,7 +252,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void anEndedRunsWorkIsDoneAgain() {
+  void finishedRunCanBeRerun() {
     FakeReplica replica = new FakeReplica();
     Services service = replica.service(ServiceLimits.DEFAULT, Thread::startVirtualThread);
     JobDocument document =
@@ -294,7 +294,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void earlierVersionsAreThere() {
+  void earlierVersionsAreAvailable() {
     apply(files("a", "script: x"));
     apply(files("a", "script: y"));
     assertThat(get("a", 1).getDocument().getText()).isEqualTo("script: x");
@@ -337,7 +337,7 @@ final class JobServiceTest {
   }
 
   @Test
-  void changesThatNobodyCouldReadBackFromTheLogAreRefused() {
+  void changesThatCannotBeDecodedFromTheLogAreRejected() {
     String items = IntStream.range(0, 900).mapToObj(Integer::toString).collect(joining(", "));
     String text =
         "tasks: {t: {script: x, for-each: ["

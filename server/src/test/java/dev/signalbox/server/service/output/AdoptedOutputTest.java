@@ -73,7 +73,10 @@ final class AdoptedOutputTest {
       }
     }
 
-    /** Items are numbered. Every tenth is a head, the others are rows in frames of any size. */
+    /**
+     * Writes numbered items. Every tenth is a result header, and the rest are rows in random
+     * frames.
+     */
     void results(int count) {
       for (int at = 0; at < count; ) {
         int left = Math.min(count - at, STATEMENT_ITEMS - at % STATEMENT_ITEMS);

@@ -37,9 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs that change and write at random, fetched at random places with pages of random size; now and
- * then the reader goes back to an older token. Whatever happens, a chain of tokens gives every
- * thing once, in order.
+ * Fetches randomly changing runs with random page sizes, and sometimes returns to an older token.
+ * Every chain of tokens must deliver each item once, in order.
  */
 final class FetchPropertyTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
@@ -74,7 +73,7 @@ final class FetchPropertyTest {
     private final List<Chain> chains = new ArrayList<>();
     private final RunId id;
 
-    /** What a reader holds: a token and all that came before it. */
+    /** A reader's state: its token and all responses received so far. */
     private record Chain(String token, List<Response> seen, boolean end) {}
 
     Scenario(long seed) {
@@ -118,7 +117,7 @@ final class FetchPropertyTest {
         int code = random.nextInt(2);
         engine.end(id, task, Outcome.exited(code), code > 0 && random.nextBoolean());
       } else if (live && random.nextInt(30) == 0) {
-        // Its writer is killed within a row, which nobody hears of.
+        // The writer is killed in the middle of a row, which readers must never see.
         writeLongRow(task, run.task(task).attempts().size(), -1, 1);
         engine.end(id, task, Outcome.lost("killed"), false);
       } else if (live) {
@@ -148,7 +147,7 @@ final class FetchPropertyTest {
       }
     }
 
-    /** In pieces, with something else between them. */
+    /** Writes a row in pieces, with other frames between them. */
     private void writeLongRow(int task, int attempt, int number, int missing) {
       byte[] row = FrameCodec.packRows(List.of(List.of(new Value.Int(number))));
       for (int at = 0; at < row.length - missing; at++) {

@@ -36,7 +36,7 @@ final class InputsTest {
       engine.service(ServiceLimits.DEFAULT, task -> Thread.startVirtualThread(task));
 
   @Test
-  void aPartReachesItsTaskAndTheAnswerSaysWhereToGoOn() throws Exception {
+  void chunkReachesItsTaskAndTheResponseHasTheNextOffset() throws Exception {
     RunId run = begun(TaskSpec.of("t", new Action.Command(List.of("cat"))).withInput());
     assertThat(send(part(run, 5, "abc")))
         .isEqualTo(InputResponse.newBuilder().setOffset(8).build());
@@ -46,7 +46,7 @@ final class InputsTest {
   }
 
   @Test
-  void aTaskThatHasNotBegunIsWaitedFor() throws Exception {
+  void inputWaitsForTheTaskToStart() throws Exception {
     RunId run = submitted(TaskSpec.of("t", new Action.Command(List.of("cat"))).withInput());
     CompletableFuture<InputResponse> answer =
         CompletableFuture.supplyAsync(
@@ -63,7 +63,7 @@ final class InputsTest {
   }
 
   @Test
-  void aRunThatHasEndedTakesNothing() throws Exception {
+  void finishedRunAcceptsNoInput() throws Exception {
     RunId run = begun(TaskSpec.of("t", new Action.Command(List.of("cat"))).withInput());
     engine.finish(run, RunState.SUCCEEDED, "");
     assertThat(send(part(run, 7, "abc")))
@@ -72,7 +72,7 @@ final class InputsTest {
   }
 
   @Test
-  void whatCannotBeTakenIsRefused() {
+  void invalidInputIsRejected() {
     RunId deaf = begun(TaskSpec.of("t", new Action.Command(List.of("cat"))));
     assertThat(refusal(part(deaf, 0, "abc")))
         .startsWith("SB-INPUT-400: the task of run r1 does not accept input");

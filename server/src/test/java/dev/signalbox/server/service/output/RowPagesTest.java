@@ -64,7 +64,7 @@ final class RowPagesTest {
     private final int[] statements = new int[2];
     private final List<String> notices = new ArrayList<>();
 
-    /** By task, attempt and statement: what was written, and what came. */
+    /** The rows written and the rows fetched, by task, attempt and statement. */
     private final Map<String, List<Long>> written = new TreeMap<>();
 
     private final Map<String, List<Long>> seen = new TreeMap<>();

@@ -60,7 +60,7 @@ final class EventServiceTest {
   }
 
   @Test
-  void whatIsNoNameIsRefused() {
+  void invalidNameIsRejected() {
     assertThatThrownBy(() -> send("not a name", "", Map.of()))
         .isInstanceOf(ServiceException.class)
         .hasMessageContaining("not a name");

@@ -54,7 +54,7 @@ final class RunServiceTest {
   private final Services service = engine.service(limits, task -> Thread.startVirtualThread(task));
 
   @Test
-  void everythingWrongWithASpecIsToldAtOnce() {
+  void reportsAllProblemsOfASpecTogether() {
     RunRequest.Builder request = request();
     request
         .setPriority(101)
@@ -82,7 +82,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void whatIsWrongWithADocumentIsToldWithItsPlaces() {
+  void reportsDocumentProblemsWithTheirPositions() {
     ServiceException e = refused(document("script: x\nretires: 2\ngrace: long\n"));
     assertThat(e.code().id()).isEqualTo("SB-JOB-401");
     assertThat(e.text())
@@ -162,7 +162,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void aSpecComesBackAsItWasGiven() {
+  void specRoundTrips() {
     RunRequest.Builder request = request();
     request
         .getSpecBuilder()
@@ -228,7 +228,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void streamsLeaveCoresToOthers() throws Exception {
+  void streamsFillPagesOnAtMostHalfTheCores() throws Exception {
     FetchRequest request = FetchRequest.newBuilder().setToken(token()).build();
     engine.assign(FIRST, 0);
     int turns = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
@@ -273,7 +273,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void aRunThatRetentionTookIsUnknownAndOver() throws Exception {
+  void expiredRunIsReportedAsUnknownAndEnded() throws Exception {
     String token = token();
     engine.forget(FIRST);
     FetchResponse page = fetch(token);
@@ -297,7 +297,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void aNodeThatLagsBehindTheTokenSaysSo() {
+  void serverBehindTheTokenReportsItsLag() {
     String token = token();
     engine.forget(FIRST);
     engine.appliedIndex = 1;
@@ -328,7 +328,7 @@ final class RunServiceTest {
             waiting.completeExceptionally(e);
           }
         });
-    // One fetch before the wait and one after it began to listen.
+    // The call reads the run twice: before and after it registers its listener.
     while (engine.fetches.get() < before + 2) {
       Thread.onSpinWait();
     }
@@ -376,7 +376,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void pagesOfAListJoinWithoutGapOrDouble() {
+  void listPagesHaveNoGapsOrDuplicates() {
     for (int i = 0; i < 7; i++) {
       submitted(request());
     }
@@ -424,7 +424,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void statusWordsFollowTheRun() throws Exception {
+  void statusTracksTheRunState() throws Exception {
     String token = token();
     assertThat(service.runs().statusNow(CALLER, get(token)).orElseThrow().getCode())
         .isEqualTo(JobStatus.Code.PENDING);
@@ -439,7 +439,7 @@ final class RunServiceTest {
   }
 
   @Test
-  void logsOfATaskThatIsNotThereNameTheOneThatIs() {
+  void logsOfAnUnknownTaskSuggestAnExistingOne() {
     token();
     LogsRequest request = LogsRequest.newBuilder().setRun("r1").setTask("T").build();
     assertThat(refused(() -> service.fetches().logs(CALLER, request)).text())

@@ -44,7 +44,7 @@ class DataSourcesTest {
   }
 
   @Test
-  void aPasswordThatIsNotThereIsSaid() {
+  void missingPasswordIsReported() {
     assertThatThrownBy(() -> connection(sources("env:NOPE"), "shop"))
         .isInstanceOf(IOException.class)
         .hasMessage(
@@ -56,7 +56,7 @@ class DataSourcesTest {
   }
 
   @Test
-  void aPasswordInAUrlIsSealedAndComesBackForTheChildOnly() throws Exception {
+  void urlPasswordIsEncryptedAndDecryptedOnlyForTheSqlProcess() throws Exception {
     DataSources sources = sources("");
     assertThat(sources.problem(SQLFLOW, "dev", SharedValues.NONE)).isEmpty();
 
@@ -73,7 +73,7 @@ class DataSourcesTest {
   }
 
   @Test
-  void kindIsKnownOfNamesUrlsAndWhatIsSealed() {
+  void resolvesTheKindOfNamedPlainAndEncryptedSources() {
     DataSources sources = sources("");
     assertThat(sources.kind("default")).isEqualTo("duckdb");
     assertThat(sources.kind("shop")).isEqualTo("postgresql");
@@ -83,7 +83,7 @@ class DataSourcesTest {
   }
 
   @Test
-  void whatHoldsNoPasswordStaysAsItIs() throws Exception {
+  void sourceWithoutAPasswordIsUnchanged() throws Exception {
     for (String plain : new String[] {"default", "duckdb::memory:", "postgresql://app@h/shop"}) {
       assertThat(sources("").kept(plain)).isEqualTo(plain);
       assertThat(connection(sources(""), plain)).isEqualTo(Map.of("SIGNALBOX_SQL_URL", plain));
@@ -91,7 +91,7 @@ class DataSourcesTest {
   }
 
   @Test
-  void anUnknownNameIsRefusedWithTheNearest() {
+  void unknownNameIsRejectedWithASuggestion() {
     assertThat(sources("").problem("shpo", "dev", SharedValues.NONE))
         .hasValueSatisfying(
             problem ->

@@ -99,7 +99,7 @@ class RunChainTest {
           RUN INTO a, A                                | default         | twice
           RUN; select 1 TO TRAIN                       | default         | estimator
           """)
-  void isRejected(String program, String url, String reason) {
+  void invalidProgramIsRejected(String program, String url, String reason) {
     assertThatThrownBy(() -> chain(program.replaceAll("(?<!TO )RUN", RUN), url))
         .hasMessageContaining(reason);
   }

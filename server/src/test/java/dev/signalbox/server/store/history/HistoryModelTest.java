@@ -30,7 +30,7 @@ class HistoryModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void answersAsThePlainMap(long seed) throws Exception {
+  void agreesWithAPlainMap(long seed) throws Exception {
     Random random = new Random(Long.getLong("signalbox.seed", 0) + seed);
     History history = History.open(dir.resolve("history"), SMALL);
     for (int step = 0; step < 200; step++) {
@@ -62,7 +62,7 @@ class HistoryModelTest {
     }
     List<FinishedRun> runs = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      // Mostly in order, some much later than their neighbours.
+      // Most runs end in id order, but some end much later than their neighbours.
       int at = random.nextInt(10) == 0 ? random.nextInt(idsFree.size()) : 0;
       nowMs += random.nextInt(3);
       FinishedRun run = run(idsFree.remove(at), random);

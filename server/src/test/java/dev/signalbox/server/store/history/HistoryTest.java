@@ -46,7 +46,7 @@ class HistoryTest {
     return LongStream.rangeClosed(from, to).mapToObj(HistoryTest::run).toList();
   }
 
-  /** One entry a ten runs; the index is the last id. */
+  /** Appends ten runs per log entry, with the last run's id as the log index. */
   private static void fill(History history, long from, long to) throws InterruptedException {
     for (long id = from; id <= to; id += 10) {
       history.append(id + 9, runs(id, id + 9));
@@ -111,7 +111,7 @@ class HistoryTest {
       fill(history, 1, 350);
       long durable = history.durableIndex();
       history.append(360, runs(351, 360));
-      // The files as a kill would leave them, at a moment when the writer may be at work.
+      // Copy the files while the writer may be active, to simulate a kill.
       copyAll(dir, copy);
       assertThat(durable).isEqualTo(350);
     }
@@ -136,7 +136,7 @@ class HistoryTest {
   }
 
   @Test
-  void aDamagedOpenSegmentIsMovedAsideAndItsRunsAreTakenAgain() throws Exception {
+  void damagedOpenSegmentIsMovedAsideAndItsRunsCanBeAppendedAgain() throws Exception {
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 350);
     }
@@ -177,7 +177,7 @@ class HistoryTest {
   }
 
   @Test
-  void aLostCatalogIsMadeAgain() throws Exception {
+  void lostCatalogIsRebuilt() throws Exception {
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 350);
     }
@@ -305,7 +305,7 @@ class HistoryTest {
   }
 
   @Test
-  void aWriterThatCannotWriteKeepsEverythingAndGoesOnLater() throws Exception {
+  void failingWriterKeepsPendingRunsAndResumes() throws Exception {
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 10);
       try (var blocker = Sqlite.writer(dir.resolve("00000001.db"));
@@ -329,7 +329,7 @@ class HistoryTest {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) (i * 31 + 7);
     }
-    // In place: a link in a snapshot would share the damage, as on a real disk.
+    // Overwrite in place, so that a snapshot's hard link shares the damage, as on a real disk.
     Files.write(file, bytes);
   }
 

@@ -43,7 +43,7 @@ class ArchivedOutputTest {
     local = new OutputFixture(dir);
   }
 
-  /** Frames end within lines, so the index has texts. */
+  /** Archives frames that end mid-line, so that the index stores unfinished lines. */
   private ArchivedOutput archive(int frames) throws IOException {
 
     local.append(
@@ -66,7 +66,7 @@ class ArchivedOutputTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 100, 700})
-  void windowsAreThoseOfTheFile(int frames) throws IOException {
+  void logWindowsMatchThoseOfTheLocalFile(int frames) throws IOException {
     ArchivedOutput output = archive(frames);
     var request = ReadLogRequest.newBuilder().setLimit(3_000);
     do {
@@ -77,7 +77,7 @@ class ArchivedOutputTest {
   }
 
   @Test
-  void theEndTakesOneRequestAndTheWholeAFewLargeOnes() throws IOException {
+  void tailTakesOneRequestAndAFullReadAFewLargeOnes() throws IOException {
     ArchivedOutput output = archive(1_000);
     assertThat(read(output, ReadLogRequest.newBuilder()).getLinesList().getLast().getNumber())
         .isEqualTo(300_001);

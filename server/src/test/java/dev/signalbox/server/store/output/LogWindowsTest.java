@@ -140,7 +140,7 @@ class LogWindowsTest {
       long number = (uncounted ? expected : actual).get(i).getNumber();
       Line line = actual.get(i).toBuilder().clearPosition().setNumber(number).build();
       if (line.getUnterminated()) {
-        // It has no time if a checkpoint follows its last frame.
+        // A line has no time if a checkpoint follows its last frame.
         line = line.toBuilder().clearTime().build();
       }
       if (!line.equals(expected.get(i))) {
@@ -160,7 +160,7 @@ class LogWindowsTest {
       output.buildIndex();
     }
     if (seed > 3) {
-      // So much without an index is skimmed.
+      // With this much unindexed output, queries omit line numbers.
       output.append(
           Collections.nCopies(
               3, new Frame.Rows(List.of(List.of(Value.Text.of("x".repeat(800_000)))))));
@@ -303,7 +303,7 @@ class LogWindowsTest {
   void tailReadsOnlyTheEndOfAnOutputThatWasIndexedAsItGrew() throws Exception {
     appendMegabytes(2, "123456789\n");
     output.buildIndex();
-    // A reader that walked the file would stop here.
+    // Corrupt the start, so that a reader that scans the whole file would fail.
     overwrite(output.file(), 0, 100_000);
 
     LogWindow tail = output.read(log().setLimit(1), true);

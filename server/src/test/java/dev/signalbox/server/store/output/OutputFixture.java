@@ -21,7 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** One attempt's output in a directory. Its clock is always late, so a search takes many calls. */
+/**
+ * One attempt's output in a directory. Every search deadline expires at once, so a search takes
+ * many calls.
+ */
 public final class OutputFixture implements OutputQueries {
   static final RunId RUN = new RunId(7);
 

@@ -42,7 +42,7 @@ class OutputStoreTest {
   }
 
   @Test
-  void noFileIsAnEmptyOutput() throws Exception {
+  void missingFileIsAnEmptyOutput() throws Exception {
     OutputStore store = new OutputStore(dir.resolve("output"));
     Path file = store.file(new RunId(12_345), 2, 1);
     assertThat(file).isEqualTo(dir.resolve("output/12/12345-2-1.frames"));
@@ -79,7 +79,7 @@ class OutputStoreTest {
   }
 
   @Test
-  void aFrameThatIsNotWholeIsNotThereYet() throws Exception {
+  void incompleteFrameIsNotReturned() throws Exception {
     byte[] bytes = bytes(log("one\n"), log("two\n"));
     Path file = dir.resolve("f");
     int first = bytes(log("one\n")).length;
@@ -122,7 +122,7 @@ class OutputStoreTest {
   }
 
   @Test
-  void aLongRowIsThereOnceAllItsPiecesAre() throws Exception {
+  void longRowIsReturnedOnceAllPiecesAreWritten() throws Exception {
     OutputStore store = new OutputStore(dir);
     RunId run = new RunId(1);
     Path file = store.file(run, 0, 1);
@@ -140,12 +140,12 @@ class OutputStoreTest {
     Files.write(file, bytes);
     Located row = store.joinedRow(run, 0, 1, 0).orElseThrow();
     assertThat(row.frame()).isEqualTo(new Frame.Rows(List.of(List.of(Value.Text.of(text)))));
-    // What was written in between comes after it.
+    // Frames written between the pieces are read after the row.
     assertThat(store.read(run, 0, 1, row.next(), 1).getFirst().frame()).isEqualTo(log("between\n"));
   }
 
   @Test
-  void aLongRowThatIsDamagedIsToldOf() throws Exception {
+  void damagedLongRowIsReported() throws Exception {
     OutputStore store = new OutputStore(dir);
     RunId run = new RunId(1);
     List<Frame> frames = new ArrayList<>(pieces("x".repeat(2_000_000)));
@@ -160,7 +160,7 @@ class OutputStoreTest {
   }
 
   @Test
-  void deletingTakesTheRunsFilesAndOldEmptyDirectories() throws Exception {
+  void deleteRemovesRunFilesAndOldEmptyDirectories() throws Exception {
     OutputStore store = new OutputStore(dir);
     for (long run : new long[] {999, 1_000, 1_001, 2_500}) {
       for (int task = 0; task < 3; task++) {

@@ -32,7 +32,7 @@ final class ResultHeadsTest {
   }
 
   @Test
-  void everyPlaceHasTheLastHeadBeforeIt() throws Exception {
+  void findsThePrecedingHeaderForEveryOffset() throws Exception {
     OutputStore store = new OutputStore(dir);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Random random = new Random(Long.getLong("signalbox.seed", 3));
@@ -52,7 +52,7 @@ final class ResultHeadsTest {
       out.writeBytes(FrameCodec.toBytes(isHead ? head(i) : other));
     }
     Files.write(store.file(RUN, 0, 1), out.toByteArray());
-    // Page by page, and then back and forth.
+    // Look up the offsets in order, and then randomly.
     for (int i = 0; i < places.size(); i++) {
       assertThat(store.head(RUN, 0, 1, places.get(i))).as("frame %s", i).isEqualTo(expected.get(i));
     }
@@ -65,7 +65,7 @@ final class ResultHeadsTest {
   }
 
   @Test
-  void fileMayGrowInBetween() throws Exception {
+  void fileMayGrowBetweenLookups() throws Exception {
     OutputStore store = new OutputStore(dir);
     Path file = store.file(RUN, 0, 1);
     assertThat(store.head(RUN, 0, 1, 0)).isEmpty();

@@ -132,7 +132,7 @@ final class DispatchTest extends GrpcFixture {
   }
 
   @Test
-  void aServerNeedsTheKeyButNoOpenGate() throws Exception {
+  void serverCallsNeedTheKeyAndPassDuringStartup() throws Exception {
     var members = MembersGrpc.newBlockingStub(channel);
     assertThatThrownBy(() -> members.position(PositionRequest.getDefaultInstance()))
         .hasMessageContaining("SB-CLUSTER-403");
@@ -160,7 +160,7 @@ final class DispatchTest extends GrpcFixture {
     var held =
         ArmadaGrpc.newFutureStub(channel)
             .listJobSets(ListArmadaJobSetsRequest.getDefaultInstance());
-    // This call follows it on the same connection.
+    // This call follows the Armada call on the same connection.
     assertThatThrownBy(() -> runs.run(request("j").build())).hasMessageContaining("SB-NODE-503");
     assertThat(calls.next()).endsWith("Signalbox/Run grpc anonymous job[] UNAVAILABLE");
     assertThat(held.isDone()).isFalse();

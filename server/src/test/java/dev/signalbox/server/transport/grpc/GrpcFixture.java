@@ -32,7 +32,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 
-/** A real gRPC server before a node in memory, and a channel to it. Its gate is shut. */
+/**
+ * A real gRPC server backed by a fake replica, and a channel to it. It rejects users' calls until
+ * the test opens the gate.
+ */
 abstract class GrpcFixture {
   static final RunId FIRST = new RunId(1);
 
@@ -43,7 +46,7 @@ abstract class GrpcFixture {
   final GrpcServer server = start(gate);
   final ManagedChannel channel = channel(server);
 
-  /** One more server before the same node. */
+  /** Starts another gRPC server on the same fake replica. */
   final GrpcServer start(Gate at) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Services service = engine.service(ServiceLimits.DEFAULT, threads);

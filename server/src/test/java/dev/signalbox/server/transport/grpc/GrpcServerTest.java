@@ -69,7 +69,7 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
-  void anAnswerThatMayBeOldSaysSoInItsHeaders() {
+  void staleResponseIsMarkedInItsHeaders() {
     String run = client.run(request("j")).getId();
     AtomicReference<Metadata> headers = new AtomicReference<>(new Metadata());
     SignalboxGrpc.SignalboxBlockingStub listening =
@@ -114,7 +114,7 @@ final class GrpcServerTest extends GrpcFixture {
     engine.end(FIRST, 0, Outcome.exited(0), false);
     engine.finish(FIRST, RunState.SUCCEEDED, "");
     assertThat(client.status(get("r1")).getCode()).isEqualTo(JobStatus.Code.SUCCEEDED);
-    // It has ended, which is all that cancelling wants.
+    // Cancelling a finished run succeeds and changes nothing.
     assertThat(client.cancel(cancel).getState()).isEqualTo("SUCCEEDED");
   }
 
@@ -134,7 +134,7 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
-  void aWaitingFetchAnswersTheMomentThereIsSomething() throws Exception {
+  void waitingFetchReturnsAsSoonAsThereIsData() throws Exception {
     Job job = client.run(request("j"));
     CompletableFuture<FetchResponse> waiting =
         CompletableFuture.supplyAsync(
@@ -239,12 +239,12 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
-  void largeMessagesAreRefusedWhileTooMuchIsUnderWayAndSmallOnesAreNot() throws Exception {
+  void inboundMemoryLimitRejectsOnlyLargeMessages() throws Exception {
     String token = client.run(request("j")).getToken();
     client.fetch(fetch(token).build());
     RunRequest large = request("j").toBuilder().putParams("p", "x".repeat(250_000)).build();
     ByteString ballast = ByteString.copyFrom(new byte[250_000]);
-    // A field that is not known here: while the fetch waits, its message is kept.
+    // Pad the request with an unknown field. It stays in memory while the fetch waits.
     FetchRequest heavy =
         fetch(client.fetch(fetch(token).build()).getToken())
             .setWait(Durations.fromSeconds(20))
@@ -270,7 +270,7 @@ final class GrpcServerTest extends GrpcFixture {
     }
   }
 
-  /** The test's own time limit ends it. */
+  /** Spins until the condition holds, or the test times out. */
   private static void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       Thread.onSpinWait();
@@ -286,7 +286,7 @@ final class GrpcServerTest extends GrpcFixture {
         .isIn(Status.Code.OK, Status.Code.INVALID_ARGUMENT, Status.Code.NOT_FOUND);
   }
 
-  /** Sends bytes as they are; OK is given as an exception too. */
+  /** Sends raw bytes, and returns the status as an exception, even if it is OK. */
   private StatusRuntimeException call(byte[] bytes) {
     try {
       call(SignalboxGrpc.getRunMethod(), bytes);
@@ -297,7 +297,7 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
-  void whileAServerStartsItListensRefusesCallsAndSaysSo() {
+  void startingServerListensButRejectsCalls() {
     try (GrpcServer starting = start(new Gate(ServiceLimits.DEFAULT))) {
       ManagedChannel to = channel(starting);
       try {
@@ -355,7 +355,7 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
-  void stoppingAnswersWhoWaits() throws Exception {
+  void shutdownCompletesWaitingCalls() throws Exception {
     Job job = client.run(request("j"));
     CompletableFuture<FetchResponse> waiting =
         CompletableFuture.supplyAsync(

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** SQLFlow's service as its clients meet it: on the same port, behind the same gate. */
+/** Tests the SQLFlow service over gRPC. It shares the main API's port and admission checks. */
 @Timeout(60)
 final class SqlFlowCallsTest extends GrpcFixture {
   private final SQLFlowGrpc.SQLFlowBlockingStub client =
@@ -49,7 +49,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
   }
 
   @Test
-  void aFailureIsAnErrorWithAllThatAHeaderCanCarry() {
+  void failureMessageIsTruncatedToFitAHeader() {
     gate.open();
     FetchRequest request = submit("select nope");
     engine.assign(FIRST, 0);
@@ -75,7 +75,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
   }
 
   @Test
-  void whatIsWrongIsRefusedLikeAnyOtherCall() {
+  void invalidRequestIsRejectedLikeOtherCalls() {
     Status starting = refused(() -> submit("select 1"));
     assertThat(starting.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     gate.open();
@@ -95,7 +95,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
   }
 
   @Test
-  void aFetchThatIsHungUpFreesItsThread() throws Exception {
+  void cancelledFetchFreesItsThread() throws Exception {
     gate.open();
     FetchRequest request = submit("select 1");
     for (int i = 0; i < 20; i++) {
@@ -106,7 +106,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
       }
       waiting.cancel(true);
     }
-    // One that waited on would do so for most of a minute.
+    // A fetch that kept waiting would hold its thread for most of a minute.
     threads.shutdown();
     assertThat(threads.awaitTermination(5, TimeUnit.SECONDS)).isTrue();
   }
@@ -117,7 +117,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
         client.run(Request.newBuilder().setSql(sql).setSession(session).build());
     Response job = stream.next();
     assertThat(stream.hasNext()).isFalse();
-    // As 0.15.0 does: the id alone.
+    // Send only the id, as SQLFlow's client 0.15.0 does.
     return FetchRequest.newBuilder().setJob(Job.newBuilder().setId(job.getJob().getId())).build();
   }
 

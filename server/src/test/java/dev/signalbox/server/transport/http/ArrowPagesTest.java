@@ -177,7 +177,7 @@ final class ArrowPagesTest {
   }
 
   @Test
-  void typesOfSqlitePromiseLittle() throws Exception {
+  void sqliteColumnsUseDynamicTyping() throws Exception {
     submit("sqlite:orders.db");
     write(head(1, "TINYINT"));
     write(rows(1, 1_000));

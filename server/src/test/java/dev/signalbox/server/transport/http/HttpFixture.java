@@ -30,7 +30,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A real HTTP server before a node in memory, and a client that writes what it is told to. */
+/** A real HTTP server backed by a fake replica, and a raw socket client. */
 final class HttpFixture implements AutoCloseable {
   static final String JSON = "Content-Type: application/json\r\n";
   static final String CLOSE = "Connection: close\r\n";
@@ -55,7 +55,7 @@ final class HttpFixture implements AutoCloseable {
     host = "127.0.0.1:" + server.port();
   }
 
-  /** One more server before the same node. */
+  /** Starts another HTTP server on the same fake replica. */
   HttpServer start(int port, Gate at, Connections.Limits limits) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     Services service = engine.service(ServiceLimits.DEFAULT, threads);
@@ -128,7 +128,7 @@ final class HttpFixture implements AutoCloseable {
     return socket;
   }
 
-  /** The server may answer and close before it has taken all: that is no failure. */
+  /** Tolerates a reset, because the server may respond and close before it has read everything. */
   static void write(Socket socket, String text) {
     try {
       socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
@@ -137,7 +137,7 @@ final class HttpFixture implements AutoCloseable {
     }
   }
 
-  /** Reads up to and with the text. */
+  /** Reads up to and including the text. */
   static String readUntil(InputStream in, String text) throws IOException {
     StringBuilder seen = new StringBuilder();
     while (seen.indexOf(text, seen.length() - text.length()) < 0) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is not quite HTTP, not quite JSON, or too much. */
+/** Tests malformed HTTP, malformed JSON and size limits. */
 @Timeout(60)
 final class HttpRefusalsTest {
   private static final int PAGE_BYTES_MAX = 1024 * 1024 + 64 * 1024;
@@ -38,7 +38,7 @@ final class HttpRefusalsTest {
   // ---- JSON ----------------------------------------------------------------------------------
 
   @Test
-  void whatIsNotJsonIsRefusedWithItsPlace() throws Exception {
+  void invalidJsonIsRejectedWithItsPosition() throws Exception {
     Map<String, String> places =
         Map.ofEntries(
             Map.entry(SPEC + " x", "line 1, column " + (SPEC.length() + 2)),
@@ -80,7 +80,7 @@ final class HttpRefusalsTest {
   }
 
   @Test
-  void valuesOfAnotherTypeAreRefusedWithTheirPlace() throws Exception {
+  void valueOfTheWrongTypeIsRejectedWithItsPosition() throws Exception {
     Map<String, String> said =
         Map.ofEntries(
             Map.entry(command("false"), "\"argv\" takes text, not false, at line 1, column 50"),
@@ -125,10 +125,10 @@ final class HttpRefusalsTest {
     assertThat(error.get("code").asText()).isEqualTo("SB-SPEC-400");
   }
 
-  // ---- how much of it at once ----------------------------------------------------------------
+  // ---- inbound memory limit ----
 
   @Test
-  void largeBodiesAreRefusedWhileTooMuchComesInAndSmallOnesAreNot() throws Exception {
+  void inboundMemoryLimitRejectsOnlyLargeBodies() throws Exception {
     InboundBytes inbound = new InboundBytes(300_000);
     Gate narrow = new Gate(ServiceLimits.DEFAULT, inbound).open();
     String large = "{\"requestId\":\"" + "x".repeat(250_000) + "\"}";
@@ -154,7 +154,7 @@ final class HttpRefusalsTest {
     }
   }
 
-  // ---- where a body ends ---------------------------------------------------------------------
+  // ---- body framing ----
 
   @Test
   void bodiesOfUnclearLengthAreRefusedAndTheConnectionClosed() throws Exception {
@@ -181,7 +181,7 @@ final class HttpRefusalsTest {
             "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\nmore\r\n");
     for (String rest : requests) {
       for (String path : List.of("/v1/runs", "/v1/fetch", "/v1/runs/r1:cancel")) {
-        // Neither side says close, nor does the client send more.
+        // The client keeps the connection open and sends nothing more.
         Answer answer = keptOpen("POST " + path, JSON + rest);
         assertThat(answer.status()).as(rest).isEqualTo(400);
         assertThat(answer.head()).as(rest).containsIgnoringCase("Connection: close");
@@ -206,7 +206,7 @@ final class HttpRefusalsTest {
   // ---- methods and versions ------------------------------------------------------------------
 
   @Test
-  void wrongMethodsAreToldTheRightOnes() throws Exception {
+  void wrongMethodResponseListsTheAllowedOnes() throws Exception {
     Answer answer = http.request("DELETE", "/v1/runs", "", "");
     assertThat(answer.json(405).get("message").asText()).contains("GET or POST");
     assertThat(answer.head()).containsPattern("(?m)^Allow: (GET, POST|POST, GET)$");
@@ -269,7 +269,7 @@ final class HttpRefusalsTest {
   // ---- pages ---------------------------------------------------------------------------------
 
   @Test
-  void pagesAreBoundedAsTheyAreSent() throws Exception {
+  void pageLimitAppliesToTheSentBytes() throws Exception {
     String token = http.post("/v1/runs", SPEC).json(200).get("token").asText();
     RunId id = new RunId(1);
     http.engine.assign(id, 0);
@@ -312,7 +312,7 @@ final class HttpRefusalsTest {
     assertThat(responses).startsWith(responsesOf(token, bytes - 1) + ",").endsWith("three\"}}");
   }
 
-  /** The responses of a page of so many bytes at most, as they were sent. */
+  /** Fetches a page of at most {@code pageBytes}, and returns the raw JSON of its responses. */
   private String responsesOf(String token, int pageBytes) throws Exception {
     String request = "{\"token\":\"" + token + "\",\"pageBytes\":" + pageBytes + "}";
     String page = http.post("/v1/fetch", request).body();
@@ -320,7 +320,7 @@ final class HttpRefusalsTest {
   }
 
   @Test
-  void listsAreBoundedAsTheyAreSent() throws Exception {
+  void listLimitAppliesToTheSentBytes() throws Exception {
     String value = "\\u0001".repeat(60_000);
     for (int i = 0; i < 12; i++) {
       String run = "{\"params\":{\"p\":\"" + value + "\"}," + SPEC.substring(1);

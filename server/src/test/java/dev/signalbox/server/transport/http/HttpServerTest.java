@@ -41,7 +41,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void aJobIsKeptByTheDocumentThatItsFileHolds() throws Exception {
+  void registersAJobFromItsJobFile() throws Exception {
     String yaml = "Content-Type: application/yaml\r\n";
     String text = "name: hello\nscript: echo hello\n";
     JsonNode kept = http.request("POST", "/v1/jobs", yaml, text).json(200);
@@ -79,7 +79,7 @@ final class HttpServerTest {
         .hasMessageContaining("in use");
   }
 
-  // ---- what it does --------------------------------------------------------------------------
+  // ---- successful requests ----
 
   @Test
   void aRunIsSubmittedFetchedListedAndCancelled() throws Exception {
@@ -110,7 +110,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void anAnswerThatMayBeOldSaysSoInItsHeaders() throws Exception {
+  void staleResponseIsMarkedInItsHeaders() throws Exception {
     http.post("/v1/runs", SPEC).json(200);
     assertThat(http.get("/v1/runs/r1").head()).doesNotContain("Signalbox-Stale");
     engine.stale = true;
@@ -129,7 +129,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void theServerTellsAboutItself() throws Exception {
+  void servesServerInformation() throws Exception {
     assertThat(http.get("/v1/server").json(200).get("accepting").asBoolean()).isTrue();
     assertThat(http.get("/healthz").body()).isEqualTo("ok\n");
     assertThat(http.get("/readyz").status()).isEqualTo(200);
@@ -142,7 +142,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void aServerThatStartsLivesButDoesNotServe() throws Exception {
+  void startingServerIsLiveButNotReady() throws Exception {
     Gate closed = new Gate(ServiceLimits.DEFAULT);
     try (HttpServer starting = http.start(0, closed, Connections.Limits.DEFAULT)) {
       String rest = " HTTP/1.1\r\nHost: 127.0.0.1:" + starting.port() + "\r\n" + CLOSE + "\r\n";
@@ -233,7 +233,7 @@ final class HttpServerTest {
         .isEqualTo("SB-TOKEN-400");
   }
 
-  // ---- what it refuses -----------------------------------------------------------------------
+  // ---- rejected requests ----
 
   @Test
   void foreignHostsAreRefused() throws Exception {
@@ -307,7 +307,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void unknownFieldsAreNamedWithTheOneThatWasMeant() throws Exception {
+  void unknownFieldsAreReportedWithASuggestion() throws Exception {
     JsonNode error = http.post("/v1/runs", SPEC.replace("\"tasks\"", "\"taks\"")).json(400);
     assertThat(error.get("code").asText()).isEqualTo("SB-REQUEST-400");
     assertThat(error.get("message").asText()).contains("taks", "Did you mean \"tasks\"?");
@@ -331,7 +331,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void whatIsNotThereIsSaid() throws Exception {
+  void missingResourcesAreReported() throws Exception {
     assertThat(http.get("/nothing").json(404).get("code").asText()).isEqualTo("SB-HTTP-404");
     assertThat(http.get("/v1/fetch").json(405).get("code").asText()).isEqualTo("SB-HTTP-405");
     assertThat(http.get("/v1/runs/r7").json(404).get("code").asText()).isEqualTo("SB-RUN-404");
@@ -341,7 +341,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void aBugIsToldByItsIdOnly() throws Exception {
+  void internalErrorExposesOnlyItsId() throws Exception {
     engine.submitFailure = new IllegalStateException("secret path /etc/x");
     JsonNode error = http.post("/v1/runs", SPEC).json(500);
     assertThat(error.get("code").asText()).isEqualTo("SB-INTERNAL-500");
@@ -395,7 +395,7 @@ final class HttpServerTest {
 
   private static void assertClean(int number, Answer answer) {
     String what = number + ": " + answer.head() + answer.body();
-    // A connection that is just closed is an answer too; a change may have left the request good.
+    // A closed connection is acceptable. So is 200, because a mutated request may still be valid.
     assertThat(answer.status()).as(what).matches(s -> s == -1 || s == 200 || (s >= 400 && s < 500));
     assertThat(answer.body()).doesNotContain("\tat ", "Exception", "java.", "<html");
   }

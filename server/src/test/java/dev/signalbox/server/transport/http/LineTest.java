@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How long a connection lives, and how soon it is seen that nobody is there any more. */
+/** Tests connection timeouts and the detection of client disconnects. */
 @Tag("slow")
 @Timeout(50)
 final class LineTest {
-  /** How the answer to a fetch ends that brought nothing. */
+  /** The suffix of a fetch response without new data. */
   private static final String UNSETTLED = "\"end\":false}";
 
   private static final RunId R1 = new RunId(1);
@@ -73,7 +73,7 @@ final class LineTest {
   }
 
   @Test
-  void aClientThatOnlySendsNoMoreGetsWhatThereIs() throws Exception {
+  void halfClosedClientGetsTheAvailableData() throws Exception {
     String body = fetch("60s");
     try (Socket socket = http.open("POST", "/v1/fetch", JSON, body)) {
       awaitListeners(1);
@@ -123,7 +123,7 @@ final class LineTest {
   }
 
   @Test
-  void requestsSentAheadAreAnsweredInOrder() throws Exception {
+  void pipelinedRequestsAreAnsweredInOrder() throws Exception {
     String body = fetch("60s");
     try (Socket socket = http.open("POST", "/v1/fetch", JSON, body)) {
       awaitListeners(1);
@@ -138,7 +138,7 @@ final class LineTest {
   }
 
   @Test
-  void aLineThatWaitedServesOn() throws Exception {
+  void connectionIsReusableAfterALongPoll() throws Exception {
     String body = fetch("0.2s");
     try (Socket socket = http.open("POST", "/v1/fetch", JSON, body)) {
       InputStream in = socket.getInputStream();
@@ -159,7 +159,7 @@ final class LineTest {
     }
   }
 
-  /** A run that waits, and the body of a fetch that waits for its news. */
+  /** Submits a run that stays queued, and returns the body of a long-polling fetch for it. */
   private String fetch(String wait) throws IOException {
     String token = http.post("/v1/runs", SPEC).json(200).get("token").asText();
     String body = "{\"token\":\"" + token + "\"}";
@@ -185,7 +185,7 @@ final class LineTest {
   }
 
   @Test
-  void headsAndBodiesThatDripAreCutOff() throws Exception {
+  void slowHeadersAndBodiesTimeOut() throws Exception {
     restartWith(SHORT, NEVER);
     String head = "POST /v1/runs HTTP/1.1\r\nHost: " + http.host + "\r\n" + JSON;
     for (String start :
@@ -208,7 +208,7 @@ final class LineTest {
   }
 
   @Test
-  void anIdleConnectionIsClosedAndOneThatAsksIsKept() throws Exception {
+  void idleConnectionIsClosedAndAnActiveOneIsKept() throws Exception {
     restartWith(NEVER, SHORT.multipliedBy(2));
     try (Socket socket = http.connect()) {
       String request = "GET /healthz HTTP/1.1\r\nHost: " + http.host + "\r\n\r\n";
@@ -256,7 +256,7 @@ final class LineTest {
 
   private static final String CHUNKED = "Transfer-Encoding: chunked\r\n";
 
-  /** Writes a byte whenever nothing has come for a while; what came to the end. */
+  /** Sends one byte at a time until the server responds, and returns the whole response. */
   private static String dripped(Socket socket) throws IOException {
     socket.setSoTimeout(50);
     for (int i = 0; i < 100; i++) {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The document says what the server does: what it forbids is refused, what it allows is taken. */
+/** Checks that the server rejects what the OpenAPI document forbids, and accepts what it allows. */
 final class OpenApiTest {
   private static final String SAMPLE =
       """
@@ -41,7 +41,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void everyBoundIsOfAFieldThatThereIs() {
+  void everyConstraintRefersToAnExistingField() {
     new SchemaBounds(ServiceLimits.DEFAULT)
         .keys()
         .forEach(
@@ -63,7 +63,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void whatASchemaForbidsIsRefusedAndItsLimitsAreTaken() throws Exception {
+  void schemaViolationsAreRejectedAndBoundaryValuesAccepted() throws Exception {
     JsonNode document = http.get("/openapi.json").json(200);
     ObjectNode sample = (ObjectNode) json.readTree(SAMPLE);
     assertThat(submit(sample)).isEqualTo(200);
@@ -84,7 +84,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void logsAreToldAsTextAndAsJson() throws Exception {
+  void logsAreDocumentedAsTextAndJson() throws Exception {
     JsonNode document = http.get("/openapi.json").json(200);
     JsonNode content = document.at("/paths/~1v1~1runs~1{run}~1logs/get/responses/200/content");
     assertThat(content.fieldNames())
@@ -93,7 +93,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void pagesAreToldAsJsonAndAsArrow() throws Exception {
+  void pagesAreDocumentedAsJsonAndArrow() throws Exception {
     JsonNode responses =
         http.get("/openapi.json").json(200).at("/paths/~1v1~1fetch/post/responses");
     assertThat(responses.at("/200/content").fieldNames())
@@ -113,7 +113,7 @@ final class OpenApiTest {
     return json.createObjectNode().put("$ref", "#/components/schemas/" + name);
   }
 
-  /** Tries all bounds of what the sample has at this place; the sample is as before afterwards. */
+  /** Tests every constraint on this node of the sample, and then restores the sample. */
   private void walk(JsonNode document, JsonNode schema, JsonNode at, ObjectNode sample)
       throws Exception {
     JsonNode here =
@@ -199,7 +199,7 @@ final class OpenApiTest {
     return bad;
   }
 
-  /** Values that are only just allowed, where any value of that size would be. */
+  /** Valid boundary values, for fields that accept any value of that size. */
   private List<JsonNode> limits(JsonNode bounds) {
     List<JsonNode> good = new ArrayList<>();
     if (bounds.has("maxLength") && bounds.get("maxLength").asInt() != 1_024) {

@@ -39,7 +39,7 @@ final class PrintedPageTest {
   }
 
   @Test
-  void aPageIsWhatItWouldBePrintedAtOnce() throws Exception {
+  void pageEqualsTheJsonOfTheWholeMessage() throws Exception {
     Response[] responses = {line("\"responses\":[]"), line("\u96e8\0"), line("")};
     int bytes = 0;
     for (Response response : responses) {
@@ -48,12 +48,12 @@ final class PrintedPageTest {
     FetchResponse page = page(responses);
     byte[] json = printed.take(page);
     assertThat(text(json)).isEqualTo(answers.json(page));
-    // What was told of the parts is what they take: each has a comma after it but the last one.
+    // The reported sizes are exact, except that the last part has no comma.
     assertThat(json).hasSize(printed.take(page()).length + bytes - 1);
   }
 
   @Test
-  void aListIsWhatItWouldBePrintedAtOnce() throws Exception {
+  void listEqualsTheJsonOfTheWholeMessage() throws Exception {
     Run run = Run.newBuilder().setId("r1").setMessage("\"runs\":[]").build();
     printed.bytes(run);
     ListResponse list = ListResponse.newBuilder().addRuns(run).setNextPageToken("r1").build();
@@ -62,7 +62,7 @@ final class PrintedPageTest {
   }
 
   @Test
-  void aPageThatIsSentIsForgotten() throws Exception {
+  void sentPageIsNotRetained() throws Exception {
     Response response = line("x");
     printed.bytes(response);
     printed.take(page(response));
@@ -70,7 +70,7 @@ final class PrintedPageTest {
   }
 
   @Test
-  void aLongRowIsPrintedAsItsMessageIs() throws Exception {
+  void longRowEqualsTheJsonOfItsMessage() throws Exception {
     String text = "\u96e8\n\"\\\u0001 ".repeat(200_000);
     Value string = Value.newBuilder().setString(text).build();
     Row.Builder row =

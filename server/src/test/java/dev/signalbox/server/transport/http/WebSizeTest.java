@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class WebSizeTest {
   private static final int SCRIPT_BYTES_MAX = 100_000;
 
-  /** UiFrameTest checks that the first page loads no others. */
+  /** UiFrameTest checks that the first page loads no other scripts. */
   @Test
   void theCompressedScriptsOfTheFirstPageFitTheirBudget() {
     WebFiles files = WebFiles.load();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a worker's attempts write reaches the server, however often an answer is lost. */
+/** Checks that attempts' output reaches the server even if responses are lost. */
 @Timeout(30)
 class OutputUploadsTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(7), "load", 2, 40);
@@ -38,7 +38,7 @@ class OutputUploadsTest {
     uploads.close();
   }
 
-  /** As a server does: what does not go on where it ends is not taken. */
+  /** Like a server, accepts a piece only if it starts at the end of the stored output. */
   private synchronized OutputUploads.Arrived take(OutputUploads.Piece piece) throws IOException {
     calls++;
     if (piece.offset() == arrived.size()) {
@@ -63,7 +63,7 @@ class OutputUploadsTest {
   }
 
   @Test
-  void allOfItArrivesOnceThoughAnswersAreLost() throws Exception {
+  void outputArrivesOnceDespiteLostResponses() throws Exception {
     losesAnswers = true;
     byte[] output = write(1_300_000);
     uploads.grown(KEY, 10);
@@ -73,7 +73,7 @@ class OutputUploadsTest {
   }
 
   @Test
-  void anEndIsNotSafeBeforeTheServerHasAllOfIt() throws Exception {
+  void copyCompletesOnlyWhenTheServerHasAllOutput() throws Exception {
     CountDownLatch asked = new CountDownLatch(2);
     uploads =
         new OutputUploads(
@@ -98,7 +98,7 @@ class OutputUploadsTest {
   }
 
   @Test
-  void onlyWhatIsStillWaitedForIsKept() throws Exception {
+  void keepsOnlyOutputsThatAreStillNeeded() throws Exception {
     write(10);
     Path old = Files.createFile(directory.resolve("39.frames"));
     uploads.retain(List.of(KEY));

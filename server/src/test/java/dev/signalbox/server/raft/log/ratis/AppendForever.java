@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 
-/** A program to be killed: appends numbers, many on their way, and prints each acknowledged one. */
+/** A program for kill tests. Appends numbers concurrently, and prints each acknowledged one. */
 final class AppendForever {
   private AppendForever() {}
 
-  @SuppressWarnings("SystemOut") // Its output is what it is for.
+  @SuppressWarnings("SystemOut") // The test reads this program's stdout.
   public static void main(String[] args) throws Exception {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.US_ASCII);
     SumApplier applier = new SumApplier();

@@ -18,7 +18,7 @@ class CloseTest {
 
   @Test
   @Tag("slow")
-  void itEndsWhateverIsUnderWay() throws Exception {
+  void closesWithAppendsInFlight() throws Exception {
     for (int round = 0; round < 60; round++) {
       RatisConfig config =
           LogFixture.config(dir.resolve("r" + round), RatisConfig.Snapshots.DEFAULT);

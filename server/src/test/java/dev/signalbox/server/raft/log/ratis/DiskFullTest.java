@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that fills up: as the gate sees it, and a real one that really has no byte left. */
+/** Tests a full disk, both with a fake space probe and on a real file system. */
 final class DiskFullTest {
   private static final long GIB = 1L << 30;
 
@@ -47,7 +47,7 @@ final class DiskFullTest {
   }
 
   @Test
-  void clientsAreRefusedFirstThenTheServiceWaitsInOrder() throws Exception {
+  void clientWritesAreRejectedFirstThenInternalWritesWaitInOrder() throws Exception {
     Disk disk = new Disk();
     SumApplier applier = new SumApplier();
     try (RatisLog log = LogFixture.start(RatisConfig.single(dir.resolve("raft")), applier, disk)) {
@@ -156,7 +156,7 @@ final class DiskFullTest {
     }
   }
 
-  /** Appends one after the other. Returns the last that was acknowledged. */
+  /** Appends entries sequentially until one fails. Returns the last acknowledged number. */
   private static long appendUntilItFails(RatisLog log, long from) throws Exception {
     for (long number = from; ; number++) {
       try {
@@ -192,7 +192,7 @@ final class DiskFullTest {
     }
   }
 
-  /** Appends until the disk is refused, which may come between the question and the append. */
+  /** Appends one entry; false if the disk is too full, which may happen after the first check. */
   private static boolean accepts(RatisLog log, long number) throws Exception {
     if (log.refusal().isPresent()) {
       return false;

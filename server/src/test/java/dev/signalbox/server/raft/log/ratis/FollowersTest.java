@@ -18,7 +18,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
-/** When a follower is told the commit index, and when it confirms the leader. */
+/** Tests when followers receive the commit index, and when they confirm the leader. */
 final class FollowersTest {
   private static final RaftPeerId FOLLOWER = RaftPeerId.valueOf("n2");
 
@@ -122,7 +122,7 @@ final class FollowersTest {
   }
 
   @Test
-  void noticeThatNothingWaitsForIsDelayedButNotLost() {
+  void unawaitedCommitNotificationIsDelayedButNotLost() {
     lastIndex = 1;
     acknowledge(0, 1, 0);
     commitQuietly(1);
@@ -154,7 +154,7 @@ final class FollowersTest {
   }
 
   @Test
-  void nextEntryCarriesTheNotice() {
+  void nextEntryCarriesTheCommitIndex() {
     lastIndex = 2;
     acknowledge(0, 1, 0);
     commit(1);

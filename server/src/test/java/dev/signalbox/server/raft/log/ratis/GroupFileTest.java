@@ -44,7 +44,7 @@ class GroupFileTest {
   }
 
   @Test
-  void aFileThatAFullDiskHasEmptiedComesBackAsItWasLast() throws IOException {
+  void restoresAFileThatAFullDiskTruncated() throws IOException {
     Files.write(file, entry("n1"));
     group.mend();
     Files.write(file, new byte[0]);
@@ -58,7 +58,7 @@ class GroupFileTest {
   }
 
   @Test
-  void withoutACopyTheLogMustSayWhoIsInTheGroup() throws IOException {
+  void recoveryWithoutACopyNeedsTheCompleteLog() throws IOException {
     Files.write(file, new byte[0]);
     Files.createFile(file.resolveSibling("log_inprogress_0"));
     group.mend();

@@ -153,7 +153,7 @@ final class GroupTest {
   }
 
   @Test
-  void anotherLeadsWhenTheLeaderIsGoneAndItFollowsWhenItIsBack() throws Exception {
+  void failsOverAndTheOldLeaderRejoinsAsFollower() throws Exception {
     groupOfThree();
     close("n1");
     append(leader(), 101, 200);
@@ -163,7 +163,7 @@ final class GroupTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffIsNotConfirmedAndTakesNothing() throws Exception {
+  void partitionedLeaderIsNotConfirmedAndAcceptsNoWrites() throws Exception {
     groupOfThree();
     cutOff.add("n1");
     assertThat(confirmed(log("n1"))).isFalse();

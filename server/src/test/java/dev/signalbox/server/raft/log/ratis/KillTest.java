@@ -47,7 +47,8 @@ final class KillTest {
       for (String line; (line = out.readLine()) != null; lines++) {
         highest = Math.max(highest, Long.parseLong(line));
         if (lines == stopAfter) {
-          // By its handle: the process itself would close our end of the pipe.
+          // Kill through the handle, because Process.destroyForcibly would close our end of the
+          // pipe.
           process.toHandle().destroyForcibly();
         }
       }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** What the tests of the log share. */
+/** Shared setup for the Raft log tests. */
 final class LogFixture {
   private LogFixture() {}
 
@@ -57,7 +57,7 @@ final class LogFixture {
     }
   }
 
-  /** Appends entries from..to, all on their way at once, and waits for them. */
+  /** Appends entries from..to concurrently, and waits for them. */
   static void append(RatisLog log, long from, long to) throws Exception {
     append(log, from, to, 200);
   }

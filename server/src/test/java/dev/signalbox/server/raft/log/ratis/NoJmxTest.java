@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class NoJmxTest {
   @Test
-  void thereIsJmxOnceTheLogHasStarted() throws Exception {
+  void jmxIsAvailableAfterTheLogStarts() throws Exception {
     NoJmx.during(
         () ->
             assertThatThrownBy(() -> MBeanServerFactory.newMBeanServer("test"))

@@ -23,7 +23,7 @@ final class RaftThreadsTest {
     assertThat(reported).contains("open").doesNotContain("closed");
   }
 
-  /** In a group of its own below ours, as Ratis starts its threads. */
+  /** Throws on a thread in a child thread group, which is how Ratis starts its threads. */
   private static void fail(RaftThreads threads, String message) throws Exception {
     Runnable failing =
         () -> {

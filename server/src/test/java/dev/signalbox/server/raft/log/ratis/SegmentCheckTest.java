@@ -20,7 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On files that Ratis wrote: entries 1..20, each durable and applied before the next. */
+/**
+ * Checks segment files that Ratis wrote: entries 1..20, each synced and applied before the next.
+ */
 final class SegmentCheckTest {
   @TempDir Path dir;
   private RatisConfig config;
@@ -83,10 +85,10 @@ final class SegmentCheckTest {
   }
 
   @Test
-  void lastRecordWithAnyOfItsEndStillZeroIsDropped() throws Exception {
+  void lastRecordWithAZeroedTailIsDropped() throws Exception {
     int last = bounds.get(20);
     for (int from = last + 1; from < whole.length; from++) {
-      // Preallocated space beyond it, too. A record may end in zeros of its own: then it is whole.
+      // Add preallocated space too. A record that really ends in zeros is still intact.
       byte[] torn = Arrays.copyOf(whole, whole.length + 4096);
       Arrays.fill(torn, from, whole.length, (byte) 0);
       boolean same = Arrays.equals(torn, Arrays.copyOf(whole, torn.length));
@@ -108,14 +110,14 @@ final class SegmentCheckTest {
   }
 
   @Test
-  void ratisOpensWhatWasCutAndGoesOn() throws Exception {
+  void ratisOpensATruncatedSegmentAndContinues() throws Exception {
     Files.write(segment, Arrays.copyOf(whole, whole.length - 3));
     assertOpensWith(19);
   }
 
   @Test
-  void anyFlippedByteOfAnAcknowledgedEntryIsRefusedWhenALaterEntryKnewIt() throws Exception {
-    // Entry 21 would be the one that knows entry 20.
+  void corruptEntryIsRejectedIfALaterEntryProvesItWasDurable() throws Exception {
+    // Skip entry 20: no later entry proves that it was durable.
     for (int record = 1; record < 20; record++) {
       byte[] file = whole.clone();
       file[bounds.get(record) + record] ^= 0x10;
@@ -131,7 +133,7 @@ final class SegmentCheckTest {
   }
 
   @Test
-  void hugeLengthIsNoRecord() throws Exception {
+  void recordWithAHugeLengthIsInvalid() throws Exception {
     byte[] file = Arrays.copyOf(whole, whole.length + 10);
     Arrays.fill(file, whole.length, file.length, (byte) 0xff);
     assertThat(lastIndexOf(file)).isEqualTo(20);
@@ -151,7 +153,7 @@ final class SegmentCheckTest {
     }
     Path open = LogFixture.current(config).resolve("log_inprogress_21");
     byte[] file = Files.readAllBytes(open);
-    // Records: configuration, 21..25. None of 22..25 knew that 22 was there.
+    // Records: configuration, 21..25. None of 22..25 proves that 22 was durable.
     file[bounds(file).get(2) + 40] ^= 1;
     Files.write(open, file);
     assertOpensWith(21);

@@ -56,7 +56,7 @@ final class SnapshotTest {
   void onlyTheLastTwoSnapshotsAndTheLogFromTheOlderOnAreKept() throws Exception {
     RatisConfig config = everyEntries(10);
     try (RatisLog log = open(config, new SumApplier())) {
-      // 2 MiB each: 7 in a segment.
+      // Entries have 2 MiB each, so a segment holds 7.
       appendWithSnapshots(log, 6, 10, 2 << 20);
       await(() -> firstSegment(config) > 20);
     }
@@ -81,7 +81,7 @@ final class SnapshotTest {
       assertThat(applier.events().getFirst()).isEqualTo("restore " + kept.getFirst());
       assertThat(applier.count()).isEqualTo(60);
       assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(60));
-      // The next one takes the damaged one's place.
+      // The next snapshot replaces the damaged one.
       for (long next = 61; log.snapshotIndex() <= kept.getLast(); next++) {
         append(log, next, next);
       }
@@ -130,7 +130,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void manyStartsWithLittleToDoAreBoundedByASnapshot() throws Exception {
+  void snapshotBoundsTheLogAcrossManyShortRestarts() throws Exception {
     RatisConfig config =
         LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(NEVER, NEVER, 4));
     for (int start = 0; start < 12; start++) {

@@ -17,7 +17,7 @@ class SnapshotTriggerTest {
   }
 
   @Test
-  void timeCountsFromTheCopyOfTheState() {
+  void timeCountsFromTheStateSnapshot() {
     assertThat(trigger.applied(1, 2 * HALF_NS)).isTrue();
     trigger.begin();
     assertThat(trigger.applied(1, HALF_NS)).isFalse();

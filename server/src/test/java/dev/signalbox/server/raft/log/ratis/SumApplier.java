@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A state machine whose state shows every missing, doubled or reordered entry: count and hash. */
 final class SumApplier implements Applier {
-  /** The entry at which it throws. */
+  /** Applying an entry with this number throws. */
   static final long POISON = -1;
 
   private long count;

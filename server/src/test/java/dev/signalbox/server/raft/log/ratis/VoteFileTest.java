@@ -35,7 +35,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void whoMayHaveVotedVotesInNoTermOfBefore() throws Exception {
+  void possibleLostVoteSkipsAheadToAnUnusedTerm() throws Exception {
     Path file = dir.resolve("raft-meta");
     Files.writeString(file, "term=7\nvotedFor=n");
     VoteFile.mend(dir, 7, true);
@@ -43,7 +43,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void aWholeFileStaysAsItIs() throws Exception {
+  void intactFileIsUnchanged() throws Exception {
     Path file = dir.resolve("raft-meta");
     String whole = "#a comment\nvotedFor=n1\nterm=7\n";
     Files.writeString(file, whole);
