@@ -19,18 +19,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of one life of a node, over a disk that outlives it. Entries become durable in order, some
- * time after they were appended, and are applied some time after that; everything in between may be
- * cut by a crash.
+ * The log of one server process, on a simulated disk that survives crashes. Appended entries become
+ * durable in order after a delay, and are applied after another delay. A crash can occur at any
+ * point.
  */
 final class SimLog implements Log {
   private static final byte[] OWN_ENTRY = {};
   private static final int GROUP_MAX = 3;
 
-  /** No run is so long but by its messages, or by a submission at the limit. */
+  /** Only long messages or a maximum-size submission make a run this large. */
   private static final int LONG_BYTES = 64 * 1024;
 
-  /** An append takes no longer, unless the disk is full. */
+  /** The maximum latency of an append, unless the disk is full. */
   static final int APPEND_MS_MAX = 600;
 
   private static final class Pending {
@@ -44,15 +44,15 @@ final class SimLog implements Log {
     }
   }
 
-  /** What the log tells the checkers. */
+  /** Receives log events for the invariant checkers. */
   interface Witness {
     /** The entry is about to be applied, for the first time or again. */
     void applying(long index, byte[] entry);
 
-    /** All that is durable has been applied, and nothing else; {@code dir} holds that state. */
+    /** Called when exactly the durable entries have been applied; {@code dir} holds that state. */
     void caughtUp(Path dir);
 
-    /** The node leads, or no longer does. */
+    /** Called when the server gains or loses leadership. */
     void leads(boolean now);
   }
 
@@ -81,7 +81,6 @@ final class SimLog implements Log {
     this.applier = parts.applier();
   }
 
-  /** What the log drives, and who watches. */
   record Parts(Applier applier, Witness witness) {}
 
   // ---- appending -----------------------------------------------------------------------------
@@ -177,9 +176,9 @@ final class SimLog implements Log {
     failed.done.completeExceptionally(new LogException(kind, kind.name()));
   }
 
-  // ---- lives and terms -----------------------------------------------------------------------
+  // ---- restarts and terms ----
 
-  /** Reads what is on the disk, and leads some time later. */
+  /** Restores the state from disk, and becomes leader after a delay. */
   void open() {
     restore();
     applyDurable();
@@ -213,7 +212,7 @@ final class SimLog implements Log {
     applier.leading(term);
   }
 
-  /** The state must be what all durable entries give; only said when all are applied. */
+  /** Checks that the state matches the durable entries, if all of them have been applied. */
   void checkState() {
     if (applied == disk.lastIndex() && pending.isEmpty()) {
       Path dir = disk.newDir();
@@ -224,7 +223,7 @@ final class SimLog implements Log {
     }
   }
 
-  /** Another leader for a while: what is on its way is refused, or its outcome unknown. */
+  /** Gives up leadership. Pending appends are rejected, or fail with an unknown outcome. */
   void stepDown() {
     if (!leading) {
       return;
@@ -257,14 +256,14 @@ final class SimLog implements Log {
         });
   }
 
-  /** As after a full disk: the log is opened again within the same process. */
+  /** Reopens the log within the same process, as happens after a full disk. */
   void reopen() {
     opened++;
     stepDown();
     durable.values().forEach(mine -> fail(mine, Kind.OUTCOME_UNKNOWN));
     durable.clear();
     restore();
-    // Until then readers meet a node that is behind what it was.
+    // Until the entries are reapplied, readers see an older state than before.
     later(world.below(200), this::applyDurable);
     leadAgain(1 + world.below(400));
   }
@@ -273,7 +272,7 @@ final class SimLog implements Log {
     refusing = now;
   }
 
-  /** The process dies. Some of what was on its way had become durable just before. */
+  /** Simulates a process crash. Some pending entries may become durable just before it. */
   void crash() {
     dead = true;
     leading = false;
@@ -288,7 +287,7 @@ final class SimLog implements Log {
 
   // ---- snapshots -----------------------------------------------------------------------------
 
-  /** Takes a copy now and writes it later, as the log's other thread would. */
+  /** Copies the state now and writes it later, like the real log's snapshot thread. */
   void takeSnapshot() {
     if (!leading || applied == 0) {
       return;
@@ -303,9 +302,8 @@ final class SimLog implements Log {
     later(
         world.below(200),
         () -> {
-          // The log that asked for it is closed, and the one after it reads from before: entries
-          // that this
-          // snapshot holds must stay.
+          // The log was reopened from an older snapshot, so it still needs the entries that this
+          // one covers.
           if (openedThen != opened) {
             return;
           }

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * One life of a member of a cluster, from its start to its crash: the real loop, leases and worker,
- * wired to the simulated log and network.
+ * A cluster member from its start to its crash: the real apply loop, leases and worker, wired to
+ * the simulated log and network.
  */
 final class SimMember implements Served {
   private static final long TICK_MS = 100;
@@ -47,7 +47,7 @@ final class SimMember implements Served {
   private final Replica node;
   private final List<Engine> engines = new ArrayList<>();
 
-  /** What outlives a member: its disk, its keeper, its clock. */
+  /** The parts that survive a member's crash: its disk, task processes and clock. */
   record Machine(int number, SimDisk disk, SimProcesses place, SimClock clock) {}
 
   static String name(int number) {
@@ -97,7 +97,7 @@ final class SimMember implements Served {
     return engine;
   }
 
-  /** Another machine takes its time to copy an output. */
+  /** Simulates the delay of copying an attempt's output to another machine. */
   private CompletionStage<Void> copied(AttemptKey key) {
     CompletableFuture<Void> copied = new CompletableFuture<>();
     life.later(
@@ -109,7 +109,7 @@ final class SimMember implements Served {
     return shared.bug() == Bug.END_BEFORE_COPY ? CompletableFuture.completedStage(null) : copied;
   }
 
-  /** Reports go to whoever leads. */
+  /** Sends the worker's reports to the current leader. */
   private final class ToNode implements Reports {
     @Override
     public CompletionStage<Decision> report(Command command) {
@@ -133,7 +133,7 @@ final class SimMember implements Served {
     life.every(1_000 + shared.world().below(3_000), () -> log.takeSnapshot(machine.disk()));
   }
 
-  /** The process dies at once. */
+  /** Simulates a process crash. */
   void crash() {
     shared.world().trace("member crashes", number());
     shared.group().look();
@@ -146,7 +146,7 @@ final class SimMember implements Served {
     archive.crash(false);
   }
 
-  /** As the product's members do: a lease counts from before it was asked for. */
+  /** Renews the worker's lease. As in production, the lease is timed from before the request. */
   private void keepWorking() {
     int leader = shared.group().leaderFor(number());
     if (node.leads() || leader < 0 || leader == number()) {
@@ -170,7 +170,7 @@ final class SimMember implements Served {
         });
   }
 
-  /** When this member has heard all that the leader had. */
+  /** Extends the lease once this member has applied the log up to the leader's index. */
   private void mayWork(long index, long untilNs) {
     if (node.index() >= index) {
       node.workers().extendLease(node.workers().own(), untilNs);
@@ -179,7 +179,7 @@ final class SimMember implements Served {
     }
   }
 
-  /** It has just begun to lead. */
+  /** Called when this member becomes leader. */
   void leads() {
     if (shared.bug() == Bug.LEASES_FORGOTTEN) {
       for (int other = 0; other < SimGroup.SIZE; other++) {

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** One life of a node, from its start to its crash: the real loop and worker, wired to fakes. */
+/** A server from its start to its crash: the real apply loop and worker, wired to fakes. */
 final class SimNode implements Served {
   static final NodeSettings SETTINGS =
       new NodeSettings(
@@ -44,7 +44,7 @@ final class SimNode implements Served {
   private static final long WRITE_MS = 1_000;
   private static final long RETENTION_ROUND_MS = 1_000;
 
-  /** No world lasts so long: nothing is ever old. */
+  /** Longer than any simulation, so no run should ever expire. */
   private static final long RETENTION_MS = 15L * 24 * 3_600_000;
 
   private final World world;
@@ -60,7 +60,7 @@ final class SimNode implements Served {
   private final List<Engine> engines = new ArrayList<>();
   private final Life life;
 
-  /** What outlives a node. */
+  /** The parts that survive a server crash. */
   record Lasting(World world, SimDisk disk, SimProcesses place, Checker checker, Faults faults) {}
 
   SimNode(Lasting lasting, Bug bug) {
@@ -110,7 +110,7 @@ final class SimNode implements Served {
   void start() {
     world.trace("node starts");
     if (world.fault(0.4)) {
-      // A keeper has to be started first.
+      // Simulates the start-up time of the task supervisor.
       life.delayOrders(world.below(2_500));
     }
     node.start();
@@ -121,7 +121,7 @@ final class SimNode implements Served {
     life.every(RETENTION_ROUND_MS, this::retain);
   }
 
-  /** Deletes what is old, if the wall clock can be believed. */
+  /** Deletes expired runs, if the wall clock is trustworthy. */
   void retain() {
     OptionalLong now =
         bug == Bug.CLOCK_BELIEVED
@@ -133,9 +133,8 @@ final class SimNode implements Served {
   }
 
   /**
-   * The process dies at once.
-   *
-   * @param powerLost the whole machine does
+   * Simulates a process crash.
+   * @param powerLost whether the whole machine goes down too
    */
   void crash(boolean powerLost) {
     world.trace(powerLost ? "power lost" : "node crashes");
@@ -174,7 +173,7 @@ final class SimNode implements Served {
     return life;
   }
 
-  /** Between the worker and the log: slow, lossy, and sometimes it stutters. */
+  /** Passes the worker's reports to the log, with delays, losses and duplicates. */
   private final class Wire implements Reports {
     @Override
     public CompletionStage<Decision> report(Command plain) {

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The other members as one of them reaches them: by messages that may be late or lost. */
+/** One member's connection to the other members. Messages may be delayed or lost. */
 final class SimOthers implements LeaderPort {
-  /** Shorter than the product's, so that a copy is often still in flight when the next is sent. */
+  /** Shorter than in production, so that a call is often still in flight when it is resent. */
   private static final long CALL_MS_MAX = 1_000;
 
   private final SimMember self;
@@ -68,7 +68,7 @@ final class SimOthers implements LeaderPort {
                     leader,
                     self.number(),
                     me -> {
-                      // A later life of this member has not made the call.
+                      // Drop the response if the member has restarted since the call.
                       if (me != self) {
                         return;
                       }

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** What attempts have truly written, in real files for the real output store. */
+/** Tracks the output that attempts wrote, in real files that the real output store reads. */
 final class SimOutputs {
   private static final int PAGE_BYTES = 1 << 20;
 
-  /** Where whole frames end. */
+  /** The end offset of each frame, by file. */
   private final Map<Path, TreeSet<Long>> written = new HashMap<>();
 
   long append(Path output, Frame frame) {
@@ -29,7 +29,7 @@ final class SimOutputs {
     return length;
   }
 
-  /** The power is gone: only the beginning of what was not synced is left. */
+  /** Simulates a power loss by truncating the unsynced file at a random length. */
   void tear(Path output, World world) {
     TreeSet<Long> ends = written.get(output);
     if (ends != null && !ends.isEmpty()) {
@@ -43,7 +43,7 @@ final class SimOutputs {
     }
   }
 
-  /** Whoever reads a run's outputs gets all that was written, and nothing else. */
+  /** Checks that reading a run's output returns exactly what was written. */
   void check(OutputStore store, Run run) {
     for (int task = 0; task < run.tasks().size(); task++) {
       for (Attempt attempt : run.task(task).attempts()) {

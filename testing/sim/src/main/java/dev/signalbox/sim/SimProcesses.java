@@ -25,9 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where attempts run: the fake place, which outlives the node as the keeper does, and the truth
- * about it. What it tells reaches the node late, sometimes twice, and not at all once that life of
- * the node is over.
+ * Runs fake attempts and records their actual outcomes. Like the task supervisor, it survives
+ * server crashes. Notifications are delayed, sometimes duplicated, and dropped after a crash.
  */
 final class SimProcesses {
   private final World world;
@@ -41,7 +40,7 @@ final class SimProcesses {
   private final Map<AttemptKey, Outcome> outcomes = new HashMap<>();
   private final Map<AttemptKey, Map<String, String>> values = new HashMap<>();
 
-  /** Orders that came when the lease was over: the keeper stays with its no. */
+  /** Attempts that arrived after the lease expired. Repeated orders are rejected too. */
   private final Set<AttemptKey> refused = new HashSet<>();
 
   private final Set<AttemptKey> started = new HashSet<>();
@@ -51,20 +50,18 @@ final class SimProcesses {
 
   private @Nullable Engine newest;
 
-  /** Until when attempts may go on, by this machine's clock. */
+  /** The lease deadline, on this machine's clock. */
   private long leaseEndNs = Long.MAX_VALUE;
 
-  /** Whether no server has been here since the machine was started anew. */
+  /** Whether the machine has rebooted and no server has started on it yet. */
   private boolean rebooted;
 
-  /**
-   * What may have run before the last reboot, for all that anybody can know; null if there was
-   * none.
-   */
+  /** The attempts that may have run before the last reboot; null if there was no reboot. */
   private @Nullable Set<AttemptKey> beforeReboot;
 
   /**
-   * @param directory a worker's own, as on a disk
+   * Creates the simulated processes of one machine.
+   * @param directory the worker's data directory
    */
   SimProcesses(World world, Checker checker, Bug bug, Path directory, SimClock clock) {
     this.world = world;
@@ -84,23 +81,23 @@ final class SimProcesses {
     return place.lives(key);
   }
 
-  /** How it truly ended; empty if it has not, or never was here. */
+  /** Returns the attempt's actual outcome; empty if it is unfinished or unknown. */
   Optional<Outcome> outcome(AttemptKey key) {
     return Optional.ofNullable(outcomes.get(key));
   }
 
-  /** Whether it did, also if the keeper has forgotten it in a power cut. */
+  /** Whether the attempt succeeded, even if the supervisor lost that record in a power failure. */
   boolean succeeded(AttemptKey key) {
     return succeeded.contains(key);
   }
 
-  /** All that is alive. */
+  /** Returns the running attempts. */
   List<AttemptKey> living() {
     maybeLiving.removeIf(key -> !place.lives(key));
     return List.copyOf(maybeLiving);
   }
 
-  /** The keeper is gone, and everything it kept. */
+  /** Simulates the loss of the supervisor and all its attempts. */
   void loseAll() {
     world.trace("keeper lost");
     place.loseAll();
@@ -108,8 +105,8 @@ final class SimProcesses {
   }
 
   /**
-   * The machine is started anew: nothing lives, and of what was not synced (outputs, the journal of
-   * what was handed over) a part may be gone. The node must be down.
+   * Simulates a reboot: kills all attempts, and may lose unsynced output and journal entries. The
+   * server must be down.
    */
   void reboot() {
     world.trace("reboot");
@@ -129,7 +126,7 @@ final class SimProcesses {
         outcomes.remove(key);
       }
     }
-    // What was stopped before it had started is in no journal: nobody knows of it any more.
+    // Attempts that were stopped before they started are not journaled, so their outcomes are lost.
     outcomes.keySet().retainAll(remembered);
     if (newest != null) {
       newest.recover(journal);
@@ -153,7 +150,7 @@ final class SimProcesses {
     return leaseEndNs != Long.MAX_VALUE && clock.nanos() >= leaseEndNs;
   }
 
-  /** As the keeper does, whether a server is there or not. */
+  /** Kills all attempts if the lease has expired, as the supervisor does even without a server. */
   private void endIfOver() {
     if (leaseOver() && !living().isEmpty()) {
       world.trace("lease over", living().size());
@@ -162,7 +159,10 @@ final class SimProcesses {
     }
   }
 
-  /** The executor of one life of the node, which runs what it is told while it can. */
+  /**
+   * Opens the engine for one server process. {@code life} runs callbacks until that process
+   * crashes.
+   */
   Engine open(AttemptListener listener, Consumer<Runnable> life) {
     Told told = new Told(listener, life);
     FakeEngine executor = new FakeEngine(place, told);
@@ -183,7 +183,7 @@ final class SimProcesses {
     }
   }
 
-  /** Sees every order before the fake executor does. */
+  /** Intercepts every call to the fake engine. */
   private final class Watched implements Engine {
     private final Engine executor;
     private final Told told;
@@ -222,7 +222,10 @@ final class SimProcesses {
       return neverHad(expected, executor.recover(expected));
     }
 
-    /** As the product's keepers do: what may have run before a reboot is lost. */
+    /**
+     * Returns the attempts that never started. As in production, those that may have run before a
+     * reboot are reported as lost.
+     */
     private Set<AttemptKey> neverHad(Set<AttemptKey> expected, Set<AttemptKey> unheard) {
       Set<AttemptKey> never = new LinkedHashSet<>(unheard);
       try {
@@ -256,7 +259,7 @@ final class SimProcesses {
     public void renew(long endNs) {
       leaseEndNs = endNs;
       if (endNs != Long.MAX_VALUE) {
-        // To end a process takes its time.
+        // Killing a process takes some time.
         long endedNs = clock.worldNs(endNs) + 1_000_000L * world.below(500);
         world.at(endedNs, SimProcesses.this::endIfOver);
       }
@@ -276,7 +279,7 @@ final class SimProcesses {
     }
   }
 
-  /** Notes the truth at once, and tells the node later. */
+  /** Records each event immediately, and notifies the server after a delay. */
   private final class Told implements AttemptListener {
     private final AttemptListener listener;
     private final Consumer<Runnable> life;
@@ -299,7 +302,7 @@ final class SimProcesses {
 
     @Override
     public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
-      // Of what never started several ends may be told, and none is wrong.
+      // An attempt that never started may validly be reported with several different outcomes.
       if (started.contains(key)) {
         outcomes.putIfAbsent(key, outcome);
       }
@@ -320,20 +323,22 @@ final class SimProcesses {
       }
     }
 
-    /** It never starts. */
+    /** Reports the attempt as lost before its start. */
     void refused(AttemptKey key) {
       Outcome lost = Outcome.lost("ended before it started");
       tell(key, () -> listener.ended(key, lost, 0, world.trueMs()));
     }
 
-    /** Of what a place never had it tells at once, and not when it hears of it. */
+    /** Reports an attempt as lost in a reboot, without the usual delay. */
     void lost(AttemptKey key) {
       Outcome lost = Outcome.lost("the machine was started anew");
       outcomes.putIfAbsent(key, lost);
       life.accept(() -> listener.ended(key, lost, 0, world.trueMs()));
     }
 
-    /** In order for each attempt, as the port says; sometimes again. */
+    /**
+     * Delivers notifications in order per attempt, as the listener requires, and sometimes twice.
+     */
     private void tell(AttemptKey key, Runnable what) {
       long delayNs = world.fault(0.1) ? 1_000_000L * world.below(700) : world.below(2_000_000);
       long atNs = Math.max(world.nanos() + delayNs, lastNs.getOrDefault(key, 0L));

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One world from its beginning to its end: faults for so many steps, then peace, in which
- * everything must come to an end.
+ * One simulation: a number of steps with faults, then a fault-free phase in which all work must
+ * finish.
  */
 final class Simulation implements Living {
   /** Far more than the longest retry, timeout and grace period together. */
@@ -27,18 +27,18 @@ final class Simulation implements Living {
   private boolean down;
 
   /**
-   * Whether the clock is wrong by days, not hours. Not both: who is wrong by days has an hour to be
-   * set right before anything is deleted, and must not seem to have waited.
+   * Whether clock faults are days instead of hours. They are never mixed: a clock that is off by
+   * days has an hour to be corrected before data is deleted, and a smaller step would fake that
+   * hour.
    */
   private final boolean clockOfDays;
 
   private long wrongByMs;
 
   /**
-   * What is asked for.
-   *
-   * @param steps how many things happen before the faults end
-   * @param tells whether the result has a line for all that happened
+   * The parameters of a simulation.
+   * @param steps the number of events before faults stop
+   * @param tells whether the result includes a trace of all events
    * @param cluster whether there are several members
    */
   record Settings(
@@ -59,14 +59,13 @@ final class Simulation implements Living {
   }
 
   /**
-   * What has come of it.
-   *
-   * @param traceHash the same for the same settings, always
-   * @param runs how many runs have ended
-   * @param subJobs how many jobs have run within them
+   * The result of a simulation.
+   * @param traceHash always equal for equal settings
+   * @param runs the number of finished runs
+   * @param subJobs the number of nested jobs in those runs
    * @param cases see {@link FlowRules#cases}
-   * @param violation what does not hold; empty if all is well
-   * @param lines what happened, if it was asked to tell
+   * @param violation the violated invariant, if any
+   * @param lines the trace, if requested
    */
   record Result(
       Settings settings,
@@ -95,7 +94,7 @@ final class Simulation implements Living {
     clockOfDays = world.chance(0.3);
   }
 
-  /** Runs one world, and leaves nothing of it behind. */
+  /** Runs one simulation and deletes its files. */
   static Result run(Settings settings) throws IOException {
     Path dir = SimDisk.newRoot();
     World world = new World(settings.seed(), settings.tells());
@@ -108,7 +107,7 @@ final class Simulation implements Living {
     try {
       living.live();
     } catch (RuntimeException | AssertionError e) {
-      // A violation may come wrapped in whatever it went through.
+      // A violation may be wrapped in other exceptions.
       Throwable cause = e;
       while (cause.getCause() != null) {
         cause = cause.getCause();
@@ -143,7 +142,8 @@ final class Simulation implements Living {
       case DATASETS -> new DatasetClients(world, checker, () -> node, settings.bug()).begin();
     }
     if (settings.workload() == Workload.RUNS && settings.seed() % 4 == 3) {
-      // Not by chance: all other worlds stay as they are without them.
+      // Selected by seed, because drawing a random number would change the traces of all other
+      // seeds.
       keepers.begin();
     }
     trouble();
@@ -154,7 +154,7 @@ final class Simulation implements Living {
     peace();
     node.log().checkState();
     checker.atEnd(node);
-    // Once more from the disk alone.
+    // Restart from disk and check again.
     node.crash(false);
     begin();
     long until = world.trueMs() + 2_000;
@@ -181,14 +181,14 @@ final class Simulation implements Living {
     while ((somethingGoesOn() || world.trueMs() < earliest) && world.trueMs() < until) {
       checker.places().next(world);
     }
-    // What was on its way when the last run ended.
+    // Let the operations finish that were in flight when the last run ended.
     long settled = world.trueMs() + 2_000;
     while (world.trueMs() < settled) {
       checker.places().next(world);
     }
   }
 
-  /** Also a backfill whose next run has not begun. */
+  /** Whether work remains, including a backfill whose next run has not started. */
   private boolean somethingGoesOn() {
     return checker.busy() || !node.node().backfills().live().isEmpty();
   }
@@ -237,7 +237,7 @@ final class Simulation implements Living {
       case 7 -> place.loseAll();
       case 8 -> {
         crash(true);
-        // Troubles come together: the server alone dies soon after, maybe more than once.
+        // Correlated faults: the server process crashes soon afterwards, possibly several times.
         for (int i = 1 + world.below(3); i > 0; i--) {
           world.after(1_000 + world.below(5_000), this::strikeAgain);
         }
@@ -297,7 +297,7 @@ final class Simulation implements Living {
     int sign = world.below(2) == 0 ? -1 : 1;
     long ms = sign * (clockOfDays ? 16 * DAY_MS : world.below(7_200_000));
     if (clockOfDays) {
-      // It is set right before it is wrong again.
+      // Correct the previous clock error before introducing a new one.
       ms = wrongByMs == 0 ? ms : -wrongByMs;
       wrongByMs += ms;
     }
@@ -306,7 +306,10 @@ final class Simulation implements Living {
     lookAtClock();
   }
 
-  /** A clock that is wrong for less time than passes between two looks is never found out. */
+  /**
+   * Makes retention read the clock, because it cannot detect an error that lies between two
+   * readings.
+   */
   private void lookAtClock() {
     if (!down) {
       node.retain();

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Submissions as chance has it; all of them end some day. */
+/** Generates random submissions, all of which eventually finish. */
 final class Specs {
   static final String UNLUCKY = "unlucky";
   private static final long GRACE_MS = 400;
@@ -27,9 +27,8 @@ final class Specs {
   }
 
   /**
-   * A submission.
-   *
-   * @param fetchTimeoutMs if it is more than 0 and nobody fetches, its tasks may hang
+   * Generates a submission.
+   * @param fetchTimeoutMs if positive and the run is not fetched, its tasks may hang
    */
   Submission submission(String requestId, long fetchTimeoutMs, boolean fetched) {
     int count = world.chance(0.6) ? 1 : 2 + world.below(4);
@@ -48,14 +47,14 @@ final class Specs {
     return new Submission(spec, Map.of(), priority, fetchTimeoutMs, Cause.MANUAL, requestId);
   }
 
-  /** Runs a job that may be kept, or not. */
+  /** Generates a task that runs a nested job, which may not be registered. */
   private TaskSpec other(int tasks) {
     Action job = new Action.NestedJob(JobKeepers.name(world.below(JobKeepers.JOBS)), Map.of());
     TaskSpec task = TaskSpec.of("other", job);
     return world.chance(0.5) ? task : task.withNeeds("t" + world.below(tasks));
   }
 
-  /** One that fails hundreds of times, with long messages. */
+  /** Generates a submission that fails hundreds of times with long messages. */
   static Submission unlucky(String requestId) {
     RetryPolicy often = new RetryPolicy(Bounds.RETRIES_MAX, 0, 1, 0, 0);
     Action fails = new Action.Fake("wait 300ms\nfail " + "€".repeat(Bounds.MESSAGE_CHARS_MAX));

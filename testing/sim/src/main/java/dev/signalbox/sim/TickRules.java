@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold of jobs that run by themselves: each time of a schedule, and of a backfill, begins
- * one run at most, and a backfill that has ended well has run all of its times.
+ * The invariants of scheduled jobs: each time of a schedule or backfill starts at most one run, and
+ * a completed backfill has run all its times.
  */
 final class TickRules {
   private final TreeMap<String, Schedule> schedules = new TreeMap<>();
@@ -23,7 +23,7 @@ final class TickRules {
 
   private final TreeMap<Long, Set<String>> ranOfBackfill = new TreeMap<>();
 
-  /** A backfill that has ended by itself has run all that it was to run. */
+  /** Checks that each completed backfill has run all its scheduled times. */
   void check(Backfills backfills) {
     for (Backfill backfill : backfills.all()) {
       int ran = ranOfBackfill.getOrDefault(backfill.number(), Set.of()).size();
@@ -55,7 +55,7 @@ final class TickRules {
     }
   }
 
-  /** Another schedule, or the same after a while without, counts its times anew. */
+  /** Resets the job's history, because a changed or re-added schedule may repeat times. */
   private void begin(String job) {
     schedules.remove(job);
     ran.remove(job);

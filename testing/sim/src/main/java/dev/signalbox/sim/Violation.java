@@ -8,18 +8,16 @@ final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Something that must never be.
-   *
-   * @param invariant its number in the design, e.g. {@code I3}, or a word
+   * Creates a violation.
+   * @param invariant its id in ARCHITECTURE.md, such as {@code I3}, or a keyword
    */
   Violation(String invariant, String what) {
     super(invariant + ": " + what);
   }
 
   /**
-   * Throws if it does not hold.
-   *
-   * @param what the parts of the message; put together only when it is needed
+   * Throws a violation if the condition is false.
+   * @param what the parts of the message, joined only on failure
    */
   static void unless(boolean holds, String invariant, Object... what) {
     if (!holds) {

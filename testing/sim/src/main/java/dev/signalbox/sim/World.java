@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 
-/** Time and chance: what happens next, when, and a hash of all that has happened. */
+/** The simulation's clock, event queue and random source, with a hash of all traced events. */
 final class World {
   private static final long START_MS = 1_700_000_000_000L;
   private static final long NS_PER_MS = 1_000_000;
@@ -32,7 +32,7 @@ final class World {
   private boolean faults = true;
 
   World(long seed, boolean tells) {
-    // Seeds in a row give alike first numbers otherwise.
+    // Mix the bits, or consecutive seeds would give similar first numbers.
     long mixed = (seed + 1) * 0x9e3779b97f4a7c15L;
     random = new Random(mixed ^ (mixed >>> 29));
     this.tells = tells;
@@ -44,7 +44,7 @@ final class World {
     return nowNs;
   }
 
-  /** Milliseconds that have truly passed, counted from 1970: no step of a clock touches them. */
+  /** Returns the simulated time in epoch milliseconds, unaffected by wall clock steps. */
   long trueMs() {
     return START_MS + nowNs / NS_PER_MS;
   }
@@ -58,17 +58,20 @@ final class World {
   }
 
   void after(long ms, Runnable what) {
-    // A little more than asked, so that things do not all happen at the same moment.
+    // Add jitter, so that events do not all coincide.
     long jitterNs = random.nextInt((int) NS_PER_MS);
     queue.add(new Happening(nowNs + ms * NS_PER_MS + jitterNs, order++, what));
   }
 
-  /** At that time, after all that was put there before. */
+  /** Schedules an event. Events with equal times run in insertion order. */
   void at(long ns, Runnable what) {
     queue.add(new Happening(Math.max(ns, nowNs), order++, what));
   }
 
-  /** When the next thing happens, true milliseconds; {@link Long#MAX_VALUE} for never. */
+  /**
+   * Returns the next event's time on the {@link #trueMs} clock, or {@link Long#MAX_VALUE} if there
+   * is none.
+   */
   long nextMs() {
     Happening next = queue.peek();
     return next == null ? Long.MAX_VALUE : START_MS + next.atNs / NS_PER_MS;
@@ -78,7 +81,7 @@ final class World {
     nowNs = Math.max(nowNs, (trueMs - START_MS) * NS_PER_MS);
   }
 
-  /** Lets the next thing happen. */
+  /** Runs the next event. */
   void step() {
     Happening next = queue.remove();
     nowNs = Math.max(nowNs, next.atNs);
@@ -90,7 +93,7 @@ final class World {
     return happened;
   }
 
-  // ---- chance --------------------------------------------------------------------------------
+  // ---- randomness ----
 
   boolean faultsOn() {
     return faults;
@@ -101,7 +104,7 @@ final class World {
     wallOffsetMs = 0;
   }
 
-  /** True so often, while there are faults. */
+  /** Returns true with the given probability, but only while faults are enabled. */
   boolean fault(double probability) {
     return faults && random.nextDouble() < probability;
   }
@@ -110,7 +113,7 @@ final class World {
     return random.nextDouble() < probability;
   }
 
-  /** From 0 to less than the bound. */
+  /** Returns a random number from 0 to {@code bound - 1}. */
   int below(int bound) {
     return random.nextInt(bound);
   }
@@ -126,8 +129,8 @@ final class World {
   // ---- trace ---------------------------------------------------------------------------------
 
   /**
-   * Something happened. Its details must be values whose hash is the same in every process:
-   * numbers, strings, records of those.
+   * Records an event. The details must hash equally in every JVM: numbers, strings or records of
+   * those.
    */
   void trace(String what, Object... details) {
     long h = (hash ^ nowNs) * 0x100000001b3L ^ what.hashCode();
@@ -148,7 +151,7 @@ final class World {
     return hash;
   }
 
-  /** All that has happened, if this world tells. */
+  /** Returns the trace; empty unless tracing is enabled. */
   List<String> lines() {
     return trace;
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three members, three workers, and leases on clocks that run unlike. */
+/** Simulates three members with their workers, and leases on drifting clocks. */
 @Tag("slow")
 class ClusterSimulationTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
@@ -31,18 +31,18 @@ class ClusterSimulationTest {
 
   @Test
   @Tag("exhaustive")
-  void nothingRunsTwiceAndAllEndsWhoeverLeadsDiesOrIsCutOff() throws IOException {
+  void runsFinishWithoutDuplicatesDespiteElectionsCrashesAndPartitions() throws IOException {
     allPass(SEED, 8);
   }
 
   @Test
   @Tag("long")
-  void theSameHoldsInManyWorlds() throws IOException {
+  void invariantsHoldForManySeeds() throws IOException {
     allPass(SEED + 1_000, 25);
   }
 
   @Test
-  void theSameSeedGivesTheSameWorld() throws IOException {
+  void sameSeedGivesSameTrace() throws IOException {
     var settings = Simulation.Settings.ofCluster(SEED + 3, Bug.NONE);
     assertThat(Simulation.run(settings).traceHash())
         .isEqualTo(Simulation.run(settings).traceHash());

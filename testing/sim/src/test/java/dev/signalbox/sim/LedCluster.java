@@ -43,8 +43,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real state and its real leaders, one after another, with a log that is always there. Time
- * goes from one thing that happens to the next, so that years take seconds.
+ * Runs the real state machine and successive real leaders on a log that never fails. Time jumps
+ * from event to event, so years take seconds.
  */
 final class LedCluster implements Log {
   private static final long POLL_MS = 60_000;
@@ -75,8 +75,9 @@ final class LedCluster implements Log {
   private boolean moved;
 
   /**
-   * @param lastsMs how long the runs of a job take
-   * @param scheduled is told of each run that begins by itself
+   * Creates the cluster.
+   * @param lastsMs the duration of each job's runs
+   * @param scheduled called for each run that a schedule starts
    */
   LedCluster(long beginsMs, ToLongFunction<String> lastsMs, Consumer<Run> scheduled) {
     this.lastsMs = lastsMs;
@@ -112,9 +113,9 @@ final class LedCluster implements Log {
     var _ = proposer.propose(command, Origin.INTERNAL);
   }
 
-  // ---- what happens to it --------------------------------------------------------------------
+  // ---- test controls ----
 
-  /** Another server leads, with a state that it has read from a snapshot. */
+  /** Fails over to a new leader, which restores its state from a snapshot. */
   void lead() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     StateCodec.copy(state).write(bytes);
@@ -140,11 +141,11 @@ final class LedCluster implements Log {
     aheadMs = ahead;
   }
 
-  /** Lets all happen that is before a time; then it is that time. */
+  /** Processes all events before {@code timeMs}, then sets the clock to that time. */
   void passBefore(long timeMs) {
     settle();
     for (long next = next(); next < timeMs; next = next()) {
-      // What is due and finds no place is tried again after a while.
+      // Work that is due but cannot start is retried after the poll interval.
       nowMs = next > nowMs ? next : nowMs + POLL_MS;
       settle();
     }
@@ -160,7 +161,7 @@ final class LedCluster implements Log {
     return due.isEmpty() ? end : Math.min(end, nowMs + due.getAsLong() - clock.millis());
   }
 
-  /** Until nothing more comes of this moment. */
+  /** Processes events at the current time until nothing changes. */
   private void settle() {
     Leader now = leader;
     moved = now != null;

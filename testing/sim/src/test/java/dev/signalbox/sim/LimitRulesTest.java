@@ -13,7 +13,7 @@ import dev.signalbox.core.run.Submission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the rules are for is found by them. */
+/** Checks that {@link LimitRules} detects violations. */
 class LimitRulesTest {
   private final LimitRules rules = new LimitRules();
 
@@ -25,7 +25,7 @@ class LimitRulesTest {
   }
 
   @Test
-  void oneTooManyIsFound() {
+  void detectsExceededConcurrencyLimit() {
     Run first = run(1, "job", 1).started(2);
     Run second = run(2, "job", 1).started(2);
     assertThatCode(() -> rules.begun(first, List.of(first, run(2, "job", 1))))
@@ -36,7 +36,7 @@ class LimitRulesTest {
   }
 
   @Test
-  void aNamespaceThatIsAlwaysPassedOverIsFound() {
+  void detectsStarvedNamespace() {
     Run waits = run(1, "team/job", 0);
     assertThatThrownBy(
             () -> {

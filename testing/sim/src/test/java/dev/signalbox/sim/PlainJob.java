@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What the documentation says of a job that runs by itself, as plainly as it can be said: all of
- * its times are a list, and each minute asks what becomes of the next one. All times are minutes.
+ * A naive reference model of a scheduled job, written from the documentation. It lists all
+ * scheduled times, and checks the next one every minute. All times are in minutes.
  */
 final class PlainJob {
   private static final long WITHIN = 6 * 60;
 
-  /** What it is, as far as it matters here. */
+  /** The job settings that affect scheduling. */
   record Kind(String name, CatchUp catchUp, Overlap overlap, long lasts, List<PlainJob> after) {}
 
   /** A time of the schedule, and when its run began. */
@@ -23,7 +23,7 @@ final class PlainJob {
   private final long[] ticks;
   private final List<Began> began = new ArrayList<>();
 
-  /** By the times that have run: when their runs end. */
+  /** The end time of each run, by scheduled time. */
   private final TreeMap<Long, Long> ends = new TreeMap<>();
 
   private int next;
@@ -42,7 +42,7 @@ final class PlainJob {
     return began;
   }
 
-  /** The clock on the wall was set back: what has not run by then comes again. */
+  /** Handles a backward wall clock step: later times that have not run become due again. */
   void setBack(long wall) {
     int first = next;
     while (first > 0 && ticks[first - 1] > wall) {
@@ -53,10 +53,9 @@ final class PlainJob {
   }
 
   /**
-   * A minute goes by in which a server leads.
-   *
-   * @param now as it passes
-   * @param wall what the clock shows
+   * Simulates one minute during which there is a leader.
+   * @param now the actual time
+   * @param wall the wall clock time
    */
   void pass(long now, long wall) {
     boolean begins = false;
@@ -67,7 +66,7 @@ final class PlainJob {
       if (ends.containsKey(due)) {
         next++;
       } else if (kind.overlap() == Overlap.QUEUE && goesOn && !(begins && missed)) {
-        // What was missed when a run begins is decided with it, whatever the clock says later.
+        // Times that are already missed when a run starts are dropped at once; the others wait.
         return;
       } else if (missed || (kind.overlap() == Overlap.SKIP && goesOn)) {
         waits = false;
@@ -85,7 +84,7 @@ final class PlainJob {
     }
   }
 
-  /** A time that is more than a minute late runs only if it is to be caught up with. */
+  /** A time that is over a minute late is missed, unless the catch-up policy allows it. */
   private boolean missed(long wall, long due) {
     long late = wall - due;
     return late > 1
@@ -97,7 +96,7 @@ final class PlainJob {
         };
   }
 
-  /** Whether a job that this one comes after has yet to run for a time since the last one. */
+  /** Whether an upstream job has an unfinished scheduled time since this job's previous one. */
   private boolean lacks(long now) {
     long from = next == 0 ? Long.MIN_VALUE : ticks[next - 1];
     return kind.after().stream().anyMatch(other -> !other.done(from, ticks[next], now));

@@ -11,9 +11,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * A rule of cron that is known by its numbers instead of being read. Its times are found by going
- * through all minutes. An empty list is any number.
- *
+ * A reference cron rule that needs no parser and finds its times by testing every minute. An empty
+ * list matches any value.
  * @param weekdays with Monday as 1
  */
 record PlainRule(
@@ -23,7 +22,7 @@ record PlainRule(
     List<Integer> months,
     List<Integer> weekdays) {
 
-  /** As people write it. */
+  /** Returns the cron expression. */
   String text() {
     return String.join(" ", text(minutes), text(hours), text(days), text(months), text(weekdays));
   }
@@ -34,7 +33,7 @@ record PlainRule(
         : String.join(",", numbers.stream().map(Object::toString).toList());
   }
 
-  /** A clock of some place: what it shows in each minute, as minutes since 1970 there. */
+  /** The local time of a zone for each minute, in minutes since 1970. */
   record Clock(long first, long[] shows) {
     static Clock of(ZoneId zone, long first, int count) {
       return new Clock(
@@ -49,14 +48,17 @@ record PlainRule(
     }
   }
 
-  /** The minutes in which it is due: as time passes if it is for every hour, else by the clock. */
+  /**
+   * Returns the due minutes. Rules for every hour follow elapsed time, and others follow local
+   * time.
+   */
   long[] due(Clock clock, Map<Long, int[]> calendar) {
     List<Long> due = new ArrayList<>();
     long shown = clock.shows()[0] - 1;
     for (int n = 0; n < clock.shows().length; n++) {
       long shows = clock.shows()[n];
       boolean is = hours.isEmpty() && has(shows, calendar);
-      // What the clock leaves out counts now, and what it shows once more does not count.
+      // Minutes skipped by a DST change are due now, and repeated minutes are ignored.
       for (long minute = shown + 1; !hours.isEmpty() && minute <= shows; minute++) {
         is |= has(minute, calendar);
       }

@@ -49,11 +49,14 @@ class ReadinessSimulationTest {
             "behind a failure");
   }
 
-  /** Days many hours apart, windows that straddle a day off, and a retry beside a correction. */
+  /**
+   * These seeds cover distant time zones, windows that span a holiday, and a retry during a
+   * correction.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1_005, 1_030, 1_318, 1_708, 2_195, 3_300, 3_430, 3_688})
   @Tag("slow")
-  void thatHoldsInRareCases(long seed) {
+  void readinessHoldsInRareCases(long seed) {
     assertThat(run(seed, seed + 1)).contains("TRIGGERED by DATASET");
   }
 
@@ -61,7 +64,7 @@ class ReadinessSimulationTest {
   @ParameterizedTest
   @CsvSource({"60, 200", "200, 400", "400, 600", "600, 800", "800, 1000"})
   @Tag("long")
-  void thatHoldsForMoreSeeds(long from, long to) {
+  void readinessHoldsForMoreSeeds(long from, long to) {
     assertThat(run(SEED + from, SEED + to)).contains("correction");
   }
 

@@ -38,7 +38,7 @@ class RecoverySimulationTest {
 
   @Test
   @Tag("long")
-  void thatHoldsForThousandsOfSeeds() {
+  void recoveryMatchesCleanRunForThousandsOfSeeds() {
     assertThat(run(SEED + 300, SEED + 5_000)).contains("repaired");
   }
 

@@ -34,7 +34,7 @@ class ResourceSimulationTest {
 
   @Test
   @Tag("long")
-  void thatHoldsForManySeeds() {
+  void capacityAndProgressHoldForManySeeds() {
     assertThat(run(SEED + 100, SEED + 2_000)).contains("full worker");
   }
 }

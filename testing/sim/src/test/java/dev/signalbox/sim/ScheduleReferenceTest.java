@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Years of schedules, by the engine and by a plain list of rules that has nothing in common with
- * it. {@code -Dsignalbox.schedules=1000} for more jobs, {@code -Dsignalbox.seed=7} for others.
+ * Compares years of scheduling with an independent reference model. Use {@code
+ * -Dsignalbox.schedules=1000} for more jobs, and {@code -Dsignalbox.seed=7} for different ones.
  */
 class ScheduleReferenceTest {
   private static final int JOBS = Integer.getInteger("signalbox.schedules", 100);
@@ -43,7 +43,7 @@ class ScheduleReferenceTest {
   private static final List<String> ZONES =
       List.of("UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Australia/Lord_Howe");
 
-  /** Something that happens to the cluster at a minute. */
+  /** A fault that is injected at the given minute. */
   private record Trouble(long minute, What what, long ahead) {}
 
   private enum What {
@@ -52,7 +52,7 @@ class ScheduleReferenceTest {
     CLOCK_SET
   }
 
-  /** What both are told of a job. */
+  /** The job settings for both the real scheduler and the reference model. */
   private record Given(
       String name, PlainRule rule, String zone, CatchUp catchUp, Overlap overlap, int lasts) {}
 
@@ -83,7 +83,7 @@ class ScheduleReferenceTest {
     assertThat(runs).isGreaterThan(JOBS * 100);
   }
 
-  /** The first of thousands. */
+  /** Describes only the first difference, because there can be thousands. */
   private static String difference(List<Began> engine, List<Began> plain) {
     int same = 0;
     while (same < Math.min(engine.size(), plain.size())
@@ -105,9 +105,9 @@ class ScheduleReferenceTest {
     return Instant.ofEpochSecond(minute * 60);
   }
 
-  /** Else the comparison would be worth nothing. */
+  /** Proves that the comparison can fail. */
   @Test
-  void aRuleThatIsNotKeptIsSeen() throws IOException {
+  void comparisonDetectsViolatedRule() throws IOException {
     Given daily = new Given("job-0", rule(0, 3), "Europe/Berlin", CatchUp.LATEST, Overlap.QUEUE, 1);
     Given wrong = new Given("job-0", daily.rule(), "Europe/Berlin", CatchUp.ALL, Overlap.QUEUE, 1);
     List<Trouble> troubles =
@@ -120,7 +120,7 @@ class ScheduleReferenceTest {
         .isNotEqualTo(plain(List.of(wrong), Map.of(), troubles).getFirst().began());
   }
 
-  // ---- what is tried -------------------------------------------------------------------------
+  // ---- generated inputs ----
 
   private static PlainRule rule(int minute, int hour) {
     return new PlainRule(List.of(minute), List.of(hour), List.of(), List.of(), List.of());
@@ -152,7 +152,7 @@ class ScheduleReferenceTest {
     };
   }
 
-  /** Some come after one or two that are before them in the list. */
+  /** Makes some jobs depend on one or two earlier jobs. */
   private Map<String, List<String>> after(List<Given> jobs) {
     Map<String, List<String>> after = new HashMap<>();
     for (int job = 2; job < jobs.size(); job++) {
@@ -193,7 +193,7 @@ class ScheduleReferenceTest {
     return troubles;
   }
 
-  // ---- by the engine -------------------------------------------------------------------------
+  // ---- real scheduler ----
 
   private static Map<String, List<Began>> engine(
       List<Given> jobs, Map<String, List<String>> after, List<Trouble> troubles)
@@ -247,7 +247,7 @@ class ScheduleReferenceTest {
     return new JobDefinition(JobSpec.of(job.name(), task), 0, schedule, "", "");
   }
 
-  // ---- by the documentation ------------------------------------------------------------------
+  // ---- reference model ----
 
   private List<PlainJob> plain(
       List<Given> given, Map<String, List<String>> after, List<Trouble> troubles) {

@@ -24,7 +24,7 @@ class SimulationTest {
     return Simulation.run(Simulation.Settings.of(seed, bug));
   }
 
-  /** Returns the number of jobs that ran within runs. */
+  /** Asserts that the seeds pass, and returns the number of nested jobs that ran. */
   private static int allPass(long first, int count) throws IOException {
     int subJobs = 0;
     for (long seed = first; seed < first + count; seed++) {
@@ -43,19 +43,19 @@ class SimulationTest {
   @Test
   @Tag("slow")
   @Tag("exhaustive")
-  void invariantsHoldWhateverHappens() throws IOException {
+  void invariantsHoldUnderFaults() throws IOException {
     assertThat(allPass(SEED, 30)).as("jobs within runs").isPositive();
   }
 
   @Test
   @Tag("long")
-  void invariantsHoldInManyWorlds() throws IOException {
+  void invariantsHoldForManySeeds() throws IOException {
     assertThat(allPass(SEED + 1_000, 150)).as("jobs within runs").isPositive();
   }
 
   @Test
   @Tag("long")
-  void invariantsHoldInLongLives() throws IOException {
+  void invariantsHoldInLongSimulations() throws IOException {
     for (long seed = SEED; seed < SEED + 5; seed++) {
       Simulation.Result result =
           Simulation.run(new Simulation.Settings(seed, 10_000, Bug.NONE, false));
@@ -73,7 +73,7 @@ class SimulationTest {
       seed++;
       assertThat(seed).as("seeds without a violation").isLessThan(BUG_SEEDS);
     }
-    // What does harm there is kept from it by the product alone.
+    // The same seed must pass without the injected bug.
     var without =
         new Simulation.Settings(
             seed,
@@ -91,12 +91,12 @@ class SimulationTest {
   @Test
   @Tag("slow")
   @Tag("exhaustive")
-  void theSameSeedGivesTheSameWorld() throws IOException {
+  void sameSeedGivesSameTrace() throws IOException {
     checkDeterminism(5);
   }
 
   @Test
-  void theSameSeedGivesTheSameWorldInASample() throws IOException {
+  void sameSeedGivesSameTraceInASample() throws IOException {
     checkDeterminism(1);
   }
 
@@ -112,7 +112,7 @@ class SimulationTest {
 
   @Test
   @Tag("slow")
-  void aWorldHasEverythingInIt() throws IOException {
+  void simulationCoversAllEventKinds() throws IOException {
     String all = "";
     for (long seed = 0; seed < 10; seed++) {
       Simulation.Settings settings = new Simulation.Settings(seed, 3_000, Bug.NONE, true);

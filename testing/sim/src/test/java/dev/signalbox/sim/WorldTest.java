@@ -10,7 +10,7 @@ class WorldTest {
   private final World world = new World(1, true);
 
   @Test
-  void thingsHappenInOrderOfTimeAndThenOfTheirMaking() {
+  void eventsRunInTimeThenInsertionOrder() {
     List<String> happened = new ArrayList<>();
     world.at(5_000_000, () -> happened.add("later"));
     world.at(3_000_000, () -> happened.add("first"));
@@ -23,7 +23,7 @@ class WorldTest {
   }
 
   @Test
-  void aStepOfTheWallClockTouchesNoOtherTime() {
+  void wallClockStepDoesNotAffectOtherClocks() {
     long trueMs = world.trueMs();
     long nanos = world.nanos();
     world.stepWall(-3_600_000);
@@ -33,7 +33,7 @@ class WorldTest {
   }
 
   @Test
-  void thereAreNoFaultsInPeace() {
+  void noFaultsOccurOnceDisabled() {
     world.faultsOff();
     assertThat(world.fault(1)).isFalse();
   }

@@ -18,7 +18,7 @@ final class ClassTimer {
     final long startNs = System.nanoTime();
     long cpuMs;
 
-    /** Of its latest test, whose method may have a tag that the class lacks. */
+    /** The suite of the latest test, whose method may have a tag that the class lacks. */
     Suite suite = Suite.DEFAULT;
   }
 

@@ -23,7 +23,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
           "SIGNALBOX_(?!TEST_|JAVA_HOME|JDK_|REBUILD).*|(DOCKER|AWS|GIT|KUBERNETES)_.*|KUBECONFIG|PG[A-Z]+"
               + "|XDG_(DATA|STATE)_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|NO_COLOR|COLUMNS");
 
-  /** Without one, generated tests use their fixed seeds. */
+  /** Returns the seed from the environment. If it is unset, randomized tests use fixed seeds. */
   static Optional<String> seed() {
     return Optional.ofNullable(System.getenv(SEED_VARIABLE)).filter(seed -> !seed.isEmpty());
   }
@@ -46,13 +46,13 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     Path temp = temporaryDirectory();
     ProcessBuilder builder = new ProcessBuilder(command(temp, results));
     builder.environment().keySet().removeIf(FOREIGN_VARIABLES.asMatchPredicate());
-    // Nor must the developer's saved logins and Docker contexts.
+    // Hide the developer's saved logins and Docker contexts from the tests.
     builder.environment().put("DOCKER_CONFIG", temp.resolve("docker").toString());
     builder.environment().put("XDG_CONFIG_HOME", temp.resolve("config").toString());
-    // As the launcher does, for the programs that are embedded in a test and for their children.
+    // Set these as the launcher does, for programs embedded in a test and their child processes.
     builder.environment().put("LC_ALL", "C.UTF-8");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // Hundreds of servers would each spend seconds of CPU on it. WarmUpTest turns it on.
+    // Warm-up would cost each of hundreds of servers seconds of CPU. WarmUpTest turns it on.
     builder.environment().put("SIGNALBOX_WARM_UP", "off");
     Process process =
         builder
@@ -69,7 +69,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
               : "finished no test in " + stallMinutes() + " minutes";
       Result.failureOf(module, "The test JVM " + problem + "; see " + log).appendTo(results);
     }
-    // A failed test may have left a mount below it.
+    // A failed test may have left a mount below the temporary directory.
     new ProcessBuilder("rm", "-rf", "--one-file-system", temp.toString())
         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start()

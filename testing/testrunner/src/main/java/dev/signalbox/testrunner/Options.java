@@ -111,7 +111,7 @@ record Options(
         && !(fast && test.tags().contains("slow"));
   }
 
-  /** The other suites, if the default one runs as a whole. */
+  /** Returns the unselected suites if the whole default suite runs, and otherwise none. */
   List<Suite> leftToAll() {
     return Stream.of(Suite.values())
         .filter(

@@ -22,13 +22,15 @@ final class ProcessTree {
             });
   }
 
-  /** The CPU time of all its processes so far, including those that have ended. */
+  /** Returns the CPU time of the whole tree so far, including processes that have ended. */
   static long cpuMs() {
     ProcessHandle root = ProcessHandle.current().parent().orElse(ProcessHandle.current());
     return Stream.concat(Stream.of(root), root.descendants()).mapToLong(ProcessTree::cpuMs).sum();
   }
 
-  /** Of a process and the children that it has reaped: fields 14 to 17 in proc_pid_stat(5). */
+  /**
+   * Returns the CPU time of a process and its reaped children: fields 14 to 17 in proc_pid_stat(5).
+   */
   private static long cpuMs(ProcessHandle process) {
     try {
       String stat =
@@ -42,7 +44,7 @@ final class ProcessTree {
               .mapToLong(Long::parseLong)
               .sum();
     } catch (IOException e) {
-      return 0; // It has just ended, so the next reading finds its time in its parent.
+      return 0; // The process just ended; its parent will include its time.
     }
   }
 }

@@ -5,9 +5,9 @@ import java.util.Locale;
 /** Suites of different stages never run at the same time. The stages run in this order. */
 enum Stage {
   SHARED,
-  /** In one JVM at a time, because a machine can have only one test cluster. */
+  /** Runs one JVM at a time, because a machine can have only one test cluster. */
   CONTAINERS,
-  /** In one JVM at a time, because each class needs all the CPU. */
+  /** Runs one JVM at a time, because each class needs all the CPU. */
   ALONE,
   /** Chromium aborts its requests when another test adds or removes a network interface. */
   BROWSERS;

@@ -39,7 +39,9 @@ public final class Subreaper {
     System.exit(tests.waitFor());
   }
 
-  /** Looks before it reaps, because the JDK must get the exit code of the test JVM. */
+  /**
+   * Peeks at each exited child before reaping it, because the JDK must reap the test JVM itself.
+   */
   private static void reapOrphans(Process tests) {
     MethodHandle waitid = function("waitid", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
     MemorySegment info = Arena.global().allocate(SIGINFO_BYTES, Long.BYTES);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /** The time of each class, and of each suite beside its budget. */
 record Times(List<Result> results) {
-  /** The most expensive first. */
+  /** Returns a line for each class, by descending CPU time. */
   Stream<String> classes() {
     return of(Result.Kind.CLASS_TIME)
         .sorted(Comparator.comparingLong(Result::cpuMs).reversed())

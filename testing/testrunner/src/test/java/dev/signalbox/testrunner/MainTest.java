@@ -221,7 +221,7 @@ final class MainTest {
     assertThat(run(false, "--only", "integration")).isTrue();
     assertThat(printed()).endsWith("\n2 passed, 0 failed\n");
 
-    // The default suite does not need that module to be built.
+    // The default suite does not need the e2e module to be built.
     Files.delete(root.resolve("e2e/target/test-class-path"));
     assertThat(run(false)).isTrue();
     assertThat(printed()).endsWith("\n1 passed, 0 failed\n");

@@ -9,12 +9,12 @@ import java.util.concurrent.TimeUnit;
  * periodic task running. The JDK's executor stores the failure in a future, and cancels the task.
  */
 public final class Scheduler extends ScheduledThreadPoolExecutor {
-  /** With one daemon thread. */
+  /** Creates a scheduler with one daemon thread. */
   public Scheduler(String name) {
     super(1, Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  /** With numbered daemon threads. */
+  /** Creates a scheduler with numbered daemon threads. */
   public Scheduler(String prefix, int threads) {
     super(threads, Thread.ofPlatform().daemon().name(prefix, 1).factory());
   }

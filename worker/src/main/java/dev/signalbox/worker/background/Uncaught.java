@@ -16,7 +16,9 @@ public final class Uncaught {
     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
   }
 
-  /** For a stage that nobody reads: reports an {@link Error} of it or of its callbacks. */
+  /**
+   * Reports any {@link Error} from a stage, or its callbacks, whose result is otherwise ignored.
+   */
   public static void watch(CompletionStage<?> stage) {
     stage.whenComplete((_, failure) -> reportErrorIn(failure));
   }

@@ -54,7 +54,7 @@ public final class Announcements {
    */
   public static void put(
       Map<String, String> values, String name, String text, List<String> secrets) {
-    // In brackets, a dataset's name is not taken for a file to pass on.
+    // Wrap a bare dataset name in a JSON array, so that it is not mistaken for an artifact path.
     String json = (isJson(text.strip()) || !isUpdate(name)) ? text : JsonArray.of(List.of(text));
     try {
       if (hasSecret(json, secrets, 0)) {
@@ -87,8 +87,8 @@ public final class Announcements {
   }
 
   /**
-   * Equal announcements count once. Throws an {@link IllegalArgumentException} with a message for
-   * users.
+   * Parses the announcements in task outputs, ignoring duplicates.
+   * @throws IllegalArgumentException with a message for users
    */
   public static DatasetReport in(Map<String, String> values) {
     List<Item> items =
@@ -105,7 +105,7 @@ public final class Announcements {
                 .toList());
   }
 
-  /** The ordinary outputs. */
+  /** Returns the outputs that are not announcements. */
   public static Values without(Values values) {
     return values.filter(name -> !isOutput(name));
   }

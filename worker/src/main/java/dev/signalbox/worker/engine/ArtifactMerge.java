@@ -36,9 +36,8 @@ final class ArtifactMerge {
   private static final long AGE_MS = 2_000;
 
   /**
-   * The version of a file that counts.
-   *
-   * @param changes of the task, and of parallel tasks with the same version
+   * The winning version of a file.
+   * @param changes the changes of its task, and of parallel tasks with the same version
    */
   private record Claim(String task, boolean deleted, List<Changes> changes) {
     boolean supersedes(String other) {
@@ -52,13 +51,13 @@ final class ArtifactMerge {
 
   private final Map<String, Claim> claims = new TreeMap<>();
 
-  /** By path: the newest task whose archive has an entry that has not turned out to be a file. */
+  /** For each archive entry that is not known to be a file, the newest task that has it. */
   private final Map<String, String> directories = new TreeMap<>();
 
-  /** Tasks whose archives later tasks need, whatever becomes of the files here. */
+  /** Tasks whose archives are needed downstream, whatever this task does with their files. */
   private final Set<String> needed = new TreeSet<>();
 
-  /** Files that are used in place, and have none of the contents that were passed on. */
+  /** Files that are used in place but match no upstream task's version. */
   private final NavigableSet<String> altered = new TreeSet<>();
 
   ArtifactMerge(Path directory, FilePlan plan, BlobPort blobs) {
@@ -159,7 +158,7 @@ final class ArtifactMerge {
     }
   }
 
-  /** One archive. */
+  /** The artifact archive of one upstream task. */
   private final class Layer {
     private final Artifact artifact;
     private final String task;
@@ -180,7 +179,9 @@ final class ArtifactMerge {
       take(name -> !changes.unchanged().contains(name) && isCurrent(name));
     }
 
-    /** A file that the task has only passed on counts if the task that wrote it is not an input. */
+    /**
+     * Uses files that the task passed on unchanged, if the task that wrote them is not an input.
+     */
     void applyUnchanged() throws IOException {
       Predicate<String> missing =
           name ->
@@ -206,7 +207,8 @@ final class ArtifactMerge {
       if (claim != null && !claim.deleted()) {
         throw conflict(claim.task(), name);
       }
-      // Without all upstream archives, the file that is there may be somebody else's.
+      // Without all upstream archives, the existing file may have another origin, so it is not
+      // deleted.
       if (!inPlace && isFile(name) && hasAllUpstream()) {
         Files.delete(directory.resolve(name));
       }
@@ -252,8 +254,8 @@ final class ArtifactMerge {
     }
 
     /**
-     * A directory or a wildcard also takes in what parallel tasks are writing, so those files are
-     * checked only if there are no such tasks.
+     * Checks files against the archive. Directory and wildcard patterns can capture files of
+     * parallel tasks, so their matches are checked only if there are no such tasks.
      */
     private void compare(Predicate<String> wanted) throws IOException {
       Predicate<String> checked =

@@ -4,33 +4,28 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 
 /**
- * What an engine tells about its attempts. Calls for one attempt come in order and never at the
- * same time; each may come again after a reconnection or a restart. Implementations return soon and
- * never throw.
+ * Receives an engine's attempt events. Calls for one attempt are ordered and never concurrent, but
+ * may be repeated after a reconnection or restart. Implementations must not block or throw.
  */
 public interface AttemptListener {
-  /** Why it does not run yet, for people. Each reason goes into the log: tell only a new one. */
+  /**
+   * Reports to users why the attempt has not started. Each call is logged, so report only changes.
+   */
   default void waiting(AttemptKey key, String why) {}
 
   /**
-   * It runs.
-   *
-   * @param startedMs wall time, milliseconds since 1970
+   * Reports that the attempt has started.
+   * @param startedMs wall time in epoch milliseconds
    */
   void started(AttemptKey key, long startedMs);
 
-  /**
-   * Its output file has grown to at least this many bytes, all of them whole frames.
-   *
-   * @param bytes the file's length
-   */
+  /** Reports that the attempt's output file has at least this many bytes of complete frames. */
   void output(AttemptKey key, long bytes);
 
   /**
-   * It has ended, nothing of it is left alive, and its output file is complete.
-   *
-   * @param outputBytes the file's final length; 0 when there is no file
-   * @param endedMs wall time, milliseconds since 1970
+   * Reports that the attempt and all its processes have ended, and its output file is complete.
+   * @param outputBytes the file's final length; 0 if there is no file
+   * @param endedMs wall time in epoch milliseconds
    */
   void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs);
 

@@ -18,21 +18,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What an engine needs to start an attempt.
- *
- * @param key names it; a second order with the same key changes nothing
- * @param job the job's name, for people
- * @param task what to do; parameters are already put into it
- * @param params the values that the task reads, as {@link Values#encoded} has them
- * @param output the file that its frames go to; not made before there is a first frame. The
- *     directory exists.
- * @param files that it finds, by their paths in a directory of their own
- * @param secretFiles the variables that name those of them which hold secrets
- * @param policy of the task's namespace
- * @param lease under which the order was given. Once it is over the attempt must not start, even if
- *     the worker has a new lease.
- * @param source for a SQL task; no disk and no argument list may see it
- * @param logTimes whether log frames get times, which servers of earlier releases cannot read
+ * The input that an engine needs to start an attempt.
+ * @param key identifies the attempt; a second order with the same key is ignored
+ * @param job the job's name, for display
+ * @param task the task, with parameters already substituted
+ * @param params the values that the task reads, in the form of {@link Values#encoded}
+ * @param output the output file, created with the first frame. Its directory exists.
+ * @param files the contents of the attempt's files, by relative path
+ * @param secretFiles the environment variables that point to secret files
+ * @param policy the policy of the task's namespace
+ * @param lease the lease at the time of the order. After it expires the attempt must not start,
+ * even under a new lease.
+ * @param source a SQL task's data source; must never be written to disk or a command line
+ * @param logTimes whether log frames get timestamps, which earlier releases cannot read
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -46,10 +44,11 @@ public record AttemptOrder(
     LeasePeriod lease,
     SourceLogin source,
     boolean logTimes) {
-  /** The variable that names the directory of its files; programs of SQL have it, too. */
+  /** The variable that holds the assets directory. SQL programs get it too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
-  // Where there are secrets the two lie apart: whoever copies the assets copies no secret.
+  // If there are secrets, assets get a separate subdirectory, so that copying them copies no
+  // secret.
   private static final String ASSETS_PART = "assets";
   private static final String SECRETS_PART = "secrets";
 
@@ -59,7 +58,7 @@ public record AttemptOrder(
     secretFiles = Set.copyOf(secretFiles);
   }
 
-  /** Of an attempt that finds no files. */
+  /** Creates an order without files. */
   public AttemptOrder(
       AttemptKey key, String job, TaskSpec task, Map<String, String> params, Path output) {
     this(
@@ -77,10 +76,9 @@ public record AttemptOrder(
   }
 
   /**
-   * The same with files.
-   *
-   * @param assets by their paths
-   * @param secrets by the variables that are to name their files
+   * Returns a copy with these files.
+   * @param assets file contents by path
+   * @param secrets secret values, by the variable that will hold each file's path
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
     return new AttemptOrder(
@@ -88,7 +86,9 @@ public record AttemptOrder(
         .withSecretFiles(secrets);
   }
 
-  /** The same with more secrets, by the variables that are to name their files. */
+  /**
+   * Returns a copy with more secret files, keyed by the variable that will hold each file's path.
+   */
   public AttemptOrder withSecretFiles(Map<String, String> secrets) {
     AttemptOrder order = this;
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
@@ -123,14 +123,14 @@ public record AttemptOrder(
         key, job, other, params, output, files, secretFiles, policy, lease, source, logTimes);
   }
 
-  /** The same with one more variable. */
+  /** Returns a copy with an additional environment variable. */
   public AttemptOrder withVariable(String name, String value) {
     Map<String, String> env = new TreeMap<>(task.env());
     env.put(name, value);
     return withTask(task.withEnv(env));
   }
 
-  /** The same with one more secret, in a file that this variable is to name. */
+  /** Returns a copy with an additional secret file, whose path will be in {@code variable}. */
   public AttemptOrder withSecretFile(String variable, byte[] content) {
     Map<String, byte[]> all = new TreeMap<>();
     files.forEach(
@@ -147,7 +147,7 @@ public record AttemptOrder(
     return SECRETS_PART + "/" + variable;
   }
 
-  /** Its files without the secrets, by their paths in the job. */
+  /** Returns the files other than secrets, by their paths in the job. */
   Map<String, byte[]> assets() {
     if (secretFiles.isEmpty()) {
       return files;
@@ -162,7 +162,9 @@ public record AttemptOrder(
     return assets;
   }
 
-  /** The same with only its secrets left for the engine to write. */
+  /**
+   * Returns a copy that uses the assets in this directory, so the engine writes only the secrets.
+   */
   AttemptOrder withAssetsAlreadyIn(String directory) {
     Map<String, String> more = new TreeMap<>(params);
     more.put(ASSETS, directory);
@@ -172,7 +174,10 @@ public record AttemptOrder(
         key, job, task, more, output, secrets, secretFiles, policy, lease, source, logTimes);
   }
 
-  /** The same with its files in this directory. Write them afterwards, because one may be added. */
+  /**
+   * Returns a copy that expects its files in this directory. Write them afterwards, because this
+   * may add one.
+   */
   public AttemptOrder withFilesIn(String directory) {
     if (secretFiles.contains(Identity.GOOGLE_TOKEN_VARIABLE)
         && !secretFiles.contains(GoogleCredentials.VARIABLE)) {
@@ -202,7 +207,7 @@ public record AttemptOrder(
         logTimes);
   }
 
-  /** What the attempt's environment has of its order; the task's own variables win. */
+  /** Returns the attempt's environment variables. The task's own variables take precedence. */
   public Map<String, String> variables() {
     Map<String, String> env = new TreeMap<>();
     env.put("SIGNALBOX_RUN", key.run().toString());
@@ -213,7 +218,8 @@ public record AttemptOrder(
         .texts()
         .forEach(
             (name, value) -> {
-              // What other tasks have handed on has longer names, and gets here by the task's env.
+              // Outputs of other tasks have qualified names, and are passed only through the task's
+              // env.
               if (name.equals(ASSETS)) {
                 env.put(name, value);
               } else if (ValueNames.isVariable(name)) {

@@ -20,7 +20,7 @@ public final class AttemptResources {
   private static final String CUDA_DEVICES = "CUDA_VISIBLE_DEVICES";
   private static final long PROCESSES_DEFAULT = 4_096;
 
-  /** What the SQL process needs besides its engine. */
+  /** The memory that the SQL process needs in addition to its database engine. */
   private static final long SQL_PROCESS_BYTES = 256L << 20;
 
   private static final long SQL_ENGINE_BYTES_MIN = 64L << 20;

@@ -13,31 +13,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A kind of place where attempts run. All calls return soon; what comes of them is told to the
- * {@link AttemptListener} that the engine was made with. All are safe from any thread and may be
- * repeated.
+ * Runs attempts in one kind of environment, such as processes or pods. Calls return promptly, and
+ * results go to the engine's {@link AttemptListener}. All calls are thread-safe and idempotent.
  */
 public interface Engine extends AutoCloseable {
   /**
-   * Starts an attempt, once for each key. What cannot be started (no such program, no permission)
-   * ends as FAILED with a message that says what to do.
+   * Starts an attempt, at most once per key. If it cannot start (missing program, no permission),
+   * it ends as FAILED with an actionable message.
    */
   void start(AttemptOrder order);
 
   /**
-   * What an attempt's log must not show. Told before it is started, or found again.
-   *
-   * @param secrets none, for most attempts
+   * Sets the secrets to mask in an attempt's log. Called before the attempt is started or
+   * recovered.
+   * @param secrets empty for most attempts
    */
   default void hide(AttemptKey key, Collection<String> secrets) {}
 
-  /** The attempt goes on with what an earlier one has made. Told when {@link #hide} is. */
+  /** Lets the attempt take over an earlier attempt's workload. Called along with {@link #hide}. */
   default void adopt(AttemptKey key, Adoption adoption) {}
 
-  /** Which files the attempt receives and passes on. Told when {@link #hide} is. */
+  /** Sets the files that the attempt receives and produces. Called along with {@link #hide}. */
   default void expect(AttemptKey key, Transfer transfer) {}
 
-  /** Where those files are on this machine, for an engine that must copy them. */
+  /** Provides the attempt's local files, for an engine that must copy them. */
   default void attach(AttemptKey key, Workspace workspace) {}
 
   /** Slow work before an attempt of another OS user starts. A stop interrupts it. */
@@ -60,65 +59,58 @@ public interface Engine extends AutoCloseable {
   }
 
   /**
-   * Finds again what an earlier life of the server started. Called once, before any other call. For
-   * every key the listener is told {@code started} and, when it is over, {@code ended}; a key that
-   * was handed over but of which nothing can be known ends as LOST, after making sure that nothing
-   * of it is alive. A key that the place never heard of is returned: it may still be started.
-   *
-   * @param expected every attempt that the state says is assigned here; the place may drop all
-   *     others
-   * @return the keys never heard of
+   * Reattaches to the attempts started before the server restarted. Called once, before any other
+   * call. The listener gets {@code started} and eventually {@code ended} for each. An attempt whose
+   * outcome cannot be determined ends as LOST, once none of its processes is alive.
+   * @param expected the attempts assigned to this worker; the engine may discard all others
+   * @return the attempts that the engine never received, which may still be started
    */
   Set<AttemptKey> recover(Set<AttemptKey> expected);
 
   /**
-   * Whether an attempt that has begun may be started again if the place no longer knows it. Most
-   * would do their work twice.
+   * Whether a started attempt may be restarted if the engine has no record of it. Most attempts
+   * would then do their work twice.
    */
   default boolean mayStartAgain() {
     return false;
   }
 
   /**
-   * Ends an attempt: with TERM, then after the grace period by force, with everything it has
-   * started. Ends as CANCELLED for {@link StopReason#CANCEL} and TIMED_OUT for {@link
-   * StopReason#TIMEOUT}, unless it had ended by itself before. Unknown keys are told {@code ended}
-   * as CANCELLED/TIMED_OUT at once: nothing of them is alive.
-   *
-   * @param graceMs milliseconds between the two
+   * Stops an attempt and all its processes: with SIGTERM, then by force. Unless it has already
+   * ended, it ends as CANCELLED for {@link StopReason#CANCEL} or TIMED_OUT for {@link
+   * StopReason#TIMEOUT}. An unknown attempt is reported as ended in that state immediately.
+   * @param graceMs the time between SIGTERM and the forced kill
    */
   void stop(AttemptKey key, StopReason reason, long graceMs);
 
   /**
-   * Gives a running attempt a part of its input. Completes when there is room for more, or when
-   * there will be none; not at all if the place is lost meanwhile. A place whose attempts read
-   * nothing takes nothing.
+   * Sends part of its input to a running attempt. Completes when the attempt can accept more or
+   * never will; does not complete if the engine is lost meanwhile. Engines without input support
+   * reject the part.
    */
   default CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
     return CompletableFuture.completedStage(part.refused());
   }
 
   /**
-   * Attempts may go on until then unless this is called again. The place ends by itself what is
-   * left after that, as LOST, also if nobody is there to tell. Until the first call there is no
-   * end. A call after the deadline begins a new lease, for later attempts only.
-   *
-   * @param endNs a time of {@code BootClock}; {@link Long#MAX_VALUE} for no end
+   * Extends the lease. When it expires, the engine ends all remaining attempts as LOST, even if the
+   * server is down. There is no deadline before the first call. A call after the deadline starts a
+   * new lease, for later attempts only.
+   * @param endNs the deadline on {@code BootClock}; {@link Long#MAX_VALUE} for none
    */
   default void renew(long endNs) {}
 
-  /**
-   * The end of this attempt is safely recorded: the place need not remember it. Its output file
-   * stays.
-   */
+  /** Discards an attempt whose end is durably recorded. Its output file is kept. */
   void forget(AttemptKey key);
 
-  /** As {@link #forget}, but its end was refused: what another worker may need of it stays. */
+  /**
+   * Like {@link #forget}, for a rejected end report: keeps what another worker may need to adopt.
+   */
   default void release(AttemptKey key) {
     forget(key);
   }
 
-  /** Lets go of everything without ending what runs. */
+  /** Releases the engine's resources without stopping running attempts. */
   @Override
   void close();
 

@@ -22,7 +22,7 @@ public final class LeasePeriod {
     return endNs != Long.MAX_VALUE && clock.getAsLong() - endNs >= 0;
   }
 
-  /** Returns false if it is too late. Renewals may arrive out of order. */
+  /** Extends the lease, or returns false if it has expired. Renewals may arrive out of order. */
   synchronized boolean extend(long newEndNs) {
     if (isOver()) {
       return false;

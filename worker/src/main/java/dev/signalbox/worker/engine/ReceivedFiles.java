@@ -78,7 +78,10 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     }
   }
 
-  /** Each line has a task and one of its files, or a task alone if it is needed in any case. */
+  /**
+   * The file that records origins. Each line has a task and one of its files, or only a task that
+   * is always needed.
+   */
   private Path sources() {
     return record.resolveSibling(record.getFileName() + "-from");
   }
@@ -113,7 +116,7 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
         + (Files.isExecutable(directory.resolve(name)) ? ",x" : "");
   }
 
-  /** What has become of each file since {@link #unpack}. */
+  /** Returns whether each received file is unchanged, changed or deleted since {@link #unpack}. */
   Map<String, Fate> fates() throws IOException {
     Map<String, Fate> fates = new TreeMap<>();
     for (String line : Files.exists(record) ? Files.readAllLines(record) : List.<String>of()) {

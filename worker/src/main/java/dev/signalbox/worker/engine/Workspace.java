@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * after it ends. A process uses them in place. Container engines copy them in and out.
  */
 public final class Workspace {
-  /** In a container: holds the directories below, and is writable for every user. */
+  /** The world-writable parent of the work and assets directories in a container. */
   public static final String CONTAINER_HOME = "/signalbox-workspace";
 
   private static final String WORK = "work";
@@ -49,10 +49,13 @@ public final class Workspace {
 
   private static final String ASSETS = "assets";
 
-  /** Exists if the attempt has left the job's directory, and names the file that had changed. */
+  /** A marker file that names the changed asset, if the attempt cannot use the job's directory. */
   private static final String CHANGED_ASSET = "changed-asset";
 
-  /** A task output may name a huge file only to report it. */
+  /**
+   * The size limit for files named by task outputs, which may mention a huge file only for
+   * information.
+   */
   private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
 
   /**
@@ -67,14 +70,15 @@ public final class Workspace {
   private final Transfer transfer;
   private final BlobPort blobs;
 
-  /** Changes when the attempt leaves the job's directory. */
+  /** Replaced if the attempt must run outside the job's directory. */
   private volatile TaskSpec task;
 
   /** The directory of a process that runs as another OS user; empty for all other attempts. */
   private volatile String userHome = "";
 
   /**
-   * @param home the attempt's own directory; made when it is needed
+   * Creates a workspace.
+   * @param home the attempt's own directory, created on demand
    * @param blobs must wait for servers that are unavailable
    */
   public Workspace(Path home, Transfer transfer, BlobPort blobs) {
@@ -110,7 +114,7 @@ public final class Workspace {
     return below.isEmpty() ? "" : "/" + below;
   }
 
-  /** On this machine. */
+  /** Returns the working directory's path on the worker's machine. */
   private Path workdir() {
     boolean given = !task.workdir().isEmpty() && !isCopied();
     return given
@@ -118,7 +122,10 @@ public final class Workspace {
         : mountedWorkdir().orElseGet(() -> home.resolve(WORK + subdirectory()));
   }
 
-  /** Other tasks may be reading there, and Docker does not replace files atomically. */
+  /**
+   * Returns the host path of a bind-mounted workdir. Files are written there directly, because
+   * other tasks may be reading and Docker does not replace files atomically.
+   */
   private Optional<Path> mountedWorkdir() {
     if (task.workdir().isEmpty() || Engines.isInPod(task) || transfer.restricted()) {
       return Optional.empty();
@@ -139,7 +146,7 @@ public final class Workspace {
     return userHome.isEmpty() ? home.toString() : userHome;
   }
 
-  /** As the task sees it; empty for the engine's default. */
+  /** Returns the working directory as the task sees it; empty for the engine's default. */
   public String workdirAsSeen() {
     boolean own = task.workdir().isEmpty() && (transfer.usesWorkdir() || hasAssetsInWorkdir());
     return own ? homeAsSeen() + "/" + WORK + subdirectory() : task.workdir();
@@ -247,7 +254,7 @@ public final class Workspace {
     return new ReceivedFiles(workdir(), home.resolve("received"), transfer.plan(), blobs);
   }
 
-  /** What a container must get after {@link #stage}. */
+  /** Returns the directories to copy into a container after {@link #stage}. */
   public List<Upload> uploads() {
     List<Upload> uploads = new ArrayList<>();
     boolean own = task.workdir().isEmpty();
@@ -280,7 +287,7 @@ public final class Workspace {
 
   // ---- after the end -------------------------------------------------------------------------
 
-  /** The paths, relative to the working directory, that a container must hand out. */
+  /** Returns the paths to copy out of a container, relative to the working directory. */
   public List<String> artifactRoots() {
     return patterns().stream()
         .filter(pattern -> PathPattern.isValid("./" + pattern))
@@ -294,7 +301,10 @@ public final class Workspace {
     return task.files().artifacts().stream().map(PathPattern::of).toList();
   }
 
-  /** Takes the artifacts out of an archive whose entries begin with the last name of the root. */
+  /**
+   * Extracts the artifacts from an archive whose entries start with the last component of {@code
+   * root}.
+   */
   public void receive(String root, InputStream archive) throws IOException {
     String parent = root.substring(0, root.lastIndexOf('/') + 1);
     List<PathPattern> patterns = patterns();
@@ -305,7 +315,10 @@ public final class Workspace {
         Archives.Check.NONE);
   }
 
-  /** The files that may be passed on without a pattern: received ones, and those outputs name. */
+  /**
+   * Returns the files that may become artifacts without a pattern: received files and those named
+   * by outputs.
+   */
   public Set<String> undeclaredFiles(Map<String, String> outputs) throws IOException {
     Set<String> names = new TreeSet<>(received().fates().keySet());
     names.addAll(namedPaths(outputs));
@@ -326,7 +339,7 @@ public final class Workspace {
         Archives.Check.NONE);
   }
 
-  /** For an archive on its way out of a container. */
+  /** Returns a temporary file for an archive that is copied out of a container. */
   public Path downloadFile() throws IOException {
     return Files.createDirectories(home).resolve("download.tar");
   }
@@ -351,7 +364,7 @@ public final class Workspace {
   }
 
   private List<String> namedPaths(Map<String, String> outputs) {
-    // A container hands out only what it declares.
+    // Only declared artifacts are copied out of a container.
     Stream<String> results =
         isInContainer()
             ? Stream.empty()

@@ -1,6 +1,6 @@
 /**
- * The port that every kind of place where attempts run answers. Knows attempts, not runs, queues or
- * the log; what an engine is told twice it does once.
+ * The interface that all engines implement, with idempotent calls. Knows attempts, but not runs,
+ * queues or the log.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine;

@@ -55,8 +55,8 @@ final class LastError {
   }
 
   /**
-   * The line that tells most: the last one with an error code of ours, else the last one that has
-   * words, and is no quotation of SQL. Empty if there is none.
+   * Returns the most informative line: the last with a Signalbox error code, or else the last with
+   * text that does not quote SQL. Empty if there is none.
    */
   String line() {
     byte[] bytes = Arrays.copyOf(head, headSize + size);
@@ -80,7 +80,8 @@ final class LastError {
     if (coded.isEmpty()) {
       return last.length() <= CHARS_MAX ? last : last.substring(0, CHARS_MAX - 1) + "…";
     }
-    // The end has the SQLSTATE, and often the cause after a long quotation.
+    // Keep the end of the line too: it has the SQLSTATE, and often the cause after a long
+    // quotation.
     return coded.length() <= CODED_CHARS_MAX
         ? coded
         : Bounds.cut(coded, CODED_CHARS_MAX - CHARS_MAX)

@@ -2,18 +2,18 @@ package dev.signalbox.worker.output;
 
 import dev.signalbox.rows.output.StreamKind;
 
-/** Takes the log of a container on its way into an attempt's output. */
+/** Receives a container's log for an attempt's output file. */
 public interface LogSink {
   /** Adds bytes of a stream; waits while the disk is full. */
   void write(StreamKind stream, byte[] bytes, int from, int count) throws InterruptedException;
 
-  /** Makes readers see what has come: its rest will not come soon. */
+  /** Makes buffered bytes visible to readers. Called when no more data is expected soon. */
   void flush() throws InterruptedException;
 
-  /** The bytes of whole frames that a reader finds. */
+  /** Returns the total length of the complete frames. */
   long length();
 
-  /** Whether the rest of the log is of no use to it. */
+  /** Whether the sink needs no more of the log. */
   default boolean isDone() {
     return false;
   }

@@ -17,20 +17,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Replaces secrets in a stream of bytes by {@code ***}, wherever its parts are cut: what may be the
- * beginning of one is held back until more comes. What comes of a stream does not depend on its
- * parts. Belongs to one thread.
+ * Replaces secrets in a byte stream with {@code ***}. A possible prefix of a secret is buffered, so
+ * the result does not depend on how the stream is split. Not thread-safe.
  */
 public final class Mask {
-  /** What is shorter is found in words that are no secret. */
+  /** Shorter secrets are not masked, because they would match ordinary text. */
   static final int BYTES_MIN = Bounds.MASKED_BYTES_MIN;
 
-  /** The same for one line of a secret that has several. */
+  /** The minimum length for masking a single line of a multi-line secret. */
   private static final int LINE_CHARS_MIN = 16;
 
   private static final byte[] STARS = "***".getBytes(UTF_8);
 
-  /** The longest first, for one may begin with another. */
+  /** Sorted longest first, because one secret may be a prefix of another. */
   private final List<SecretEncoding> secrets;
 
   private final boolean[] first = new boolean[256];
@@ -46,7 +45,9 @@ public final class Mask {
     secrets.forEach(form -> form.begins(first));
   }
 
-  /** The start that all identity tokens have in common stands for all of them. */
+  /**
+   * Returns the encodings to mask. The common prefix of identity tokens matches any whole token.
+   */
   private static Stream<SecretEncoding> formsOf(String value) {
     byte[] bytes = value.getBytes(UTF_8);
     if (bytes.length < BYTES_MIN) {
@@ -61,20 +62,20 @@ public final class Mask {
     List<SecretEncoding> forms =
         new ArrayList<>(List.of(new SecretEncoding.Plain(value), new SecretEncoding.InUrl(value)));
     String whole = new String(value, UTF_8);
-    // Writers of JSON differ in which characters they give by number.
+    // JSON writers differ in which characters they write as Unicode escapes.
     Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
         .distinct()
         .forEach(each -> forms.add(new SecretEncoding.Escaped(each.getBytes(UTF_8))));
-    // A message in one line has single spaces for all white space.
+    // One-line messages collapse whitespace to single spaces.
     forms.add(new SecretEncoding.Cut(value));
     if (!whole.isBlank()) {
       forms.add(new SecretEncoding.Cut(whole.strip().replaceAll("\\s+", " ").getBytes(UTF_8)));
     }
-    // As the log of a pod has it.
+    // Pod logs convert CRLF to LF.
     forms.add(new SecretEncoding.Plain(whole.replace("\r\n", "\n").getBytes(UTF_8)));
-    // As a shell traces it.
+    // Shell tracing (set -x) escapes single quotes.
     forms.add(new SecretEncoding.Plain(whole.replace("'", "'\\''").getBytes(UTF_8)));
-    // A key of many lines is also printed indented, or with blanks for its line ends.
+    // Mask each line too, because a multi-line key may be printed indented or joined by spaces.
     whole
         .lines()
         .map(String::strip)
@@ -85,7 +86,8 @@ public final class Mask {
     }
     for (Base64.Encoder code : List.of(Base64.getEncoder(), Base64.getUrlEncoder())) {
       forms.add(new SecretEncoding.Wrapped(code.encode(value)));
-      // Within a longer text it begins at any of three places, and its ends share letters.
+      // Inside longer Base64 text, the secret has one of three alignments, and its edge characters
+      // vary.
       for (int before = 0; before < 3; before++) {
         byte[] text = new byte[before + value.length];
         System.arraycopy(value, 0, text, before, value.length);
@@ -98,7 +100,7 @@ public final class Mask {
     return forms;
   }
 
-  /** With some characters as JSON's escapes have them after the backslash: é is u00e9. */
+  /** Replaces the selected characters with JSON escapes without the backslash: é becomes u00e9. */
   private static String numbered(String text, IntPredicate which) {
     return text.chars()
         .mapToObj(
@@ -106,15 +108,15 @@ public final class Mask {
         .collect(Collectors.joining());
   }
 
-  /** A whole text without the secrets in it. */
+  /** Masks the secrets in a complete text. */
   public static String hide(String text, Collection<String> secrets) {
     Mask mask = new Mask(secrets);
     return new String(mask.pass(text.getBytes(UTF_8), true), UTF_8);
   }
 
   /**
-   * The same for an error message, which may quote a name with "?" for control characters, and cut
-   * it off with "…".
+   * Masks secrets in an error message, which may replace control characters with "?" and truncate a
+   * name with "…".
    */
   public static String hideInMessage(String message, Collection<String> secrets) {
     if (message.isEmpty() || secrets.isEmpty()) {
@@ -136,12 +138,12 @@ public final class Mask {
     return String.join("…", parts);
   }
 
-  /** The bytes that may be seen now, of those held back and of these. */
+  /** Consumes more bytes, and returns the masked bytes that are safe to emit. */
   byte[] pass(byte[] more) {
     return pass(more, false);
   }
 
-  /** What was held back, for nothing more comes. */
+  /** Returns the remaining buffered bytes, masked, at the end of the stream. */
   byte[] rest() {
     return pass(new byte[0], true);
   }

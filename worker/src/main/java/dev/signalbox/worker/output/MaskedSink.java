@@ -5,9 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.foreign.MemorySegment;
 import java.util.Collection;
 
-/** Hands on what comes without the secrets that are in it. */
+/** A sink that masks secrets before it forwards data. */
 public record MaskedSink(Sink to, Mask mask) implements Sink {
-  /** The sink itself if there is nothing to hide. */
+  /** Wraps the sink, or returns it unchanged if there are no secrets. */
   public static Sink of(Sink to, Collection<String> secrets) {
     return secrets.isEmpty() ? to : new MaskedSink(to, new Mask(secrets));
   }
@@ -22,7 +22,7 @@ public record MaskedSink(Sink to, Mask mask) implements Sink {
     to.acceptAll(mask.pass(buffer.asSlice(DATA_AT, count).toArray(JAVA_BYTE)), buffer);
   }
 
-  /** What may be the beginning of a secret stays until more comes, or the end. */
+  /** Keeps a possible prefix of a secret buffered until more data arrives or the stream ends. */
   @Override
   public void flush(MemorySegment buffer) {
     to.flush(buffer);

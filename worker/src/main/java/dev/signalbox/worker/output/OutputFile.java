@@ -17,9 +17,9 @@ import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
 
 /**
- * The frames of one attempt on the disk. It grows only by whole frames and never beyond its limit,
- * but for two notices that say so. When the disk is full nothing is lost: what could not be written
- * waits here, {@link #blocked()} tells the pipes to wait too, and {@link #retry()} goes on.
+ * An attempt's output file. It grows by whole frames, and exceeds its limit only by two truncation
+ * notices. If the disk is full, data is buffered, {@link #blocked()} pauses the pipes, and {@link
+ * #retry()} resumes writing.
  */
 public final class OutputFile {
   private static final ValueLayout.OfInt LENGTH =
@@ -29,8 +29,8 @@ public final class OutputFile {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   /**
-   * A SQL process counts its own frames against the limit, and leaves a reserve. The times that are
-   * added to those frames take at most this part of the limit, so that they fit into the reserve.
+   * Timestamps added to a SQL process's frames use at most 1/256 of the output limit. The process
+   * counts its own frames against the limit, and leaves a reserve for them.
    */
   private static final int PART_FOR_ADDED_TIMES = 256;
 
@@ -50,9 +50,7 @@ public final class OutputFile {
   private int waitingFrom;
   private final LastError lastError = new LastError();
 
-  /**
-   * @param copy a buffer for this call only, to bring bytes out of the heap
-   */
+  /** Creates the writer. {@code copy} is a native scratch buffer for writing heap data. */
   public OutputFile(Libc libc, MemorySegment copy, String path, long bytesMax) {
     this.libc = libc;
     this.copy = copy;
@@ -61,10 +59,9 @@ public final class OutputFile {
   }
 
   /**
-   * Goes on with what an earlier writer has left: to be called before anything else.
-   *
-   * @param length of its whole frames, where it ends
-   * @param full whether it was cut at its limit
+   * Continues an existing file. Must be called before any other method.
+   * @param length the end offset of its complete frames
+   * @param full whether it was truncated at its limit
    */
   void resume(long length, boolean full) {
     fd = Math.max(-1, libc.open(path, Libc.O_WRONLY | Libc.O_CLOEXEC, 0));
@@ -79,12 +76,12 @@ public final class OutputFile {
     clockMs = wallClockMs;
   }
 
-  /** Looks at bytes of stderr that an earlier writer has written. */
+  /** Includes previously written stderr bytes in {@link #lastError()}. */
   void seen(MemorySegment bytes, long at, int count) {
     lastError.add(bytes, at, count);
   }
 
-  /** The bytes of whole frames that a reader finds. */
+  /** Returns the total length of the complete frames. */
   public long length() {
     return whole;
   }
@@ -94,12 +91,12 @@ public final class OutputFile {
     return cut;
   }
 
-  /** Whether bytes wait for the disk; do not bring more. */
+  /** Whether data is waiting for disk space. Callers must not append more meanwhile. */
   public boolean blocked() {
     return waiting.size() > 0;
   }
 
-  /** What the program said last on stderr; empty if nothing, or if the limit has cut it off. */
+  /** Returns the last error on stderr; empty if there is none or the output was truncated. */
   public String lastError() {
     return cut ? "" : lastError.line();
   }
@@ -123,7 +120,7 @@ public final class OutputFile {
     long room = bytesMax - accepted - header;
     int fits = cut ? 0 : Math.clamp(room, 0, count);
     if (fits > 0 && at < header) {
-      // The longest held lines leave no room for a time before them.
+      // A maximum-length buffered line leaves no room for a timestamp, so encode a new frame.
       StreamKind stream = kind == FrameCodec.KIND_STDOUT ? StreamKind.STDOUT : StreamKind.STDERR;
       byte[] frame =
           FrameCodec.toBytes(
@@ -141,7 +138,7 @@ public final class OutputFile {
     drop(count - fits);
   }
 
-  /** Appends a frame that is complete as it is, or drops it whole; whether it is kept. */
+  /** Appends an encoded frame, or drops all of it. Returns whether it was appended. */
   boolean appendFrame(byte[] bytes, int from, int count) {
     if (bytes[from + 4] == FrameCodec.KIND_STDERR) {
       int header = FrameCodec.HEADER_BYTES;
@@ -170,13 +167,13 @@ public final class OutputFile {
         && addedTimeBytes + FrameCodec.TIME_BYTES <= bytesMax / PART_FOR_ADDED_TIMES;
   }
 
-  /** Appends a word of our own, whatever the limit. */
+  /** Appends a Signalbox notice, regardless of the limit. */
   public void appendNotice(String text, long droppedBytes) {
     byte[] frame = FrameCodec.toBytes(new Frame.Notice(text, droppedBytes));
     append(frame, 0, frame.length);
   }
 
-  /** Counts bytes that are not kept, and says so in the output when they are the first. */
+  /** Counts dropped bytes, and writes a truncation notice the first time. */
   void drop(long count) {
     if (count > 0 && !cut) {
       cut = true;
@@ -201,7 +198,7 @@ public final class OutputFile {
     }
   }
 
-  /** Tries again to write what waits. */
+  /** Retries writing the buffered data. */
   public void retry() {
     while (waitingFrom < waiting.size()) {
       int count = (int) Math.min(copy.byteSize(), waiting.size() - waitingFrom);
@@ -244,7 +241,7 @@ public final class OutputFile {
     waiting.raw(rest, 0, rest.length);
   }
 
-  /** Writes what it can. The bytes of a frame that is not complete yet are no frame to a reader. */
+  /** Writes as much as the disk accepts. Readers ignore an incomplete frame. */
   private long write(MemorySegment buffer, long from, long count) {
     if (fd < 0) {
       int flags = Libc.O_WRONLY | Libc.O_CREAT | Libc.O_TRUNC | Libc.O_CLOEXEC;

@@ -19,9 +19,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Writes the output of an attempt that is no process of the supervisor's, in the same frames and
- * within the same bounds. Who takes it up again gives the bytes from their beginning: what is in
- * the file already is left out. Belongs to one thread.
+ * Writes the output of an attempt that does not run under the supervisor, with the same format and
+ * limits. To resume, callers replay the log from its start, and bytes already in the file are
+ * skipped. Not thread-safe.
  */
 public final class OutputWriter implements LogSink, AutoCloseable {
   private static final long DISK_RETRY_MS = 200;
@@ -53,16 +53,15 @@ public final class OutputWriter implements LogSink, AutoCloseable {
   }
 
   /**
-   * Opens the file, which need not be there.
-   *
-   * @param bytesMax what is kept; beyond it the file says what was dropped
-   * @param secrets what it must not show
+   * Opens the file, which need not exist.
+   * @param bytesMax the output limit; a notice records what is dropped
+   * @param secrets the values to mask
    */
   public OutputWriter(Path path, long bytesMax, Collection<String> secrets) throws IOException {
     this(path, bytesMax, secrets, 0);
   }
 
-  /** The same for bytes whose beginning is at this offset of the file. */
+  /** Opens the file for a log that starts at offset {@code from}. */
   public OutputWriter(Path path, long bytesMax, Collection<String> secrets, long from)
       throws IOException {
     file =
@@ -122,7 +121,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     write(results, bytes);
   }
 
-  /** Whether some of those were no frames, or beyond the limit. */
+  /** Whether any SQL results were malformed or exceeded the limit. */
   public boolean lostResults() {
     return results.sink.lost();
   }
@@ -153,7 +152,7 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     }
   }
 
-  /** What comes of this stream from now on was never written: nothing of it is left out. */
+  /** Treats all further bytes of this stream as new, so none are skipped. */
   public void goOn(StreamKind stream) {
     (stream == StreamKind.STDERR ? err : out).written = 0;
   }
@@ -171,16 +170,12 @@ public final class OutputWriter implements LogSink, AutoCloseable {
     return file.length();
   }
 
-  /** What was said last on stderr; empty if nothing. */
+  /** Returns the last error on stderr, or an empty string. */
   public String lastError() {
     return file.lastError();
   }
 
-  /**
-   * Nothing more will come: makes it safe on the disk.
-   *
-   * @return the file's length
-   */
+  /** Finishes the file, syncs it to disk and returns its length. */
   public long finish() throws InterruptedException {
     write(out, out.mask.rest());
     write(err, err.mask.rest());

@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one stream of an attempt until its end and hands the bytes to a sink. */
 public final class PipeReader {
-  /** How long the start of a line waits for its end. */
+  /** How long a partial line is buffered. */
   private static final long HOLD_MS = 100;
 
   private static final int SPLICE_BYTES = 1024 * 1024;
 
-  /** Much more than a pipe holds: who still writes then is none of ours. */
+  /**
+   * Limits the final drain to far more than a pipe holds. Any writer left is outside the attempt.
+   */
   private static final int STEPS_MAX = 1024;
 
   private static final int BURST_STEPS_MAX = 16;
@@ -37,9 +39,7 @@ public final class PipeReader {
   /** Whether a line has ended since the hold timer was set. The held bytes are then newer. */
   private boolean lineEnded;
 
-  /**
-   * @param changed called after bytes were taken or the end was met
-   */
+  /** Starts reading. {@code changed} is called after data is read or the stream ends. */
   public PipeReader(Shared shared, int fd, OutputFile file, Sink sink, Runnable changed) {
     this.shared = shared;
     this.fd = fd;
@@ -53,7 +53,7 @@ public final class PipeReader {
     return ended;
   }
 
-  /** Stops or goes on reading, so that the writer waits while the disk is full. */
+  /** Pauses or resumes reading, which blocks the writing process while the disk is full. */
   public void pause(boolean pause) {
     if (pause) {
       unwatch();
@@ -62,7 +62,7 @@ public final class PipeReader {
     }
   }
 
-  /** A pipe whose writer is gone is always ready, whatever is asked for: so it is taken out. */
+  /** Removes the pipe from epoll, which always reports a pipe without writers as ready. */
   private void unwatch() {
     if (watch != null) {
       shared.poller().remove(watch);
@@ -70,7 +70,7 @@ public final class PipeReader {
     }
   }
 
-  /** Takes what is there now and ends, although somebody may still have the other end. */
+  /** Drains the available data and ends, even if the write end is still open. */
   public void finish() {
     int steps = 0;
     while (!ended && !file.blocked() && steps < STEPS_MAX && step()) {
@@ -82,10 +82,8 @@ public final class PipeReader {
   }
 
   /**
-   * Takes what is there now and leaves the descriptor open, for the next who reads from it: what
-   * comes then is not for this sink.
-   *
-   * @return whether it could: a full disk may be in the way
+   * Drains the available data, and leaves the descriptor open for the next reader.
+   * @return false if a full disk prevented that
    */
   public boolean release() {
     int steps = 0;
@@ -107,12 +105,12 @@ public final class PipeReader {
     return fd;
   }
 
-  /** Whether results that came through it are missing in the file. */
+  /** Whether results from this pipe are missing from the file. */
   public boolean lost() {
     return sink.lost();
   }
 
-  /** Whether the pipe is open and what came through it was whole. */
+  /** Whether the pipe is open and all its data was well-formed. */
   public boolean sound() {
     return !closed && sink.sound();
   }
@@ -133,9 +131,7 @@ public final class PipeReader {
     changed.run();
   }
 
-  /**
-   * @return whether there may be more
-   */
+  /** Reads once, and returns whether more data may be available. */
   private boolean step() {
     long count;
     if (file.cut()) {

@@ -5,18 +5,17 @@ import java.util.Arrays;
 
 /** How a secret may be written in a text. */
 sealed interface SecretEncoding {
-  /** What it is made of; the text may have more between. */
+  /** The bytes to match. The text may have other bytes between them. */
   byte[] bytes();
 
-  /** Marks the bytes that it can begin with. */
+  /** Marks the byte values with which a match can start. */
   default void begins(boolean[] first) {
     first[bytes()[0] & 0xff] = true;
   }
 
   /**
-   * How many bytes of the text are this secret, from a place on.
-   *
-   * @return 0 if it is not there, -1 if the text ends before that is known
+   * Returns the length of the match at this offset: 0 if there is none, or -1 if more text is
+   * needed to decide.
    */
   default int lengthAt(byte[] text, int at) {
     int next = at;
@@ -33,20 +32,23 @@ sealed interface SecretEncoding {
     return next - at;
   }
 
-  /** The same, where {@code last} says that nothing follows the text. */
+  /** Returns the match length, where {@code last} means that no more text follows. */
   default int lengthAt(byte[] text, int at, boolean last) {
     return lengthAt(text, at);
   }
 
-  /** How many bytes of the text are the one of this number; 0 and -1 as above. */
+  /**
+   * Returns how many text bytes encode the secret's byte at index {@code number}; 0 for a mismatch,
+   * or -1 if more text is needed.
+   */
   default int take(int number, byte[] text, int at) {
     return text[at] == bytes()[number] ? 1 : 0;
   }
 
-  /** As it is. */
+  /** The unencoded secret. */
   record Plain(byte[] bytes) implements SecretEncoding {}
 
-  /** Its beginning before an ellipsis, as in a message that was shortened. */
+  /** A prefix of the secret followed by an ellipsis, as in a truncated message. */
   record Cut(byte[] bytes) implements SecretEncoding {
     private static final byte[] ELLIPSIS = "…".getBytes(StandardCharsets.UTF_8);
 
@@ -68,7 +70,7 @@ sealed interface SecretEncoding {
     }
   }
 
-  /** With any of its bytes as a percent sign and two digits: programs differ in which. */
+  /** The secret with any bytes percent-encoded, because URL encoders differ. */
   record InUrl(byte[] bytes) implements SecretEncoding {
     private static final int CODE_BYTES = 3;
 
@@ -98,7 +100,7 @@ sealed interface SecretEncoding {
     }
   }
 
-  /** With a backslash before any of its bytes, as in JSON and in most languages' literals. */
+  /** The secret with any bytes backslash-escaped, as in JSON and most string literals. */
   record Escaped(byte[] bytes) implements SecretEncoding {
     @Override
     public int take(int number, byte[] text, int at) {
@@ -119,7 +121,7 @@ sealed interface SecretEncoding {
     }
   }
 
-  /** Its base64 or its hexadecimal digits, which programs write in lines. */
+  /** The secret in Base64 or hexadecimal, possibly wrapped across lines. */
   record Wrapped(byte[] bytes) implements SecretEncoding {
     @Override
     public int take(int number, byte[] text, int at) {
@@ -131,11 +133,9 @@ sealed interface SecretEncoding {
     }
   }
 
-  /**
-   * The start of a token, and with it all following characters that a token or its encoding has.
-   */
+  /** A token's prefix and all following characters that can be part of a token or its encoding. */
   record Continued(SecretEncoding start) implements SecretEncoding {
-    /** Far more than a token has. It limits what is held back. */
+    /** Limits buffering. Real tokens are much shorter. */
     private static final int BYTES_MAX = 32 * 1024;
 
     /** Encoders break their lines at this length or a greater one. */

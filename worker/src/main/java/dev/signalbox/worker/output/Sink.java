@@ -10,18 +10,23 @@ import dev.signalbox.rows.output.FrameCodec;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
-/** Where the bytes of a pipe go: makes frames of them. */
+/** Converts the bytes from a pipe into output frames. */
 public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
-  /** Where in the shared buffer bytes are read to: before them is room for a frame's header. */
+  /**
+   * The offset of new data in the shared buffer, which leaves room for a frame header before it.
+   */
   int DATA_AT = FrameCodec.HEADER_BYTES + FrameCodec.LOG_BYTES_MAX;
 
   /** The size of the shared buffer. */
   int BUFFER_BYTES = DATA_AT + FrameCodec.LOG_BYTES_MAX;
 
-  /** How many bytes are kept back until more come. */
+  /** Returns the number of buffered bytes. */
   int held();
 
-  /** Takes bytes which lie in the buffer at {@link #DATA_AT}; at most a log frame with the held. */
+  /**
+   * Consumes bytes at {@link #DATA_AT}. Together with the buffered bytes, they must fit one log
+   * frame.
+   */
   void accept(MemorySegment buffer, int count);
 
   /** Accepts any number of bytes, in pieces that fit the buffer. */
@@ -34,24 +39,26 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     }
   }
 
-  /** Lets go of what is kept back: its rest will not come soon. */
+  /** Writes the buffered bytes. Called when no more data is expected soon. */
   void flush(MemorySegment buffer);
 
   /** The pipe has ended. */
   void end(MemorySegment buffer);
 
-  /** Whether all that came was what should come. */
+  /** Whether all input was well-formed. */
   boolean sound();
 
-  /** Bytes of the pipe were dropped unread: the file takes no more. */
+  /** Called when bytes were dropped unread because the file reached its limit. */
   default void missed() {}
 
-  /** Whether results are missing in the file. Of a log a part may be, and the file says so. */
+  /**
+   * Whether results are missing from the file. A truncated log does not count; it gets a notice.
+   */
   default boolean lost() {
     return false;
   }
 
-  /** Makes log frames which hold whole lines, as far as lines come whole and are not too long. */
+  /** Writes log frames that end at line boundaries, unless a line is incomplete or too long. */
   final class Lines implements Sink {
     private static final byte[] NONE = {};
 
@@ -110,8 +117,8 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
   }
 
   /**
-   * Copies frames whole. Once something comes that is no frame, the rest is logged as bytes of
-   * stderr: whatever it is, a person shall see it.
+   * Copies complete frames. After malformed data, the rest is logged as stderr so that users see
+   * it.
    */
   final class Frames implements Sink {
     private final OutputFile file;
@@ -160,7 +167,7 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     @Override
     public void end(MemorySegment buffer) {
       if (file.cut()) {
-        // Where the limit cuts, it may cut a frame in two.
+        // The output limit may have cut off part of a frame.
         lost |= size > 0;
         file.drop(size);
       } else if (!broken && size > 0) {

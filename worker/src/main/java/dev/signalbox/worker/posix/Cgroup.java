@@ -55,7 +55,7 @@ public final class Cgroup {
     }
   }
 
-  /** A process with one thread joins by writing 0 to each of these. */
+  /** Returns the files to which a single-threaded process writes 0 to join this cgroup. */
   public List<String> entrances() {
     // For v1, moving only the calling thread spares the kernel a global lock.
     return all().stream().map(each -> each + (unified ? "/cgroup.procs" : "/tasks")).toList();
@@ -89,13 +89,13 @@ public final class Cgroup {
     return KeyedNumbers.get(table.text(file(Cgroups.PIDS, "pids.events").toString()), "max ") > 0;
   }
 
-  /** Its highest charge, which includes cached files; 0 if the kernel does not record that. */
+  /** Returns the peak memory use including the page cache; 0 if the kernel does not record it. */
   public long peakBytes(ProcessTable table) {
     return KeyedNumbers.get(
         table.text(memory("memory.peak", "memory.max_usage_in_bytes").toString()), "");
   }
 
-  /** Returns false, after killing them, if it still has processes. May block. */
+  /** Removes the cgroup. If it still has processes, kills them and returns false. May block. */
   public boolean remove() {
     boolean removed = true;
     for (Path directory : all()) {

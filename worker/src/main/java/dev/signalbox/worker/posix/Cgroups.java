@@ -25,7 +25,7 @@ public final class Cgroups {
    */
   public static final String VARIABLE = "SIGNALBOX_CGROUPS";
 
-  /** The start of {@link #description} if there are none. */
+  /** The prefix of {@link #description} when cgroups are unavailable. */
   public static final String FALLBACK = "process monitoring";
 
   static final String MEMORY = "memory";
@@ -33,7 +33,7 @@ public final class Cgroups {
   static final String CPU = "cpu";
   private static final List<String> CONTROLLERS = List.of(MEMORY, PIDS, CPU);
 
-  /** In place of a controller's name: the v2 hierarchy. */
+  /** The key that stands for the v2 hierarchy in maps by controller name. */
   private static final String UNIFIED = "";
 
   /**
@@ -44,7 +44,7 @@ public final class Cgroups {
 
   private static final String PREFIX = "signalbox-";
 
-  /** By controller, the directory in which attempts get theirs. Empty if there are no cgroups. */
+  /** The parent directory of attempts' cgroups, by controller. Empty if cgroups are unavailable. */
   private final Map<String, Path> parents;
 
   private final boolean unified;
@@ -59,7 +59,7 @@ public final class Cgroups {
     this.problem = problem;
   }
 
-  /** Changes nothing. */
+  /** Detects the usable cgroups without modifying them. */
   public static Cgroups find() {
     String mode = System.getenv(VARIABLE);
     return "off".equals(mode) ? none(VARIABLE + " is off") : in(own(), "service".equals(mode));
@@ -122,7 +122,7 @@ public final class Cgroups {
     return directories(read(Path.of("/proc/self/cgroup")), read(Path.of("/proc/self/mountinfo")));
   }
 
-  /** By controller, from the two files of /proc. */
+  /** Returns the cgroup directory of each controller, from /proc's cgroup and mountinfo files. */
   static Map<String, Path> directories(String cgroups, String mountinfo) {
     Map<String, String> paths = new TreeMap<>();
     for (String line : cgroups.lines().toList()) {
@@ -198,13 +198,13 @@ public final class Cgroups {
       prepared = true;
     }
     if (unified) {
-      // Each restart of the service disables them.
+      // Each restart of the systemd service disables the controllers.
       enableControllers(Objects.requireNonNull(parents.get(MEMORY)));
     }
     return PREFIX + pid + "-" + created++;
   }
 
-  /** Those of supervisors that were killed. The kernel refuses to remove one that is in use. */
+  /** Removes cgroups left by killed supervisors. The kernel does not remove one that is in use. */
   private void removeAbandoned(Path parent) throws IOException {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "[0-9]*-[0-9]*")) {
       for (Path each : all) {
@@ -228,7 +228,7 @@ public final class Cgroups {
         try {
           Cgroup.write(leaf.resolve("cgroup.procs"), process);
         } catch (IOException e) {
-          // It has ended, or else the next write fails.
+          // Either the process has exited, or the next write will fail.
           System.err.println("task supervisor: cannot move process " + process + ": " + e);
         }
       }

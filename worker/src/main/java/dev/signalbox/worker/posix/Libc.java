@@ -14,9 +14,9 @@ import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
 
 /**
- * The calls of the C library that Java has no words for. Each answers what the C function does, or
- * minus {@code errno}. An instance belongs to one thread: it holds the place where {@code errno} is
- * put. The handles are static because the JIT compiles only constant ones to plain calls.
+ * Bindings for libc functions that Java lacks. Each returns the C result, or the negated {@code
+ * errno}. Not thread-safe, because an instance holds the {@code errno} buffer. The handles are
+ * static because the JIT optimizes only constant ones.
  */
 @SuppressWarnings("restricted")
 public // This class is the one place where native calls are made.
@@ -174,7 +174,7 @@ final class Libc {
     }
   }
 
-  /** Relative paths begin there from now on, in all threads, but Java's own may not. */
+  /** Changes the working directory of all threads. Java's file APIs may still use the old one. */
   public int chdir(String path) {
     try (Arena arena = Arena.ofConfined()) {
       return call(() -> (int) CHDIR.invokeExact(state, arena.allocateFrom(path)));
@@ -201,7 +201,7 @@ final class Libc {
     return callLong(() -> (long) PREAD.invokeExact(state, fd, into, count, offset));
   }
 
-  /** Moves to the file's end and answers where that is. */
+  /** Seeks to the end of the file and returns that offset. */
   public long seekEnd(int fd) {
     return callLong(() -> (long) LSEEK.invokeExact(state, fd, 0L, 2));
   }
@@ -218,7 +218,7 @@ final class Libc {
     return call(() -> (int) FDATASYNC.invokeExact(state, fd));
   }
 
-  /** Takes the file's exclusive lock, or answers minus EAGAIN when another has it. */
+  /** Locks the file exclusively, or returns {@code -EAGAIN} if it is already locked. */
   public int lockExclusively(int fd) {
     return call(() -> (int) FLOCK.invokeExact(state, fd, 2 | 4));
   }
@@ -247,14 +247,17 @@ final class Libc {
     return call(() -> (int) ACCESS.invokeExact(state, path, 1));
   }
 
-  /** Collects a child that has ended; its status goes to {@code status[0]}. Never blocks. */
+  /** Reaps an exited child and stores its status in {@code status[0]}. Never blocks. */
   public int waitpid(int pid, int[] status) {
     int answer = call(() -> (int) WAIT4.invokeExact(state, pid, words, WNOHANG, rusage));
     status[0] = words.get(JAVA_INT, 0);
     return answer;
   }
 
-  /** What the child that {@link #waitpid} has just collected used, with those that it collected. */
+  /**
+   * Returns the usage of the child that {@link #waitpid} just reaped, including its reaped
+   * children.
+   */
   public Usage collected() {
     // The struct starts with the user and system time as seconds and microseconds, and KiB of RSS.
     long seconds = rusage.getAtIndex(JAVA_LONG, 0) + rusage.getAtIndex(JAVA_LONG, 2);
@@ -302,12 +305,12 @@ final class Libc {
     return call(() -> (int) EVENTFD.invokeExact(state, 0, O_CLOEXEC | O_NONBLOCK));
   }
 
-  /** A socket of the local kind that never blocks. */
+  /** Creates a non-blocking Unix domain socket. */
   public int unixSocket() {
     return call(() -> (int) SOCKET.invokeExact(state, 1, 1 | O_CLOEXEC | O_NONBLOCK, 0));
   }
 
-  /** Two sockets that are connected, which no child inherits; only that at [0] never blocks. */
+  /** Creates a close-on-exec socket pair. Only {@code ends[0]} is non-blocking. */
   public int socketPair(int[] ends) {
     int answer = call(() -> (int) SOCKETPAIR.invokeExact(state, 1, 1 | O_CLOEXEC, 0, words));
     MemorySegment.copy(words, JAVA_INT, 0, ends, 0, 2);

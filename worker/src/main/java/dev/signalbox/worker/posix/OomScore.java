@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
  * the task's first children.
  */
 public final class OomScore {
-  /** Counts as if the process used half of the machine's memory more. */
+  /** The OOM score adjustment for tasks, equivalent to using half of the machine's memory more. */
   public static final int OF_TASKS = 500;
 
   private static final String FILE = "/proc/self/oom_score_adj";

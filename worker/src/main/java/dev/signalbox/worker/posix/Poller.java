@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Waits for descriptors with epoll and calls who asked for them. Belongs to the loop's thread. */
+/** Waits for descriptors with epoll and runs their callbacks. Confined to the event loop thread. */
 public final class Poller {
   public static final int IN = 1;
   public static final int OUT = 4;
@@ -43,7 +43,7 @@ public final class Poller {
 
   /** Calls {@code action} whenever the descriptor is ready, until it is removed. */
   public Watch add(int fd, int interest, Runnable action) {
-    // Tokens are never used twice: an event that comes late finds nobody.
+    // Tokens are never reused, so a stale event matches no callback.
     Watch watch = new Watch(fd, tokens++);
     ready.put(watch.token(), action);
     control(ADD, watch, interest);
@@ -66,7 +66,7 @@ public final class Poller {
     }
   }
 
-  /** Waits, at most for so long, and calls whose descriptors are ready. */
+  /** Waits up to the timeout, and runs the callbacks of ready descriptors. */
   public void poll(int timeoutMs) {
     int count = libc.epollWait(epoll, events, EVENTS_MAX, timeoutMs);
     for (int i = 0; i < count; i++) {

@@ -18,14 +18,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and ends whatever an attempt has started, however far it has run away.
- *
- * <p>A process whose parent has died becomes a child of the supervisor's first thread, which starts
- * nothing itself: so that thread's children are exactly the orphans, and when it has none then
- * nothing is left of an attempt whose first process is gone. Whose an orphan is, is told by its
- * session or process group, by the marker in its environment, by the mark in its limits, or, if it
- * has thrown off all of them, by elimination: it belongs to one of the attempts which ran when it
- * was first seen.
+ * Finds and kills all processes of an attempt (its family), including detached ones.
+ * <p>Orphans are reparented to the supervisor's main thread, which spawns nothing, so its children
+ * are exactly the orphans. If there are none, an attempt whose main process has exited has no
+ * processes left. An orphan's owner is identified by session, process group, environment marker or
+ * rlimit mark. Failing that, it is found by elimination among the attempts that were running when
+ * the orphan was first seen.
  */
 public final class ProcessKiller {
   /** The processes of one attempt. */
@@ -35,7 +33,7 @@ public final class ProcessKiller {
     final Runnable cleared;
     final BiConsumer<Integer, Long> strayed;
 
-    /** Start times of processes that are known to be of it by elimination only, by their ids. */
+    /** The start times, by pid, of processes attributed to this family only by elimination. */
     public final Map<Integer, Long> strays = new LinkedHashMap<>();
 
     /** The run whose shared processes it may use; 0 for none. */
@@ -44,15 +42,14 @@ public final class ProcessKiller {
     public int leader;
     public long startTicks;
 
-    /** Of its processes that have been collected. */
+    /** The resource usage of the family's reaped processes. */
     public Usage collected = Usage.NONE;
 
     /**
-     * A family whose first process will start, or has.
-     *
-     * @param marker stands in the environment of its first process
-     * @param cleared called when {@link #kill} has left nothing
-     * @param strayed called with the id and start time of each new one of {@link #strays}
+     * Creates a family, before or after its main process starts.
+     * @param marker the identifying value in the main process's environment
+     * @param cleared called when {@link #kill} has ended all processes
+     * @param strayed called with the pid and start time of each addition to {@link #strays}
      */
     public Family(String marker, Runnable cleared, BiConsumer<Integer, Long> strayed) {
       this.marker = marker;
@@ -87,13 +84,13 @@ public final class ProcessKiller {
   private static final long ROUND_MS = 5;
   private static final long ROUND_MS_MAX = 500;
 
-  /** A process that forks faster than this many scans finds is met again in the next round. */
+  /** The scan limit per kill round. Processes that fork faster are handled in the next round. */
   private static final int SCANS_MAX = 5;
 
-  /** How long a round waits for what hops from parent to child. */
+  /** How long a kill round pursues processes that repeatedly fork and exit. */
   private static final long CHASE_NS_MAX = 20_000_000;
 
-  /** Longer than it takes a killed process to die and its child to come. */
+  /** Longer than it takes a killed process to die and its child to be reparented. */
   private static final long CHASE_NS = 1_000_000;
 
   private final Libc libc;
@@ -110,10 +107,10 @@ public final class ProcessKiller {
   /** By run, the processes that its attempts share, such as a preloaded interpreter. */
   private final Map<Long, Family> shared = new HashMap<>();
 
-  /** For each of those runs, the attempt that has ended last. */
+  /** For each run with shared processes, the attempt that ended last. */
   private final Map<Long, Family> lastUsers = new HashMap<>();
 
-  /** Owns the orphans that are nobody's any more. */
+  /** Owns the orphans that belong to no current attempt. */
   private final Family strays = new Family("", () -> {}, (pid, ticks) -> {});
 
   private final int[] status = new int[1];
@@ -134,7 +131,7 @@ public final class ProcessKiller {
     marks.put(family.mark, family);
   }
 
-  /** A family has started, or its supervisor died before this one. */
+  /** Tracks a family that has started, or that a dead supervisor left behind. */
   public void add(Family family) {
     families.add(family);
     expect(family);
@@ -144,7 +141,7 @@ public final class ProcessKiller {
     }
   }
 
-  /** The attempt is over. */
+  /** Stops tracking the family of a finished attempt. */
   public void remove(Family family) {
     families.remove(family);
     markers.remove(family.marker);
@@ -172,13 +169,13 @@ public final class ProcessKiller {
     return markers.values().stream().anyMatch(family -> family.run == run);
   }
 
-  /** Asks all its processes to end. */
+  /** Sends SIGTERM to all of the family's processes. */
   public void terminate(Family family) {
     ending.add(family);
     roundSoon(0);
   }
 
-  /** Ends all its processes by force, then calls {@link Family#cleared}. */
+  /** Kills all of the family's processes, then calls {@link Family#cleared}. */
   public void kill(Family family) {
     if (killing.add(family)) {
       backoff.reset();
@@ -186,7 +183,7 @@ public final class ProcessKiller {
     roundSoon(0);
   }
 
-  /** Whether an orphan that is surely of this family lives. */
+  /** Whether a live orphan is known to belong to this family. */
   public boolean holds(Family family) {
     return orphans.values().stream().anyMatch(orphan -> orphan.owner == family);
   }
@@ -208,16 +205,15 @@ public final class ProcessKiller {
     return table;
   }
 
-  /** Whether anything of this family lives beside its first process. */
+  /** Whether the family has live processes other than its main process. */
   public boolean hasOthers(Family family) {
     look();
     return holds(family) || table.hasChildren(family.leader);
   }
 
   /**
-   * Collects dead orphans and finds out whose the new ones are.
-   *
-   * @return whether there are new ones of a family that is being killed; they are killed at once
+   * Reaps dead orphans, and determines the owners of new ones.
+   * @return whether it killed new orphans of a family that is being killed
    */
   public boolean look() {
     boolean killed = false;
@@ -260,7 +256,8 @@ public final class ProcessKiller {
     if (children != null) {
       return children;
     }
-    // A kernel without these lists: whoever else is a child of ours is a family's first process.
+    // Without /proc children lists, treat every child that is not a family's main process as an
+    // orphan.
     Set<Integer> leaders = new HashSet<>();
     families.forEach(family -> leaders.add(family.leader));
     return table.scan().stream()
@@ -306,7 +303,7 @@ public final class ProcessKiller {
     return owner != null && killing.contains(owner) && table.signal(proc, Libc.SIGKILL);
   }
 
-  /** Whose the process is by what it carries itself. */
+  /** Identifies a process's family by its session, process group, environment or rlimit mark. */
   private @Nullable Family bearer(Proc proc) {
     for (Family family : families) {
       if (family.leader != 0
@@ -318,7 +315,7 @@ public final class ProcessKiller {
     return marked(proc.pid());
   }
 
-  /** Whose the process is by its environment or its limits. */
+  /** Identifies a process's family by its environment marker or rlimit mark. */
   private @Nullable Family marked(int pid) {
     Family family = markers.get(table.marker(pid));
     if (family != null) {
@@ -334,7 +331,7 @@ public final class ProcessKiller {
         : shared.get(run);
   }
 
-  /** Whether a stranger has the number of its first process. */
+  /** Whether an unrelated process has reused the pid of the family's main process. */
   private boolean reused(Family family) {
     Proc leader = table.find(family.leader);
     return leader != null && leader.startTicks() != family.startTicks;
@@ -347,7 +344,7 @@ public final class ProcessKiller {
     }
   }
 
-  /** One look at all processes serves every family that shall end. */
+  /** Signals all families that are being stopped, with one shared scan of the process table. */
   private void round() {
     roundDue = false;
     long startNs = System.nanoTime();
@@ -361,7 +358,7 @@ public final class ProcessKiller {
               .toList();
       for (Proc proc : oldestFirst) {
         table.signal(proc, Libc.SIGTERM);
-        // A stopped process would not hear it.
+        // A stopped process handles SIGTERM only after SIGCONT.
         table.signal(proc, Libc.SIGCONT);
       }
     }
@@ -372,13 +369,13 @@ public final class ProcessKiller {
     if (!killing.isEmpty()) {
       killAll(found);
       long tookMs = (System.nanoTime() - startNs) / 1_000_000;
-      // What does not die at once hangs in the kernel: look for it less and less often.
+      // A process that survives SIGKILL is stuck in the kernel, so back off.
       roundSoon(backoff.nextMs() + 2 * tookMs);
     }
     clear.forEach(family -> family.cleared.run());
   }
 
-  /** Stops them all first: what is stopped cannot fork, so at some scan there is nothing new. */
+  /** Sends SIGSTOP before killing. Stopped processes cannot fork, so repeated scans converge. */
   private void killAll(Map<Family, List<Proc>> first) {
     Set<Proc> stopped = new LinkedHashSet<>();
     Map<Family, List<Proc>> found = first;
@@ -403,8 +400,8 @@ public final class ProcessKiller {
   }
 
   /**
-   * What lives on in ever new children, faster than a scan, comes to the supervisor as an orphan
-   * each time its parent ends: there it is caught.
+   * Kills processes that fork and exit faster than a scan, by catching each child when it is
+   * reparented to the supervisor.
    */
   private void chase() {
     long startNs = System.nanoTime();
@@ -450,7 +447,7 @@ public final class ProcessKiller {
       owner = owner != null ? owner : leaders.get(proc.group());
       Orphan orphan = orphans.get(proc.pid());
       owner = owner != null || orphan == null ? owner : orphan.owner;
-      // Nothing of a family is older than its first process: spares reading most of the table.
+      // No member is older than its family's main process, so most processes need not be read.
       owner = owner != null || proc.startTicks() < oldestTicks ? owner : marked(proc.pid());
       if (owner != null && proc.pid() != self) {
         owners.put(proc.pid(), owner);
@@ -466,11 +463,11 @@ public final class ProcessKiller {
     return members;
   }
 
-  /** Whose a process is by its ancestors. */
+  /** Identifies a process's family by its ancestors. */
   private @Nullable Family inherited(
       Proc proc, Map<Integer, Proc> procs, Map<Integer, Family> owners) {
     Proc at = proc;
-    // Parents are read one by one while the table changes; the bound is for a circle in it.
+    // The scan is not atomic, so parent links can form a cycle. The depth limit breaks it.
     for (int depth = 0; at != null && at.pid() != self && depth < 1_000; depth++) {
       Family owner = owners.get(at.pid());
       if (owner != null) {

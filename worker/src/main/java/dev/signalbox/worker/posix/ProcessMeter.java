@@ -29,8 +29,8 @@ public record ProcessMeter(ProcessTable table) {
   }
 
   /**
-   * The anonymous memory, with each page divided among the processes that share it. It is slow, and
-   * the kernel does not tell it about another user's process; the sample's figure is returned then.
+   * Returns the anonymous memory with shared pages divided among their processes (PSS). This is
+   * slow. For another user's process it is unreadable, so the sample's value is returned.
    */
   public long proportionalBytes(Sample sample) {
     String sums = table.text("/proc/" + sample.pid() + "/smaps_rollup");
@@ -39,7 +39,7 @@ public record ProcessMeter(ProcessTable table) {
         : sample(sample.pid()).anonymous();
   }
 
-  /** The CPU time of the process and of the children that it has collected. */
+  /** Returns the CPU time of the process and its reaped children. */
   public long cpuMs(int pid) {
     String stat = table.text("/proc/" + pid + "/stat");
     String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reads /proc. Belongs to one thread. */
+/** Reads /proc. Not thread-safe. */
 public final class ProcessTable {
   /** The variable that every process of an attempt inherits. */
   public static final String MARKER = "SIGNALBOX_ATTEMPT";
@@ -33,10 +33,9 @@ public final class ProcessTable {
 
   /**
    * A process.
-   *
-   * @param alive it is not just waiting to be collected
-   * @param startTicks since the machine's start; with the pid it names the process for good
-   * @param name of its program, at most 15 bytes
+   * @param alive false for a zombie
+   * @param startTicks the start time since boot; together with the pid, it identifies the process
+   * @param name the program's name, at most 15 bytes
    */
   public record Proc(
       int pid, int parent, int group, int session, boolean alive, long startTicks, String name) {}
@@ -49,7 +48,7 @@ public final class ProcessTable {
     chunk = arena.allocate(CHUNK_BYTES);
   }
 
-  /** Every process there is. */
+  /** Lists all processes. */
   List<Proc> scan() {
     List<Proc> all = new ArrayList<>();
     String[] names = new java.io.File("/proc").list();
@@ -69,13 +68,13 @@ public final class ProcessTable {
     return stat == null ? null : parse(pid, new String(stat, StandardCharsets.ISO_8859_1));
   }
 
-  /** The start time of a child that has not been collected; 0 if there is no such process. */
+  /** Returns the start time of an unreaped child; 0 if there is no such process. */
   public long startTicks(int pid) {
     Proc proc = find(pid);
     return proc == null ? 0 : proc.startTicks();
   }
 
-  /** The children of a thread; null if this kernel does not tell. */
+  /** Returns a thread's child processes; null if the kernel does not provide the list. */
   @Nullable List<Integer> children(int pid, int thread) {
     byte[] list = read("/proc/" + pid + "/task/" + thread + "/children", 1024 * 1024);
     if (list == null) {
@@ -87,7 +86,7 @@ public final class ProcessTable {
         : Arrays.stream(text.split(" ", -1)).map(Integer::valueOf).toList();
   }
 
-  /** Whether a process has started others that live. */
+  /** Whether a process has live children. */
   boolean hasChildren(int pid) {
     String[] threads = new java.io.File("/proc/" + pid + "/task").list();
     for (String thread : threads == null ? new String[0] : threads) {
@@ -109,11 +108,11 @@ public final class ProcessTable {
           .toString()
           .startsWith("pipe:");
     } catch (IOException e) {
-      return false; // It has exited, has closed its input, or belongs to another user.
+      return false; // The process exited, closed stdin, or belongs to another user.
     }
   }
 
-  /** What the environment of a process says it comes from; empty if it says nothing. */
+  /** Returns the value of {@link #MARKER} in a process's environment, or an empty string. */
   String marker(int pid) {
     byte[] environ = read("/proc/" + pid + "/environ", ENVIRON_BYTES_MAX);
     if (environ == null) {
@@ -134,9 +133,8 @@ public final class ProcessTable {
   }
 
   /**
-   * The same as a marker in another form, as a limit that nothing else uses: on the processor time,
-   * in microseconds, of a realtime process. It is longer than any machine runs, so it limits
-   * nothing, but a process inherits it, whatever it does to its environment and its session.
+   * Encodes a marker as a value of the otherwise unused RLIMIT_RTTIME (in microseconds). The value
+   * is too large to limit anything, but children inherit it even with a new environment or session.
    */
   public static long markOf(String marker) {
     byte[] bytes = marker.getBytes(StandardCharsets.US_ASCII);
@@ -154,7 +152,7 @@ public final class ProcessTable {
     libc.setSoftLimit(Libc.RLIMIT_RTTIME, mark);
   }
 
-  /** The mark that a process carries; 0 if it has none. */
+  /** Returns the process's rlimit mark (see {@link #markOf}); 0 if it has none. */
   long mark(int pid) {
     return limit(pid, MARKED_LIMIT);
   }
@@ -176,9 +174,8 @@ public final class ProcessTable {
   }
 
   /**
-   * Sends a signal to just this process; a process which has taken its number is left alone.
-   *
-   * @return whether it was there
+   * Signals exactly this process, never another one that has reused its pid.
+   * @return whether the process still existed
    */
   public boolean signal(Proc proc, int signal) {
     int pidfd = libc.pidfdOpen(proc.pid());
@@ -186,7 +183,7 @@ public final class ProcessTable {
       return false;
     }
     try {
-      // The descriptor is bound to a process now: if that one is ours, the signal reaches ours.
+      // The pidfd pins one process, so checking its start time now rules out pid reuse.
       return startTicks(proc.pid()) == proc.startTicks() && libc.pidfdSignal(pidfd, signal) == 0;
     } finally {
       libc.close(pidfd);

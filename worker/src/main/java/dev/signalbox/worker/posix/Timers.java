@@ -2,7 +2,7 @@ package dev.signalbox.worker.posix;
 
 import java.util.PriorityQueue;
 
-/** What shall be done later, by the loop's own thread. Time is monotonic. */
+/** Timers on the monotonic clock, which run on the event loop thread. */
 public final class Timers {
   private record Timer(long atNs, long number, Runnable action) implements Comparable<Timer> {
     @Override
@@ -19,7 +19,7 @@ public final class Timers {
     queue.add(new Timer(System.nanoTime() + delayMs * 1_000_000, numbers++, action));
   }
 
-  /** Does what is due. */
+  /** Runs the timers that are due. */
   public void run() {
     long now = System.nanoTime();
     for (Timer next = queue.peek(); next != null && next.atNs() - now <= 0; next = queue.peek()) {

@@ -70,9 +70,8 @@ final class AttemptCredentials {
   }
 
   /**
-   * Asks until the server grants or refuses, and reports a refusal as the attempt's end.
-   *
-   * @param then runs once they are granted. A repeated call only replaces it.
+   * Requests credentials until the server grants or rejects them. A rejection ends the attempt.
+   * @param then runs once they are granted. A repeated call only replaces this callback.
    */
   void fetch(Held attempt, Runnable then) {
     Holder holder = holders.computeIfAbsent(attempt.key(), _ -> new Holder());
@@ -141,7 +140,7 @@ final class AttemptCredentials {
   Optional<List<String>> recoverMasks(Held attempt) {
     Path directory = files.path(attempt.key());
     if (!Files.isSymbolicLink(directory)) {
-      // It has never had any credentials.
+      // The attempt has never had credentials.
       return Optional.of(List.of());
     }
     try {
@@ -213,7 +212,9 @@ final class AttemptCredentials {
     }
   }
 
-  /** A task that fails with an expired token reports only what its cloud has said. */
+  /**
+   * Adds a token renewal failure to the outcome, because the task reports only its cloud's error.
+   */
   Outcome explain(AttemptKey key, Outcome outcome) {
     Holder holder = holders.get(key);
     return holder == null

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads child tasks from an attempt's lines. A child's needs and progress precede its report. */
+/** Parses child tasks from an attempt's log. Dependency and progress lines precede each report. */
 final class ChildLines {
   private static final int ITEMS_MAX = 5_000;
 

@@ -47,7 +47,7 @@ final class ChildTaskReports implements Reports {
     this.reports = reports;
   }
 
-  /** Does nothing for other kinds of task. */
+  /** Starts to track a dbt attempt's output. Ignores other kinds of task. */
   void watch(WorkerPort.Held attempt) {
     if (attempt.run().taskSpec(attempt.task()).action() instanceof Action.Dbt) {
       readers

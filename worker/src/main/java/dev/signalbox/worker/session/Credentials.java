@@ -14,10 +14,9 @@ public interface Credentials {
   sealed interface Result {}
 
   /**
-   * What the attempt may have.
-   *
-   * @param secrets all of the task's, decrypted; none if only tokens were asked for
-   * @param tokens by the variables that name their files
+   * The attempt's credentials.
+   * @param secrets the task's decrypted secrets; none if only tokens were requested
+   * @param tokens the tokens, by the variables that name their files
    */
   record Granted(TaskSecrets secrets, Map<String, String> tokens, long lifetimeMs)
       implements Result {
@@ -30,9 +29,9 @@ public interface Credentials {
   /** A later request may succeed. */
   record Unavailable(String reason) implements Result {}
 
-  /** The message has an error code. */
+  /** A permanent rejection, whose message has an error code. */
   record Refused(String message) implements Result {}
 
-  /** Blocks. */
+  /** Requests the attempt's credentials, blocking until there is a result. */
   Result read(AttemptKey key, boolean withSecrets);
 }

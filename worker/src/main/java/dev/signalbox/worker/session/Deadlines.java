@@ -8,20 +8,20 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The timeouts of this worker's attempts, as it counts them itself. The leader tells to stop before
- * that, unless its log can take nothing: an attempt that has filled the disk must still end. Only
- * touched in orders.
+ * Enforces attempt timeouts locally. The leader normally stops an attempt first, but cannot if its
+ * log is unwritable, as when the attempt has filled the disk. Confined to the {@code orders}
+ * executor.
  */
 final class Deadlines {
   private static final long ROUND_MS = 5_000;
 
-  /** How late it is by the leader's clock at least. */
+  /** Added to each timeout, so that the leader can act first. */
   private static final long LATE_MS = 10_000;
 
   private final WorkerContext context;
   private final Consumer<AttemptKey> over;
 
-  /** Of attempts that are not running yet. */
+  /** The timeouts of attempts that have not started yet. */
   private final Map<AttemptKey, Long> timeoutsMs = new HashMap<>();
 
   private final Map<AttemptKey, Long> leftMs = new HashMap<>();
@@ -32,18 +32,14 @@ final class Deadlines {
     this.over = over;
   }
 
-  /**
-   * An attempt is on its way.
-   *
-   * @param timeoutMs 0 is none
-   */
+  /** Registers an attempt that is about to start. A timeout of 0 means none. */
   void begin(AttemptKey key, long timeoutMs) {
     if (timeoutMs > 0) {
       timeoutsMs.put(key, timeoutMs);
     }
   }
 
-  /** It runs: from now on its time counts. */
+  /** Starts counting the attempt's timeout. */
   void started(AttemptKey key) {
     Long timeoutMs = timeoutsMs.remove(key);
     if (timeoutMs != null) {

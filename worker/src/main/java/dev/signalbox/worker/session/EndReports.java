@@ -30,7 +30,7 @@ record EndReports(boolean resumable, boolean mayBeOld) {
         attempt.rules().mayBeOld() && task.get(TaskOption.SENDS).isEmpty());
   }
 
-  /** Moves the announcements out of the outputs. */
+  /** Builds the report, moving dataset updates and events out of the task outputs. */
   AttemptCommand.ReportEnded of(AttemptKey key, Outcome outcome, long startedMs, double random) {
     var plain = new AttemptCommand.ReportEnded(key, outcome, startedMs, random);
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
@@ -75,7 +75,8 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       if (!mayBeOld) {
         return refused(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
       }
-      // They are ordinary outputs, so they lose the suffix that numbers events.
+      // In a 0.4 task, invalid events are ordinary outputs, so remove the suffix that numbers
+      // events.
       Values.Builder all = end.outcome().values().edit();
       outputs
           .filter(TaskEvent::isOutput)

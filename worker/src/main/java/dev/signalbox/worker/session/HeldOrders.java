@@ -36,7 +36,7 @@ final class HeldOrders {
               written.plan(),
               written.restricted());
     } catch (ExpressionException e) {
-      // Such an attempt fails before it starts.
+      // The attempt will fail before it starts, so the unresolved task is sufficient.
       return written;
     }
   }
@@ -55,7 +55,10 @@ final class HeldOrders {
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }
 
-  /** Of the attempt, or of its whole run if that is shorter and ends the task; 0 for none. */
+  /**
+   * Returns the task's timeout, or the run's if that is shorter and applies to the task; 0 for
+   * none.
+   */
   static long timeoutMs(Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
     long own = task.timeoutMs();

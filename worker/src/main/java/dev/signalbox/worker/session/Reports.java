@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Where a worker's reports go: the leader's log. */
 public interface Reports {
-  /** Fails if it is not sure that the report was decided; it may be repeated then. */
+  /** Submits a report. Fails unless the report is known to be applied; it may then be retried. */
   CompletionStage<Decision> report(Command command);
 
-  /** The output of an attempt has grown to so many bytes. */
+  /** Reports the new length of an attempt's output. */
   void grown(AttemptKey key, long bytes);
 }

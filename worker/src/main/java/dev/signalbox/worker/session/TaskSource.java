@@ -112,8 +112,8 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   }
 
   /**
-   * Everything to mask in the attempt's output. The SQL process hides its own password, and not in
-   * rows.
+   * Returns the values to mask in the attempt's output. The SQL process masks its own password,
+   * except in result rows.
    */
   List<String> masked() {
     return task().get(TaskOption.IDENTITY).isNone()

@@ -43,15 +43,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's attempts. An end is reported until the state has decided it, and only then may
- * the engine forget the attempt: so an end is never lost between the two, and a repeat is harmless
- * by its fence.
+ * Runs this worker's attempts. It repeats each end report until the state machine has applied it,
+ * and only then lets the engine forget the attempt. The fence makes duplicates harmless.
  */
 public final class Worker implements WorkerPort, AttemptListener {
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
   private static final long RETRY_MS = 200;
 
-  /** A start waits so long for its end, which then tells of both: short attempts are many. */
+  /** The delay before reporting a start, so that a short attempt needs only its end report. */
   private static final long START_REPORT_MS = 10;
 
   private final WorkerContext context;
@@ -60,15 +59,15 @@ public final class Worker implements WorkerPort, AttemptListener {
   // Ends that are being reported, so that an engine that repeats itself makes no second report.
   private final Set<AttemptKey> ending = ConcurrentHashMap.newKeySet();
   private final Map<AttemptKey, Long> startedMs = new ConcurrentHashMap<>();
-  // The newest reason of each attempt: only that one is repeated.
+  // The latest waiting reason of each attempt. Only its report is retried.
   private final Map<AttemptKey, String> waits = new ConcurrentHashMap<>();
-  // Which engine an attempt went to; only touched in orders.
+  // The engine of each attempt. Confined to the {@code orders} executor.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
 
   private final Map<AttemptKey, EndReports> endReports = new ConcurrentHashMap<>();
 
-  // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
-  // more.
+  // Attempts whose start is delayed, for example by a full disk. A stop removes them, so they never
+  // start.
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final AttemptMasks masks = new AttemptMasks();
   private final Deadlines deadlines;
@@ -79,7 +78,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     this(context, reports, new LeaseDeadline());
   }
 
-  /** For a lease on a simulated clock. */
+  /** Creates a worker with the given lease, which may use a simulated clock. */
   public Worker(WorkerContext context, Reports reports, LeaseDeadline lease) {
     this.lease = lease;
     this.context = context;
@@ -87,7 +86,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     this.deadlines = new Deadlines(context, this::timedOut);
   }
 
-  /** Adds a place for some kinds of action. Called before anything else. */
+  /** Registers an engine for these task kinds. Must be called before the worker starts. */
   public Worker with(List<String> kinds, Function<AttemptListener, Engine> made) {
     Engine engine = made.apply(this);
     kinds.forEach(kind -> engines.put(kind, engine));
@@ -100,7 +99,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     return this;
   }
 
-  // ---- what the leader tells -----------------------------------------------------------------
+  // ---- calls from the leader ----
 
   @Override
   public void begin(List<Held> held) {
@@ -116,7 +115,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   @Override
   public void start(Held attempt) {
-    // Taken now: the order may wait in the queue until a later lease has begun.
+    // Capture the lease now, because the order may stay queued until a later lease begins.
     LeasePeriod period = lease.period();
     context.orders().execute(() -> startNow(attempt, period));
   }
@@ -128,7 +127,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         .execute(
             () -> {
               delayed.remove(stop.key());
-              // It has its grace from now on.
+              // The grace period replaces the timeout from now on.
               deadlines.end(stop.key());
               Engine place = places.get(stop.key());
               if (place == null) {
@@ -197,7 +196,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         expected.computeIfAbsent(place, p -> new HashSet<>()).add(attempt.key());
       }
     }
-    // Nothing starts before every engine has said what it knows.
+    // Start no attempt until every engine has recovered.
     Set<AttemptKey> never = new HashSet<>();
     expected.forEach((engine, keys) -> never.addAll(engine.recover(keys)));
     credentials.ifPresent(all -> all.retain(places.keySet()));
@@ -212,7 +211,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private Optional<List<String>> recoverMasks(Held attempt) {
     List<String> now = new TaskSource(attempt, stored(attempt).secrets()).masked();
-    // Its secret may have been a reference when it started, whatever it is now.
+    // Add the saved masks: a secret may have come from an external store when the attempt started.
     return credentials.isPresent()
         ? credentials
             .get()
@@ -242,7 +241,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     Engine place = placeOf(attempt);
     boolean mayStart = place != null && place.mayStartAgain();
     if (known.state() == AttemptState.RUNNING && !mayStart) {
-      // It did start once: starting it again could make it run twice.
+      // The attempt has started before, so a restart could run it twice.
       ended(attempt.key(), Outcome.lost("the engine has no record of the attempt"), 0, 0);
     } else if (known.stop().requested()) {
       ended(attempt.key(), reason(known.stop()).outcome(""), 0, 0);
@@ -278,7 +277,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       startNow(attempt, period, TaskFiles.NONE);
       return;
     }
-    // Others start meanwhile.
+    // Render the files asynchronously, so that other attempts can start meanwhile.
     delayed.add(attempt.key());
     context
         .compiling()
@@ -304,7 +303,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
     if (ending.contains(attempt.key())) {
-      // It could not start in time, and the state is about to hear so.
+      // The attempt could not start in time, and that is already being reported.
       return;
     }
     Engine place = placeOf(attempt);
@@ -340,7 +339,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               .withSecretFiles(granted.tokens()));
       renewTokens(attempt);
     } catch (IOException e) {
-      // A full disk, most likely: nothing has started, and it can when there is room again.
+      // Probably a full disk. Nothing has started, so retry later.
       LOG.warn("event=start-delayed attempt={} reason=\"{}\"", key, e.toString());
       delayed.add(key);
       Runnable again = () -> startDelayed(attempt, period);
@@ -373,7 +372,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     return cause == StopCause.TIMEOUT ? Engine.StopReason.TIMEOUT : Engine.StopReason.CANCEL;
   }
 
-  // ---- what engines tell -------------------------------------------------------------------
+  // ---- calls from engines ----
 
   @Override
   public void waiting(AttemptKey key, String why) {
@@ -399,7 +398,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
     if (ending.add(key)) {
       long started = startedMs.getOrDefault(key, 0L);
-      // Of an attempt that is lost nobody knows all that it has written.
+      // A lost attempt may have written output that was not counted.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
       Outcome told = silent ? outcome.silently() : outcome.withOutputBytes(outputBytes);
       told = credentials.isPresent() ? credentials.get().explain(key, told) : told;
@@ -446,14 +445,14 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   /**
-   * Once its end is being reported, which carries the start, or has been decided, there is nothing
-   * left to say. The end may overtake the start on their way to another server.
+   * Whether the end report, which includes the start, is pending or applied. A start report is then
+   * unnecessary, and might reach another server after the end.
    */
   private boolean toldByItsEnd(AttemptKey key) {
     return ending.contains(key) || !startedMs.containsKey(key);
   }
 
-  /** The state does not know this attempt as live, so it must not live here. */
+  /** Stops an attempt that the replicated state does not consider live. */
   private void stopStranger(AttemptKey key) {
     context
         .orders()
@@ -487,7 +486,7 @@ public final class Worker implements WorkerPort, AttemptListener {
                 }));
   }
 
-  /** Closes the engines, without ending what runs. */
+  /** Closes the engines. Attempts keep running. */
   public void close() {
     credentials.ifPresent(AttemptCredentials::close);
     new ArrayList<>(engines.values()).forEach(Engine::close);

@@ -13,15 +13,14 @@ import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What a worker needs from outside.
- *
- * @param files where outputs go
- * @param orders runs what may wait for an engine, one after the other, in order
- * @param later runs something after a while
- * @param copies makes a copy of an output that has ended
- * @param random 0 to 1, for the jitter of retries
- * @param opening opens the secrets of an attempt
- * @param compiling makes the files of an attempt
+ * A worker's dependencies.
+ * @param files locates output files
+ * @param orders a serial executor for work that may block on an engine
+ * @param later schedules delayed work
+ * @param copies replicates finished output
+ * @param random returns 0 to 1, for retry jitter
+ * @param opening decrypts an attempt's secrets
+ * @param compiling renders an attempt's files
  */
 public record WorkerContext(
     OutputFiles files,
@@ -32,26 +31,28 @@ public record WorkerContext(
     UnaryOperator<TaskSecrets> opening,
     Compiling compiling) {
 
-  /** Makes of a job's assets what a task finds. That may take a second. */
+  /** Renders a job's assets into a task's files, which may take a second. */
   @FunctionalInterface
   public interface Compiling {
-    /** Of jobs without assets. */
+    /** The implementation for jobs without assets. */
     Compiling NOTHING = (run, task) -> CompletableFuture.completedStage(TaskFiles.NONE);
 
     CompletionStage<TaskFiles> files(Run run, int task);
   }
 
-  /** Makes outputs outlive their machine. */
+  /** Replicates output, so that it survives the loss of this machine. */
   @FunctionalInterface
   public interface Copies {
-    /** Completes, however it went, before the attempt's end is reported. */
+    /**
+     * Completes when the copy has succeeded or failed. The attempt's end is reported afterwards.
+     */
     CompletionStage<Void> copied(AttemptKey key, long bytes);
 
-    /** The output has grown to so many bytes. Must not block. */
+    /** Receives the output's new length. Must not block. */
     default void grown(AttemptKey key, long bytes) {}
   }
 
-  /** Names the file of the output of an attempt of a task; its directory is made. */
+  /** Returns the path of an attempt's output file, and creates its directory. */
   @FunctionalInterface
   public interface OutputFiles {
     Path file(AttemptKey key, int task) throws IOException;

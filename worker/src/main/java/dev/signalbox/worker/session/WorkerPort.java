@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** What the leader tells a worker. Each call returns at once; each may be repeated. */
+/** The leader's instructions to a worker. All calls are non-blocking and idempotent. */
 public interface WorkerPort {
   /**
-   * An attempt that the state says the worker holds, with the secrets that its task names.
-   *
-   * @param environment variables that only a server knows, in which no reference is replaced
+   * An attempt that is assigned to the worker, with its task's secrets.
+   * @param environment variables supplied by the server, whose values are not interpolated
    * @param needsCredentials whether it must get {@link Credentials} before it starts
    */
   record Held(
@@ -37,7 +36,10 @@ public interface WorkerPort {
       return JobRules.in(environment);
     }
 
-    /** Below level 6, the task itself cannot say that it has the rules of 0.4. */
+    /**
+     * Uses the job's rules for tasks below feature level 6, which cannot record that they follow
+     * release 0.4.
+     */
     Resolver resolver() {
       return JobRules.of(run.taskSpec(task)) == JobRules.UNSET
           ? run.resolver(task, rules().limit(FeatureLevel.CURRENT))
@@ -45,14 +47,10 @@ public interface WorkerPort {
     }
   }
 
-  /**
-   * The worker begins: it finds what it had started before, and reports. Called once before others.
-   */
+  /** Recovers and reports previously started attempts. Called once, before any other method. */
   void begin(List<Held> held);
 
-  /**
-   * What it has may go on until this time of {@code BootClock}; {@link Long#MAX_VALUE} for no end.
-   */
+  /** Extends the lease to this {@code BootClock} time; {@link Long#MAX_VALUE} for no deadline. */
   void renew(long endNs);
 
   void start(Held attempt);
@@ -61,6 +59,6 @@ public interface WorkerPort {
 
   void forget(AttemptKey key);
 
-  /** Gives a live attempt a part of its input. Completes when there is room; maybe never. */
+  /** Sends input to a live attempt. Completes when it can accept more, which may be never. */
   CompletionStage<InputTaken> input(AttemptKey key, InputPart part);
 }

@@ -13,7 +13,7 @@ import dev.signalbox.worker.posix.ProcessMeter.Sample;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Measures one attempt, and notices when it exceeds a limit. Belongs to the loop's thread. */
+/** Measures one attempt and detects exceeded limits. Confined to the event loop thread. */
 final class AttemptMeter {
   final Family family;
   final long startedNs = System.nanoTime();
@@ -25,7 +25,9 @@ final class AttemptMeter {
   private final ProcessMeter processes;
   private final Resources limits;
 
-  /** Its process has served earlier attempts, whose CPU time and peak are not this one's. */
+  /**
+   * Whether the process served earlier attempts, whose CPU time and peak memory must be excluded.
+   */
   private final boolean reused;
 
   private final long earlierCpuMs;
@@ -48,7 +50,7 @@ final class AttemptMeter {
     earlierCpuMs = reused ? processes.cpuMs(family.leader) : 0;
   }
 
-  /** Whether only samples can enforce its limits. */
+  /** Whether the limits must be enforced by sampling, because no cgroup enforces them. */
   boolean needsSamples() {
     return (cgroup == null || cgroupLostLimits) && !limits.isEmpty();
   }
@@ -57,7 +59,7 @@ final class AttemptMeter {
     return !violation.isEmpty();
   }
 
-  /** Takes the processes that live now, or just its first one. */
+  /** Samples the given processes: all of the attempt's, or only its main process. */
   void sample(List<Integer> pids) {
     List<Sample> samples = pids.stream().map(processes::sample).toList();
     long heldBytes = 0;
@@ -81,7 +83,10 @@ final class AttemptMeter {
     }
   }
 
-  /** The kernel kills or refuses one process. The others could go on, and even succeed. */
+  /**
+   * Detects OOM kills and failed forks. They affect only one process, so the task could still
+   * succeed.
+   */
   void checkCgroup() {
     if (cgroup == null || hasViolation()) {
       return;
@@ -122,17 +127,16 @@ final class AttemptMeter {
         && outcome.message().contains("Out of Memory Error");
   }
 
-  /** Its process has answered, and lives on for another attempt. */
+  /** Takes the final sample of a reusable process, which stays alive for another attempt. */
   void runnerAnswered() {
     sample(List.of(family.leader));
     runnerCpuMs = processes.cpuMs(family.leader);
   }
 
   /**
-   * The outcome with the usage. A violated limit fails the attempt, unless it was stopped anyway.
-   *
-   * @param inheritedBytes a spawned process starts with the supervisor's peak, so the kernel's
-   *     figure for an ended one says nothing up to this amount
+   * Adds the usage to the outcome. An exceeded limit fails the attempt, unless it was stopped.
+   * @param inheritedBytes the supervisor's peak memory. Spawned processes inherit it, so a reported
+   * peak up to this value is meaningless.
    */
   Outcome applyTo(Outcome outcome, long inheritedBytes) {
     long collectedBytes = reused ? 0 : family.collected.peakMemoryBytes();
@@ -140,7 +144,8 @@ final class AttemptMeter {
     long chargedBytes =
         cgroup == null || cgroupLostLimits ? 0 : cgroup.peakBytes(processes.table());
     if (chargedBytes > 0) {
-      // The charge includes cached files, and resident memory includes libraries that others share.
+      // Both figures overestimate: the cgroup's includes the page cache, and RSS includes shared
+      // libraries.
       bytes = Math.min(chargedBytes, Math.max(bytes, Math.min(inheritedBytes, collectedBytes)));
     }
     long cpuMs = Math.max(0, Math.max(runnerCpuMs, family.collected.cpuMs()) - earlierCpuMs);

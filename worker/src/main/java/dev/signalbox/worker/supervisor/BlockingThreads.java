@@ -11,12 +11,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few threads for the calls that block: starting a process and forcing a file to the disk. What
- * they find comes back to the loop's thread. They never end: a process's parent is the thread that
- * started it, and the loop tells its own children from orphans by that.
+ * A thread pool for blocking calls (spawn and fsync), whose results run on the event loop. Its
+ * threads never exit: a process's parent is the spawning thread, which is how the loop
+ * distinguishes its own children from orphans.
  */
 final class BlockingThreads {
-  /** What each of them works with. */
+  /** Each thread's own native helpers. */
   record Tools(Libc libc, Spawner spawner) {}
 
   private final BlockingQueue<Function<Tools, Runnable>> work = new LinkedBlockingQueue<>();
@@ -26,9 +26,7 @@ final class BlockingThreads {
   private final Runnable wake;
   private @Nullable Cgroups cgroups;
 
-  /**
-   * @param wake wakes the loop, from any thread
-   */
+  /** Starts the threads. {@code wake} wakes the event loop, and must be thread-safe. */
   BlockingThreads(int count, int devNull, Runnable wake) {
     this.wake = wake;
     for (int i = 0; i < count; i++) {
@@ -36,14 +34,12 @@ final class BlockingThreads {
     }
   }
 
-  /**
-   * @param task blocks and answers what the loop shall do then
-   */
+  /** Submits a blocking task, which returns a callback to run on the event loop. */
   void submit(Function<Tools, Runnable> task) {
     work.add(task);
   }
 
-  /** Does what they have found; by the loop's thread. */
+  /** Runs the callbacks of finished tasks. Called on the event loop thread. */
   void collect() {
     woken.set(false);
     for (Runnable next = done.poll(); next != null; next = done.poll()) {
@@ -51,7 +47,7 @@ final class BlockingThreads {
     }
   }
 
-  /** Found when the first attempt with limits starts. */
+  /** Detects the cgroups lazily, when the first attempt with limits starts. */
   private synchronized Cgroups cgroups() {
     if (cgroups == null) {
       cgroups = Cgroups.find();

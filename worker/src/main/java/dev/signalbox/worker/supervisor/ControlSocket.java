@@ -17,14 +17,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The socket, and the one client at it; a new client replaces the old one. What the client has not
- * been told is not queued here: while it does not read, statuses stay what they are in the
- * supervisor, and it is told the newest.
+ * The supervisor's socket, with a single client; a new client replaces the old one. Status updates
+ * are not queued, so a slow client gets only the latest status of each attempt.
  */
 final class ControlSocket {
   private static final int CHUNK_BYTES = 64 * 1024;
 
-  /** With so much unsent, statuses wait. */
+  /** Status updates pause while this many bytes are unsent. */
   private static final int UNSENT_BYTES_MAX = 128 * 1024;
 
   private final Libc libc;
@@ -42,9 +41,7 @@ final class ControlSocket {
   private boolean listing;
   private boolean waitingToSend;
 
-  /**
-   * @param listening a socket that listens
-   */
+  /** Accepts clients on the descriptor {@code listening}. */
   ControlSocket(Arena arena, Poller poller, Supervisor supervisor, Lease lease, int listening) {
     libc = new Libc(arena);
     this.poller = poller;
@@ -59,7 +56,7 @@ final class ControlSocket {
     return client != null;
   }
 
-  /** Tells the client what it does not know yet, as far as it takes it. */
+  /** Sends pending status updates, as far as the client accepts them. */
   void flush() {
     if (client == null || !greeted) {
       return;
@@ -208,7 +205,7 @@ final class ControlSocket {
     }
   }
 
-  /** The client may be another by now: it hears of it all the same. */
+  /** Acknowledges input to the current client, even if an earlier client sent it. */
   private void tell(AttemptKey key, InputTaken taken) {
     if (greeted) {
       Message.write(new Message.Taken(key, taken), out);

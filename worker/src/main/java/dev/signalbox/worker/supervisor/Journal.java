@@ -22,17 +22,15 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the supervisor must know after it was killed: appended to a file before it is acted on.
- * Nothing is forced to the disk, for the file outlives the process; that the machine has gone down
- * is told by the {@link SupervisorDirectory#incarnation}. When the disk is full, entries and what
- * shall follow them wait in order.
- *
- * <p>An entry is its length (4 bytes), the CRC-32 of what follows (4 bytes), its kind and fields.
- * Later versions read what earlier ones wrote, and the other way round: an entry gets more by
- * {@code TaggedFields} at its end, and one of an unknown kind is passed over.
+ * The supervisor's write-ahead log for crash recovery. It is not synced, because the file survives
+ * a process crash, and {@link SupervisorDirectory#incarnation} detects a reboot. When the disk is
+ * full, entries and their callbacks wait in order.
+ * <p>An entry has a length (4 bytes), a CRC-32 of the rest (4 bytes), a kind and fields. The format
+ * is compatible in both directions: new fields are appended as {@code TaggedFields}, and unknown
+ * kinds are skipped.
  */
 final class Journal {
-  /** A fact. */
+  /** A journal entry. */
   sealed interface Entry {
     /** What follows was written in this {@link SupervisorDirectory#incarnation}. */
     record Boot(String incarnation) implements Entry {}
@@ -40,16 +38,16 @@ final class Journal {
     /** An attempt is about to start. */
     record Intent(AttemptKey key, String marker, String output) implements Entry {}
 
-    /** It runs as this process. */
+    /** The attempt's main process has started. */
     record Spawned(AttemptKey key, int pid, long startTicks, long startedMs) implements Entry {}
 
-    /** This process is of it too, although nothing it carries says so. */
+    /** An unmarked process has been attributed to the attempt. */
     record Stray(AttemptKey key, int pid, long startTicks) implements Entry {}
 
-    /** It is over. */
+    /** The attempt has ended. */
     record Finished(AttemptKey key, Message.Ended ended, long outputBytes) implements Entry {}
 
-    /** Nobody asks for it any more. */
+    /** The client no longer needs the attempt. */
     record Forgotten(AttemptKey key) implements Entry {}
   }
 
@@ -75,14 +73,10 @@ final class Journal {
     fd = open(file);
   }
 
-  /**
-   * What a journal has.
-   *
-   * @param length without a torn end
-   */
+  /** The parsed journal. {@code length} excludes an incomplete last entry. */
   record Content(List<Entry> entries, int length) {}
 
-  /** Reads what a supervisor has written, and cuts a torn end off. */
+  /** Reads the journal, and truncates an incomplete last entry. */
   List<Entry> replay() throws IOException {
     Content content = read(file);
     length = content.length();
@@ -118,8 +112,7 @@ final class Journal {
 
   /**
    * Appends an entry.
-   *
-   * @param then what may be done once it stands there: at once, unless the disk is full
+   * @param then runs once the entry is written: immediately, unless the disk is full
    */
   void append(Entry entry, Runnable then) {
     writer.clear();
@@ -136,26 +129,26 @@ final class Journal {
     return !waiting.isEmpty();
   }
 
-  /** Tries again to append what waits. */
+  /** Retries appending the waiting entries. */
   void retry() {
     while (!waiting.isEmpty() && write(waiting.peek().bytes(), waiting.peek().bytes().length)) {
       waiting.remove().then().run();
     }
   }
 
-  /** Whether it has grown so long that it should be written anew. */
+  /** Whether the journal is long enough to need compaction. */
   boolean isLong() {
     return length > rewriteAt && waiting.isEmpty();
   }
 
-  /** Replaces all entries by those which still matter. If that fails, all stay. */
+  /** Compacts the journal to the given entries. On failure, the old journal is kept. */
   void rewrite(List<Entry> entries) {
     Path next = file.resolveSibling(file.getFileName() + ".next");
     ByteWriter all = new ByteWriter(1024);
     entries.forEach(entry -> encode(entry, all));
     try {
       Files.write(next, all.toByteArray());
-      // Before the old one is closed: there may be no descriptor for it.
+      // Open the new file before closing the old one, because descriptors may be exhausted.
       int opened = open(next);
       try {
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
@@ -182,7 +175,7 @@ final class Journal {
 
   private boolean write(byte[] bytes, int count) {
     MemorySegment.copy(bytes, 0, buffer, JAVA_BYTE, 0, count);
-    // What was written only in part is overwritten by the next try; its checksum betrays it.
+    // A partial write fails its checksum, and the next try overwrites it.
     if (libc.pwrite(fd, buffer, count, length) != count) {
       return false;
     }
@@ -217,7 +210,7 @@ final class Journal {
     out.putI32(start + 4, checksum(out.array(), start + HEADER_BYTES, count));
   }
 
-  /** Null if only later versions know what it is. */
+  /** Decodes an entry; null for a kind that a later version added. */
   private static @Nullable Entry read(ByteReader in) {
     return switch (in.u8()) {
       case 1 -> new Entry.Boot(in.string());

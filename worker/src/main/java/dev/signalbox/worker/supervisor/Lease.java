@@ -8,14 +8,13 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * How long attempts go on though no server says so again. Where a cluster gives them to another
- * worker after that, this holds whatever has died or is cut off: the server, its machine's network,
- * the leader.
+ * Ends all attempts when the worker's lease expires, because the cluster may then reassign them.
+ * This works even if the server, the network or the leader has failed.
  */
 final class Lease {
   private static final long ENDLESS = Long.MAX_VALUE;
 
-  /** Timers stand still while the machine sleeps, so the clock is looked at so often. */
+  /** The clock is polled at this interval, because timers stop while the machine is suspended. */
   private static final long LOOK_MS = 1_000;
 
   private final Timers timers;
@@ -27,8 +26,9 @@ final class Lease {
   private boolean watched;
 
   /**
+   * Creates a lease without a deadline.
    * @param loseAll ends all attempts as LOST
-   * @param clock nanoseconds, of which none is left out while the machine sleeps
+   * @param clock nanoseconds, including the time that the machine is suspended
    */
   Lease(Timers timers, Runnable loseAll, LongSupplier clock) {
     this.timers = timers;
@@ -58,16 +58,15 @@ final class Lease {
     }
   }
 
-  /** Says this to somebody else when it is over; at once if it is. */
+  /** Registers a request to send when the lease expires, or immediately if it has expired. */
   void atEnd(Message.AtLeaseEnd word) {
     requests.add(word);
     endIfOver();
   }
 
   /**
-   * Whether an attempt must not start: its order was on its way for too long, and another worker
-   * may have it by now. The order may come again when there is a new lease, and by then it is known
-   * to be lost.
+   * Whether the attempt's order arrived after the lease expired, so another worker may have the
+   * task. The rejection is remembered in case the order is repeated under a new lease.
    */
   boolean refuses(AttemptKey key) {
     if (isOver()) {
@@ -76,13 +75,13 @@ final class Lease {
     return refused.contains(key);
   }
 
-  /** The attempt has ended: nothing need be said of it. */
+  /** Discards the rejection and the lease-end request of a finished attempt. */
   void forget(AttemptKey key) {
     refused.remove(key);
     requests.forget(key);
   }
 
-  /** Whether somebody must be told when it is over, though no process is left. */
+  /** Whether lease-end requests may still need to be sent, even if no process is left. */
   boolean hasWords() {
     return requests.hasDue() || (endNs != ENDLESS && !requests.isEmpty());
   }

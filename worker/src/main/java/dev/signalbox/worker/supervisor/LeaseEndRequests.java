@@ -24,7 +24,7 @@ final class LeaseEndRequests {
   private final Timers timers;
   private final Map<AttemptKey, Message.AtLeaseEnd> all = new ConcurrentHashMap<>();
 
-  /** Those of an expired lease that have no answer yet. Requests of a later lease must wait. */
+  /** The unanswered requests of an expired lease. Those of a later lease are not due yet. */
   private final Set<AttemptKey> due = new HashSet<>();
 
   private final Set<AttemptKey> inFlight = ConcurrentHashMap.newKeySet();
@@ -54,7 +54,7 @@ final class LeaseEndRequests {
     failureLogged.remove(key);
   }
 
-  /** Sends all, each on a thread of its own, and again until it is answered. */
+  /** Sends each request on its own thread, and retries until it gets a response. */
   void send() {
     due.addAll(all.keySet());
     if (!retrying) {
@@ -81,7 +81,7 @@ final class LeaseEndRequests {
       while (request.hasRemaining()) {
         channel.write(request);
       }
-      // Whoever answers has understood.
+      // Any response counts as delivery.
       if (channel.read(ByteBuffer.allocate(1)) > 0) {
         all.remove(message.key(), message);
       }

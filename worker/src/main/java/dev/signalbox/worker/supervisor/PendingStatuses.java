@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose status the client does not know. It is always told the newest, and output not too often.
+ * The attempts with an unsent status. Only the latest is sent, and output updates are throttled.
  */
 final class PendingStatuses {
   private static final long TELL_MS = 5;
@@ -18,7 +18,7 @@ final class PendingStatuses {
     this.timers = timers;
   }
 
-  /** The next attempt to tell of; null if the client knows all there is. */
+  /** Returns the next attempt whose status must be sent, or null. */
   @Nullable SupervisedAttempt next() {
     if (untold.isEmpty()) {
       return null;
@@ -33,7 +33,7 @@ final class PendingStatuses {
     untold.add(attempt);
   }
 
-  /** Tells at once if it was not told of a moment ago. */
+  /** Queues the status now, or after a short delay if one was just sent. */
   void tellSoon(SupervisedAttempt attempt) {
     long sinceMs = (System.nanoTime() - attempt.toldNs) / 1_000_000;
     if (sinceMs >= TELL_MS) {
@@ -51,7 +51,7 @@ final class PendingStatuses {
     }
   }
 
-  /** The client wants to hear of it no more. */
+  /** Stops sending the attempt's status. */
   void forget(SupervisedAttempt attempt) {
     attempt.forgotten = true;
     untold.remove(attempt);

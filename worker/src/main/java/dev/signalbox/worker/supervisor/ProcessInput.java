@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process reads while it runs. Bytes wait here until its pipe has room for them; with too
- * many waiting, nothing more is taken. The pipe is closed when its end has been said, never because
- * a client is gone: what was cut must not look complete. Belongs to the loop's thread.
+ * Streams stdin to a process through a bounded buffer. The pipe is closed at an explicit end of
+ * input, never on a client disconnect, so truncated input cannot look complete. Confined to the
+ * event loop thread.
  */
 final class ProcessInput {
-  /** With more bytes waiting, clients wait, too. */
+  /** Clients must wait while more than this is buffered. */
   private static final int WAITING_BYTES_MAX = 256 * 1024;
 
   private final Libc libc;
@@ -32,12 +32,13 @@ final class ProcessInput {
   private boolean closed;
   private Poller.@Nullable Watch watch;
 
-  /** Who is to be told how far it is, as soon as there is room. */
+  /** The callback that acknowledges input once the buffer has room. */
   private @Nullable Consumer<InputTaken> asking;
 
   /**
-   * @param fd the end of the pipe that is written to
-   * @param first what the process reads before all that clients send
+   * Starts writing to the pipe.
+   * @param fd the pipe's write end
+   * @param first the bytes that precede all client input
    */
   ProcessInput(PipeReader.Shared shared, int fd, byte[] first) {
     libc = shared.libc();
@@ -49,9 +50,8 @@ final class ProcessInput {
   }
 
   /**
-   * Takes a part, if there is room and it follows what was taken.
-   *
-   * @param tell called when there is room for another, or there never will be
+   * Accepts a part if the buffer has room and the part leaves no gap.
+   * @param tell called when there is room for another part, or there never will be
    */
   void take(InputPart part, Consumer<InputTaken> tell) {
     long known = taken - part.offset();
@@ -68,7 +68,7 @@ final class ProcessInput {
     answer();
   }
 
-  /** The process is gone, or shall read no more. */
+  /** Closes the pipe and discards buffered input. */
   void close() {
     if (!closed) {
       closed = true;

@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** From the journal to attempts, and back. */
+/** Converts between journal entries and attempts. */
 final class Recovery {
   /**
-   * An attempt of an earlier supervisor.
-   *
-   * @param pid 0 if it is not known whether it was started
-   * @param strays start times of other processes of it, by their ids
+   * An attempt recovered from the journal.
+   * @param pid 0 if it is unknown whether it started
+   * @param strays the start times of its unmarked processes, by pid
    * @param ended null if it had not ended
    */
   record Remembered(
@@ -33,7 +32,7 @@ final class Recovery {
       Map<Integer, Long> strays,
       @Nullable Ended ended,
       long outputBytes) {
-    /** Fills in the attempt. One that had not ended is lost. */
+    /** Restores the attempt's state. An unfinished attempt becomes LOST. */
     void restore(SupervisedAttempt attempt, boolean sameIncarnation, Libc libc) {
       attempt.startedMs = startedMs;
       attempt.ended = ended;
@@ -76,9 +75,9 @@ final class Recovery {
   }
 
   /**
-   * What a journal says.
-   *
-   * @param incarnation of its last writer; empty if there was none
+   * The state recovered from a journal.
+   * @param incarnation the last writer's {@link SupervisorDirectory#incarnation}; empty if there
+   * was none
    */
   record Past(String incarnation, Collection<Remembered> attempts) {}
 
@@ -100,7 +99,7 @@ final class Recovery {
     return new Past(incarnation, attempts.values());
   }
 
-  /** The shortest journal that says how these stand. */
+  /** Returns the minimal journal for the current state of these attempts. */
   static List<Entry> entries(Collection<SupervisedAttempt> attempts, String incarnation) {
     List<Entry> entries = new ArrayList<>();
     entries.add(new Entry.Boot(incarnation));

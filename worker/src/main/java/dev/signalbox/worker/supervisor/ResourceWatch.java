@@ -33,7 +33,7 @@ final class ResourceWatch {
   private static final long LIMITED_MS = 100;
   private static final long UNLIMITED_MS = 1_000;
 
-  /** How many times its own duration a scan pauses: with limits to enforce, and without. */
+  /** The pause after a scan, as a multiple of its duration, with and without limits to enforce. */
   private static final int LIMITED_PAUSE = 10;
 
   private static final int UNLIMITED_PAUSE = 50;
@@ -76,7 +76,7 @@ final class ResourceWatch {
     }
   }
 
-  /** Nothing of the attempt is alive. Returns its outcome with what was measured. */
+  /** Adds the measured usage to the outcome, after all of the attempt's processes have ended. */
   Outcome finish(SupervisedAttempt attempt, Outcome outcome) {
     AttemptMeter meter = meters.remove(attempt);
     if (meter == null) {
@@ -128,7 +128,7 @@ final class ResourceWatch {
     for (AttemptMeter meter : meters.values()) {
       if (ageMs(meter, nowNs) < SHORT_AGE_MS && meter.dueNs - nowNs <= 0) {
         meter.sample(List.of(meter.family.leader));
-        // An older one stays due for a scan.
+        // An older attempt stays due until the next full scan.
         meter.dueNs =
             ageMs(meter, nowNs) < SCAN_AGE_MS
                 ? nowNs + intervalMs(meter, nowNs) * NS_PER_MS

@@ -15,14 +15,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes that serve one order after another: how they get and answer orders, and where they are
- * between two. A process whose start costs more than its work is worth keeping; but it gets memory
- * for nothing, so few are kept, and not for long. One that does anything unasked is ended.
+ * A pool of reusable processes (runners) that are expensive to start. Idle runners use memory, so
+ * their number and idle time are limited. A runner with unexpected activity is ended.
  */
 final class Runners {
-  /**
-   * What all orders of a process have in common: an order of another kind needs another process.
-   */
+  /** The pool's key. A runner serves only orders with the same command and environment. */
   record Kind(List<String> argv, Map<String, String> env) {
     static Kind of(Order order) {
       return new Kind(order.argv(), order.env());
@@ -30,32 +27,31 @@ final class Runners {
   }
 
   /**
-   * A process without an order.
-   *
-   * @param marker stands in its environment, for as long as it lives
-   * @param line its orders and answers
-   * @param out where its stdout can be read
-   * @param err where its stderr can be read
+   * A reusable process between two orders.
+   * @param marker the identifying value in its environment
+   * @param line the socket for its orders and exit codes
+   * @param out the read end of its stdout
+   * @param err the read end of its stderr
    * @param uses how many orders it has served
    */
   record Runner(
       Kind kind, String marker, int pid, long startTicks, int line, int out, int err, int uses) {}
 
-  /** A process that waits here. */
+  /** An idle runner in the pool. */
   private record Idle(Runner runner, int pidfd, List<Poller.Watch> watches) {}
 
   private static final int IDLE_MAX = 16;
 
-  /** After a burst so many stay; the others are for the next moments of it. */
+  /** The number of runners kept after a burst. The others expire sooner. */
   private static final int RESERVE = 2;
 
   private static final long IDLE_MS = 10_000;
   private static final long RESERVE_MS = 5 * 60_000;
 
-  /** Whatever a library may leak, it ends. */
+  /** A runner is replaced after this many orders, to bound leaks in libraries. */
   private static final int USES_MAX = 10_000;
 
-  /** How long a process may take to notice that no more orders will come. */
+  /** How long a dismissed runner has to exit before it is killed. */
   private static final long LEAVE_MS = 2_000;
 
   private final Libc libc;
@@ -66,9 +62,7 @@ final class Runners {
   private final int[] status = new int[1];
   private final int idleMax;
 
-  /**
-   * @param idleMax how many may wait at once; never more than {@link #IDLE_MAX}
-   */
+  /** Creates a pool of up to {@code idleMax} idle runners, capped at {@link #IDLE_MAX}. */
   Runners(PipeReader.Shared shared, int idleMax) {
     this.idleMax = Math.min(IDLE_MAX, idleMax);
     libc = shared.libc();
@@ -77,13 +71,13 @@ final class Runners {
     buffer = shared.buffer();
   }
 
-  /** Whether one waits that can take the order. */
+  /** Whether an idle runner can take the order. */
   boolean has(Order order) {
     Kind kind = Kind.of(order);
     return idle.stream().anyMatch(waiting -> waiting.runner().kind().equals(kind));
   }
 
-  /** The one that has waited least, for its memory is warm; null if there is none of the kind. */
+  /** Takes the most recently used matching runner, whose memory is warm; null if there is none. */
   @Nullable Runner take(Order order) {
     Kind kind = Kind.of(order);
     for (Idle waiting : idle) {
@@ -130,11 +124,7 @@ final class Runners {
     }
   }
 
-  /**
-   * Gives a process its order.
-   *
-   * @return whether it has it; one that cannot take it is ended
-   */
+  /** Sends an order to a runner. If that fails, ends the runner and returns false. */
   boolean handOver(Runner runner, byte[] input) {
     if (write(runner.line(), input)) {
       return true;
@@ -143,7 +133,7 @@ final class Runners {
     return false;
   }
 
-  /** Writes what a process shall read, at once or not at all as far as the process can see. */
+  /** Writes a process's whole input without waiting, and returns whether that succeeded. */
   boolean write(int line, byte[] input) {
     int done = 0;
     while (done < input.length) {
@@ -159,9 +149,8 @@ final class Runners {
   }
 
   /**
-   * Waits for the answer of an attempt's process.
-   *
-   * @param answered called when it is in {@link SupervisedAttempt#answer}
+   * Watches for the exit code that a runner sends after an order.
+   * @param answered called once the code is in {@link SupervisedAttempt#answer}
    */
   void listen(SupervisedAttempt attempt, Kind kind, int line, Runnable answered) {
     attempt.kind = kind;
@@ -179,12 +168,12 @@ final class Runners {
       poller.change(line, 0);
       answered.run();
     } else if (count != -Libc.EAGAIN && count != -Libc.EINTR) {
-      // It ends, or shall end, and has no more orders to expect.
+      // The runner is exiting or must exit, so it gets no more orders.
       hangUp(attempt);
     }
   }
 
-  /** Tells an attempt's process that no order will follow. */
+  /** Closes the runner's control socket, which signals that no more orders follow. */
   void hangUp(SupervisedAttempt attempt) {
     Poller.Watch line = attempt.line;
     if (line != null) {
@@ -195,9 +184,8 @@ final class Runners {
   }
 
   /**
-   * Parts a process that has answered from its attempt, which keeps it for {@link #keep} if it is
-   * as it was before. If it is not, it stays with the attempt, to be ended.
-   *
+   * Detaches a finished runner from its attempt for {@link #keep}, if it is clean. Otherwise it is
+   * ended with the attempt.
    * @param hasOthers whether it has left processes behind
    */
   void part(SupervisedAttempt attempt, boolean hasOthers) {
@@ -237,7 +225,7 @@ final class Runners {
     return waiting.runner();
   }
 
-  /** The end of its orders tells a process to end. One that does not is killed. */
+  /** Closes a runner's input so that it exits, and kills it if it does not. */
   private void dismiss(Runner runner) {
     libc.close(runner.line());
     libc.close(runner.out());

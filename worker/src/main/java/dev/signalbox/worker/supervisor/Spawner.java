@@ -22,22 +22,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts processes with {@code posix_spawn}: each in a session of its own, with /dev/null to read
- * or a pipe or a socket if it has something to read, and a pipe for each of stdout and stderr, no
- * other descriptor, no blocked or ignored signal, and just the environment it is given. Belongs to
- * one thread.
+ * Starts processes with {@code posix_spawn}. Each gets its own session, pipes for stdout and
+ * stderr, and /dev/null, a pipe or a socket as stdin. It inherits no other descriptors, blocked or
+ * ignored signals, or variables. Not thread-safe.
  */
 final class Spawner {
-  /** What came of it: a process, or why there is none. */
+  /** The result of a spawn. */
   sealed interface Spawned {
     /**
-     * A process.
-     *
-     * @param startTicks the process's start time as /proc has it: with the pid it names the process
-     *     for good
-     * @param line our end of what it reads from; -1 if it has nothing to read
-     * @param out where its stdout can be read
-     * @param err where its stderr can be read
+     * A started process.
+     * @param startTicks its start time from /proc, which identifies it together with the pid
+     * @param line the supervisor's end of its stdin; -1 if it has no input
+     * @param out the read end of its stdout
+     * @param err the read end of its stderr
      * @param cgroup null unless it has limits that the kernel enforces
      */
     record Running(int pid, long startTicks, int line, int out, int err, @Nullable Cgroup cgroup)
@@ -47,11 +44,7 @@ final class Spawner {
       }
     }
 
-    /**
-     * Why there is none.
-     *
-     * @param message for people
-     */
+    /** A failed spawn, with a message for users. */
     record Failed(String message) implements Spawned {}
   }
 
@@ -82,7 +75,9 @@ final class Spawner {
   /** Larger than any C library's attributes, file actions or signal set. */
   private static final int STRUCT_BYTES = 512;
 
-  /** Fixed text: what it sets and runs comes as its arguments, never as part of it. */
+  /**
+   * A shell script that sets limits and runs the program. Values are arguments, never interpolated.
+   */
   private static final String LIMITER =
       "[ -z \"$1\" ] || umask \"$1\" || exit 126; [ -z \"$2\" ] || ulimit -v \"$2\" || exit 126; "
           + "[ -z \"$3\" ] || { ulimit -S -t \"$3\" && ulimit -H -t $(($3 + 2)); } || exit 126; "
@@ -99,9 +94,7 @@ final class Spawner {
   private final MarkLock markLock;
   private final Supplier<Cgroups> cgroups;
 
-  /**
-   * @param devNull /dev/null, open for reading
-   */
+  /** Creates a spawner. {@code devNull} is a readable descriptor of /dev/null. */
   Spawner(Arena arena, int devNull, MarkLock markLock, Supplier<Cgroups> cgroups) {
     this.cgroups = cgroups;
     this.markLock = markLock;
@@ -121,9 +114,8 @@ final class Spawner {
   }
 
   /**
-   * Starts what the order says.
-   *
-   * @param marker put into the environment and a limit, to find again what the process starts
+   * Starts the order's process.
+   * @param marker stored in its environment and an rlimit, to identify its descendants
    */
   Spawned spawn(Order order, String marker) {
     Cgroup cgroup = order.resources().isEmpty() ? null : cgroupFor(order);
@@ -134,7 +126,9 @@ final class Spawner {
     return spawned;
   }
 
-  /** Null if there is none, and then samples enforce the limits. */
+  /**
+   * Creates the order's cgroup. Returns null if it cannot, and sampling then enforces the limits.
+   */
   private @Nullable Cgroup cgroupFor(Order order) {
     try {
       return cgroups.get().create(order.resources()).orElse(null);
@@ -148,7 +142,7 @@ final class Spawner {
     try {
       return start(order, marker, cgroup);
     } catch (RuntimeException e) {
-      // One order that the code does not expect must not end all other attempts.
+      // An unexpected failure of one order must not end all other attempts.
       return new Spawned.Failed(
           ErrorCode.EXEC_START_FAILED.message("the program could not be started: " + e));
     }
@@ -172,8 +166,8 @@ final class Spawner {
       close(err);
       return new Spawned.Failed(SpawnProblems.after(libc, -failed, order));
     }
-    // A task that changes its user must still be able to open /dev/stdout and the like. Only
-    // who may trace a process can reach its pipes by name.
+    // A task that switches user must still be able to open /dev/stdout and the like. This is safe,
+    // because opening a process's pipes by path requires ptrace access.
     libc.fchmod(out[1], 0622);
     libc.fchmod(err[1], 0622);
     if (order.open()) {
@@ -200,7 +194,7 @@ final class Spawner {
     }
   }
 
-  /** A pipe, since programs open what they read again by its name, which no socket allows. */
+  /** Creates a pipe for stdin, because programs cannot reopen a socket as /dev/stdin. */
   private int inputPipe(int[] line) {
     int[] ends = {-1, -1};
     int failed = libc.pipe(ends);
@@ -265,7 +259,7 @@ final class Spawner {
       return List.of(arena.allocateFrom(program));
     }
     List<MemorySegment> found = new ArrayList<>();
-    // Names are bytes to the system: Java's paths would refuse some of them in some locales.
+    // Use strings, because Java's Path rejects some file names in some locales.
     String path = order.env().getOrDefault("PATH", SpawnProblems.PATH_DEFAULT);
     for (String directory : path.split(":", -1)) {
       String base = directory.startsWith("/") ? directory : order.workdir() + "/" + directory;

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the supervisor knows of an attempt. Belongs to the loop's thread. */
+/** The supervisor's state for one attempt. Confined to the event loop thread. */
 final class SupervisedAttempt {
   /** A request to stop: the state it will end in, and when SIGKILL follows SIGTERM. */
   record StopRequest(AttemptState state, long killAtNs) {}
 
-  /** By their numbers; those beyond have no names. */
+  /** Signal names by number. Higher numbers have no names. */
   private static final List<String> SIGNALS =
       List.of(
           ("NUL HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD"
@@ -39,28 +39,28 @@ final class SupervisedAttempt {
 
   long startedMs;
 
-  /** Bound to the first process; null before it and after its end was collected. */
+  /** Watches the main process; null before it starts and after it is reaped. */
   Poller.@Nullable Watch process;
 
-  /** Whether its process may serve other orders too. */
+  /** Whether the process may be reused for other orders. */
   final boolean serial;
 
-  /** What its process shares with such orders. */
+  /** The command and environment that an order must have to reuse the process. */
   Runners.@Nullable Kind kind;
 
-  /** Its process, before it has got this order and after it has answered it. */
+  /** The reusable process, before it receives this order and after it finishes it. */
   Runners.@Nullable Runner runner;
 
   /** How many orders its process has served, with this one. */
   int uses = 1;
 
-  /** Where its process answers. */
+  /** The socket on which a reusable process sends its exit code. */
   Poller.@Nullable Watch line;
 
-  /** The exit code that its process has answered; -1 before. */
+  /** The exit code that a reusable process has sent; -1 until then. */
   int answer = -1;
 
-  /** What its process reads, if clients send it. */
+  /** The process's stdin, if clients stream it. */
   @Nullable ProcessInput input;
 
   @Nullable OutputFile file;
@@ -75,15 +75,15 @@ final class SupervisedAttempt {
   /** Null unless other processes have outlived a first process that exited by itself. */
   private @Nullable Leftovers leftovers;
 
-  /** Everything was collected, and the end is on its way to the journal. */
+  /** Whether all processes and output are finished, and the end is being journaled. */
   boolean closing;
 
-  /** The end; nothing of it is left. */
+  /** The final result, set once no process is left. */
   @Nullable Ended ended;
 
   long outputBytes;
 
-  /** When the client was last told of it, and whether a timer will tell again. */
+  /** When the status was last sent, and whether a timer will send it again. */
   long toldNs;
 
   boolean tellDue;
@@ -118,7 +118,7 @@ final class SupervisedAttempt {
             new PipeReader(shared, running.err(), output, err, changed));
   }
 
-  /** Gives its process a part of what it reads; tells when there is room for another. */
+  /** Passes input to the process, and calls back when there is room for more. */
   void take(InputPart part, Consumer<InputTaken> tell) {
     if (outcome != null || ended != null) {
       tell.accept(part.refused());
@@ -147,7 +147,7 @@ final class SupervisedAttempt {
     return leftovers.await(nowNs, drained(), file.blocked());
   }
 
-  /** Takes away the time that its remaining processes have left. */
+  /** Ends the grace period of the remaining processes. */
   void stopLeftovers() {
     if (leftovers != null && !closing) {
       leftovers.giveUp();
@@ -170,7 +170,10 @@ final class SupervisedAttempt {
     return pipes.stream().allMatch(PipeReader::ended);
   }
 
-  /** How it ended, now that its output is written: without all its results it has failed. */
+  /**
+   * Returns the final outcome after all output is written. Missing results turn success into
+   * failure.
+   */
   Outcome outcomeWith(Outcome ofProcess) {
     boolean lost = pipes.stream().anyMatch(PipeReader::lost);
     if (lost && ofProcess.state() == AttemptState.SUCCEEDED) {

@@ -22,12 +22,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of every attempt: journal, start, output, end. One way through: {@code start} → {@code
- * launch} → {@code running} → {@code exited} → {@code advance} until nothing is left → {@code
- * settle} → {@code ended}.
+ * Manages each attempt's journal entries, process and output. The sequence is {@code start} →
+ * {@code launch} → {@code running} → {@code exited} → {@code advance} until no process is left →
+ * {@code settle} → {@code ended}.
  */
 final class Supervisor {
-  /** What a supervisor works with. */
+  /** The supervisor's dependencies. */
   record Tools(
       PipeReader.Shared pipes,
       Threads threads,
@@ -35,7 +35,7 @@ final class Supervisor {
       ProcessKiller killer,
       String instance) {}
 
-  /** Who starts processes, and who waits for the disk: neither shall wait for the other. */
+  /** Separate pools for spawning and for fsync, so that neither blocks the other. */
   record Threads(BlockingThreads starters, BlockingThreads syncers) {}
 
   private static final long RETRY_MS = 200;
@@ -60,9 +60,7 @@ final class Supervisor {
   private long markers;
   private int live;
 
-  /**
-   * @param attemptsMax live ones; more wait
-   */
+  /** Creates a supervisor that runs up to {@code attemptsMax} attempts, and queues the rest. */
   Supervisor(Tools tools, String incarnation, int attemptsMax) {
     this.tools = tools;
     this.incarnation = incarnation;
@@ -86,7 +84,7 @@ final class Supervisor {
     return attempts.values();
   }
 
-  /** What is to be told to the client. */
+  /** Returns the statuses that have yet to be sent to the client. */
   PendingStatuses statuses() {
     return statuses;
   }
@@ -96,9 +94,8 @@ final class Supervisor {
   }
 
   /**
-   * Takes over what the journal says.
-   *
-   * @param same whether it was written in this incarnation; else nothing of it is alive and ours
+   * Restores the attempts from the journal.
+   * @param same false after a reboot or a directory copy, when the recorded pids are not ours
    */
   void recover(Collection<Recovery.Remembered> remembered, boolean same) {
     begun = same;
@@ -146,12 +143,12 @@ final class Supervisor {
     waiting.withdraw(key);
   }
 
-  /** The client is gone, and with it the orders that have not begun: the next brings them again. */
+  /** Drops all queued orders when the client disconnects. The next client resends them. */
   void withdrawAll() {
     waiting.withdrawAll();
   }
 
-  /** The lease is over: nothing goes on, and what waits does not start any more. */
+  /** Ends all running and queued attempts as LOST when the lease expires. */
   void loseAll() {
     losing = true;
     waiting.beginAll();
@@ -252,7 +249,7 @@ final class Supervisor {
     tools.killer().add(attempt.family);
     resources.add(attempt, order, running.cgroup());
     attempt.readOutput(tools.pipes(), order, running, () -> outputChanged(attempt));
-    // The child is not collected yet, so its number cannot have another's.
+    // The child has not been reaped, so its pid cannot have been reused.
     int pidfd = libc.pidfdOpen(running.pid());
     attempt.process = poller.add(pidfd, Poller.IN, () -> exited(attempt));
     if (order.open()) {
@@ -287,11 +284,11 @@ final class Supervisor {
     }
   }
 
-  /** Goes on when the process of an attempt has answered; the process itself may be used again. */
+  /** Detaches a reusable process from the attempt after it has sent its exit code. */
   private void part(SupervisedAttempt attempt) {
     for (PipeReader pipe : attempt.pipes) {
       if (!pipe.release()) {
-        return; // The disk is full; this is done again when it is not.
+        return; // The disk is full; this is retried later.
       }
     }
     attempt.outcome = attempt.outcomeOf(attempt.answer << 8);
@@ -318,7 +315,7 @@ final class Supervisor {
     advance(attempt);
   }
 
-  /** Goes on towards the end as far as what is left allows. */
+  /** Moves the attempt towards completion, as far as its remaining processes and output allow. */
   private void advance(SupervisedAttempt attempt) {
     if (attempt.answer >= 0 && attempt.outcome == null && attempt.process != null) {
       part(attempt);
@@ -336,7 +333,7 @@ final class Supervisor {
     } else if (attempt.drained()) {
       settle(attempt);
     } else if (!attempt.drainDue) {
-      // Somebody who is not ours may hold the other end for ever.
+      // An unrelated process may keep the pipe open forever.
       attempt.drainDue = true;
       timers.after(DRAIN_MS, () -> drain(attempt));
     }
@@ -375,11 +372,13 @@ final class Supervisor {
     advance(attempt);
   }
 
-  /** Nothing of it is alive and all output was read: makes that safe, then tells. */
+  /**
+   * Syncs the output and reports the end, once all processes have ended and the pipes are drained.
+   */
   private void settle(SupervisedAttempt attempt) {
     attempt.closing = true;
     if (attempt.input != null) {
-      // Not earlier: a remaining process would take the cut for the end of its input.
+      // Close stdin only now, or a remaining process would mistake truncated input for complete.
       attempt.input.close();
     }
     if (attempt.finishOutput()) {
@@ -450,7 +449,7 @@ final class Supervisor {
     }
   }
 
-  /** Tries again what the full disk has refused. */
+  /** Retries the writes that failed because the disk was full. */
   private void retry() {
     retryDue = false;
     tools.journal().retry();

@@ -15,7 +15,7 @@ import java.util.List;
  * for each other have different directories, so that a new supervisor starts beside the old one.
  */
 public final class SupervisorDirectory {
-  /** What is told of an attempt of which nothing can be known. */
+  /** The message for an attempt that was lost in a reboot or a directory copy. */
   public static final String OTHER_INCARNATION =
       ErrorCode.EXEC_REBOOTED.message(
           "the machine was rebooted, or the data directory was copied, while the attempt"
@@ -43,14 +43,14 @@ public final class SupervisorDirectory {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
-  /** This version's. */
+  /** Returns the directory of this version's supervisor. */
   public static Path own(Path worker) {
     return worker.resolve(PREFIX + FIRST_COMPATIBLE_VERSION);
   }
 
-  /** Those of other versions which have attempts that nobody has forgotten. */
+  /** Returns the directories of other versions' supervisors that still track attempts. */
   public static List<Path> others(Path worker) throws IOException {
-    // Version 2 had the worker's own.
+    // Version 2 used the worker's directory itself.
     List<Path> all = new ArrayList<>(List.of(worker));
     try (DirectoryStream<Path> versions = Files.newDirectoryStream(worker, PREFIX + "*")) {
       versions.forEach(all::add);
@@ -71,9 +71,8 @@ public final class SupervisorDirectory {
   }
 
   /**
-   * Names the time from one start of the machine to the next, in this very directory. Only within
-   * it are the processes of a journal still those that were meant, and ours: a copy of the
-   * directory is another's.
+   * Returns an id for this boot and this physical directory. A journal's pids are valid only under
+   * the same id, not after a reboot or in a copy of the directory.
    */
   public static String incarnation(Path directory) throws IOException {
     String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();

@@ -23,10 +23,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.BooleanSupplier;
 
 /**
- * The supervisor's main class. One thread does everything that does not block.
- *
- * <p>Usage: {@code signalbox keeper DIRECTORY [--idle-ms N]}. It ends by itself when it has had no
- * client and no running attempt for so long.
+ * The supervisor's main class. One event loop thread does all non-blocking work.
+ * <p>Usage: {@code signalbox keeper DIRECTORY [--idle-ms N]}. It exits after N ms without a client
+ * or a running attempt.
  */
 public final class SupervisorMain {
   /** The exit code when another supervisor has the directory. */
@@ -36,15 +35,18 @@ public final class SupervisorMain {
   private static final int STARTERS = 3;
   private static final int SYNCERS = 2;
 
-  /** An attempt's pipes, its input, its output file and its process. */
+  /** File descriptors per attempt: stdout, stderr, stdin, the output file and the pidfd. */
   private static final int ATTEMPT_FILES = 5;
 
-  /** For the JVM, what is just being started, looked at or killed, and processes that wait. */
+  /**
+   * File descriptors reserved for the JVM, for spawning, scanning and killing, and for idle
+   * processes.
+   */
   private static final int RESERVED_FILES = 64;
 
   private static final int PR_SET_CHILD_SUBREAPER = 36;
 
-  /** The supervisor's directory, whatever its name is by now. */
+  /** The supervisor's directory, even if it has been moved. */
   private static final Path HERE = Path.of("/proc/self/cwd");
 
   private final Arena arena = Arena.global();
@@ -69,7 +71,7 @@ public final class SupervisorMain {
   }
 
   /**
-   * Every thread is needed. The tasks are killed too, because nothing would enforce their lease.
+   * Exits when any thread fails. Kills the tasks too, because nothing would enforce their lease.
    */
   private static void stop(Thread thread, Throwable failure) {
     try {
@@ -87,7 +89,7 @@ public final class SupervisorMain {
   private int run() throws IOException {
     standApart();
     SupervisorDirectory.create(directory);
-    // All names are relative to it, so that it may be moved with the outputs.
+    // Use relative paths, so that the directory can be moved together with the output files.
     libc.chdir(directory.toString());
     int lock = libc.open("keeper.lock", Libc.O_RDWR | Libc.O_CREAT | Libc.O_CLOEXEC, 0600);
     if (lock < 0 || libc.lockExclusively(lock) < 0) {
@@ -103,7 +105,7 @@ public final class SupervisorMain {
     Journal journal = new Journal(arena, HERE.resolve(SupervisorDirectory.JOURNAL));
     Recovery.Past past = Recovery.read(journal.replay());
     String incarnation = SupervisorDirectory.incarnation(HERE);
-    // Version 2 wrote the first part only.
+    // Version 2 recorded only the boot id, which is the prefix.
     boolean same = !past.incarnation().isEmpty() && incarnation.startsWith(past.incarnation());
     PipeReader.Shared shared =
         new PipeReader.Shared(
@@ -157,9 +159,12 @@ public final class SupervisorMain {
     }
   }
 
-  /** Leaves the server's session, so that neither its terminal nor its group takes it along. */
+  /**
+   * Leaves the server's session, so that signals to its terminal or group do not kill the
+   * supervisor.
+   */
   private void standApart() {
-    // Fails if it leads a group, that is, if it was given a session of its own already.
+    // This fails harmlessly if the process already has its own session.
     libc.setsid();
     libc.ignore(Libc.SIGHUP);
     libc.ignore(Libc.SIGPIPE);
@@ -167,7 +172,7 @@ public final class SupervisorMain {
       throw new IllegalStateException(
           "the kernel does not support subreapers; Linux 3.4 or later is required");
     }
-    // Descriptors 0 to 2 are taken in any case, so that no pipe gets one of these numbers.
+    // Occupy descriptors 0 to 2, so that no pipe gets one of those numbers.
     while (libc.open("/dev/null", Libc.O_RDWR, 0) <= 2) {}
   }
 
@@ -181,9 +186,7 @@ public final class SupervisorMain {
         new BlockingThreads(STARTERS, devNull, wake), new BlockingThreads(SYNCERS, devNull, wake));
   }
 
-  /**
-   * How many attempts there are descriptors for; without any left the supervisor could end none.
-   */
+  /** Limits attempts by the available descriptors, because killing a process also needs one. */
   private int attemptsMax() {
     long files = new ProcessTable(arena).openFiles((int) ProcessHandle.current().pid());
     return files == 0

@@ -10,25 +10,24 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Orders that have not begun. All wait while the supervisor has as many attempts as it has
- * descriptors for. Serial ones also wait a moment if as many processes serve as there are
- * processors: one of them is, as a rule, free before another has started, and a start takes from
- * them what it needs.
+ * Queues orders while the supervisor is at its descriptor limit. Orders for reusable processes also
+ * wait briefly when one process per CPU is busy: one usually becomes free before a new one could
+ * start, and a start would slow them down.
  */
 final class WaitingOrders {
   static final int AT_ONCE = Runtime.getRuntime().availableProcessors();
 
-  /** About what a start takes: if none has come free for so long, another process is started. */
+  /**
+   * If no process becomes free for this long, another is started. Roughly the duration of a start.
+   */
   private static final long STANDSTILL_MS = 300;
 
-  /** Whatever comes free: there is more to do than so few processes can. */
+  /**
+   * After this wait an order gets a new process anyway, because the existing ones cannot keep up.
+   */
   private static final long WAIT_MS = 1_000;
 
-  /**
-   * How many attempts there may be.
-   *
-   * @param live how many there are
-   */
+  /** The limit on concurrent attempts. {@code live} supplies the current count. */
   record Room(int attemptsMax, IntSupplier live) {
     boolean isLeft() {
       return live.getAsInt() < attemptsMax;
@@ -47,8 +46,9 @@ final class WaitingOrders {
   private long cameFreeNs = System.nanoTime();
 
   /**
-   * @param free whether a process waits that can take the order
-   * @param begin called when an order's turn has come
+   * Creates the queue.
+   * @param free tests whether an idle process can take the order
+   * @param begin called to start an order
    */
   WaitingOrders(
       Timers timers, Room room, Predicate<Order> free, BiConsumer<AttemptKey, Order> begin) {
@@ -58,7 +58,7 @@ final class WaitingOrders {
     this.begin = begin;
   }
 
-  /** Begins with an order, now or in a moment; one that waits already goes on waiting. */
+  /** Starts or queues an order. Ignores one that is already queued. */
   void take(AttemptKey key, Order order) {
     if (waiting.containsKey(key)) {
       return;
@@ -102,7 +102,9 @@ final class WaitingOrders {
     }
   }
 
-  /** An attempt is over; if its order was serial, its process may be free for the next. */
+  /**
+   * Starts the next eligible order after an attempt ends, which may have freed a reusable process.
+   */
   void over(boolean serial) {
     if (serial) {
       serving--;
@@ -114,7 +116,7 @@ final class WaitingOrders {
         .ifPresent(next -> begin(next.getKey()));
   }
 
-  /** It shall not begin any more, if it has not. */
+  /** Removes an order if it is still queued. */
   void withdraw(AttemptKey key) {
     waiting.remove(key);
   }
@@ -123,7 +125,9 @@ final class WaitingOrders {
     waiting.clear();
   }
 
-  /** Whatever room there is: none of them is to start. */
+  /**
+   * Releases all orders regardless of capacity. The caller ends them without starting a process.
+   */
   void beginAll() {
     Map<AttemptKey, Waiting> all = new LinkedHashMap<>(waiting);
     waiting.clear();

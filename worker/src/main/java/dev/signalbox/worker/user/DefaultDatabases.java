@@ -37,8 +37,8 @@ public final class DefaultDatabases {
   private static final int WAIT_MINUTES_MAX = 60;
 
   /**
-   * The SQL process opens its output by path, which works only for a pipe of its own user. The
-   * frames tell success, and the exit code keeps a broken pipe from hiding the child's message.
+   * The SQL process opens its output by path, which works only for a pipe of its own user. Frames
+   * report success; the exit code of 1 keeps a broken pipe from hiding the process's message.
    */
   private static final String RUN = "umask 077; \"$@\" | cat; exit 1";
 
@@ -60,6 +60,7 @@ public final class DefaultDatabases {
   private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
   /**
+   * Creates an instance.
    * @param env the variables of the SQL process
    * @param shared the server's own database
    */
@@ -134,7 +135,7 @@ public final class DefaultDatabases {
     return run(asSelf("replace", shared), frames, (_, _) -> {});
   }
 
-  /** The same for a namespace's own database. */
+  /** Replaces a namespace's database with one in frames, and describes the result. */
   public String replace(String namespace, String owner, Subprocess.Input frames)
       throws IOException {
     Lock lock = lock(namespace);
@@ -147,7 +148,9 @@ public final class DefaultDatabases {
     }
   }
 
-  /** Durable, or a power failure could bring back a database over later changes. */
+  /**
+   * Deletes a pending database durably, or after a power failure it could overwrite later changes.
+   */
   public void discardPending(String namespace) throws IOException {
     Path file = pending(namespace);
     if (Files.deleteIfExists(file)) {

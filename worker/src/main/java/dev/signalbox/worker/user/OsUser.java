@@ -73,7 +73,7 @@ public record OsUser(String name, long uid, long gid, String groups, String home
     return this;
   }
 
-  /** Fails unless a supervisor that an earlier process started can do so too. */
+  /** Fails unless an inherited supervisor can start and kill processes of this user. */
   public void requireSwitch(ProcessHandle supervisor) throws IOException {
     if (!canSwitch(supervisor)) {
       throw problem(
@@ -107,7 +107,7 @@ public record OsUser(String name, long uid, long gid, String groups, String home
 
   /** A fixed script to run as this user. Data goes into the arguments. */
   public Subprocess shell(Duration timeout, String script, String... arguments) throws FileProblem {
-    // A session of its own keeps it away from the worker's terminal.
+    // A separate session denies the script access to the worker's terminal.
     List<String> argv = new ArrayList<>(List.of(program("setsid")));
     argv.addAll(command(script, List.of(arguments)));
     return new Subprocess(argv, timeout);

@@ -33,7 +33,7 @@ public record TableSampler(String launcher) {
       HOME=/nonexistent TZ=UTC JAVA_HOME=$1 "$2" sql-program "$3" /dev/fd/4 | cat
       """;
 
-  /** Blocks. The input is written on another thread. */
+  /** Samples the file, blocking until done. The input is written on another thread. */
   public TableSample read(NamespacePolicy policy, FileKind kind, Subprocess.Input file)
       throws IOException {
     if (policy.user().isEmpty()) {

@@ -23,7 +23,7 @@ public final class UserDirectories {
 
   private final Path records;
 
-  /** The kind is that of the engine. */
+  /** Creates the records for one kind of engine. */
   public UserDirectories(Path worker, String kind) {
     records = worker.toAbsolutePath().resolve(kind + "-users");
   }
@@ -60,7 +60,7 @@ public final class UserDirectories {
           new OsUser(lines.get(0), uid, Long.parseLong(lines.get(2)), lines.get(3), lines.get(4));
       return Optional.of(new UserDirectory(user, Path.of(lines.get(5))));
     } catch (IOException | IndexOutOfBoundsException | NumberFormatException e) {
-      // A power failure can leave it empty.
+      // A power failure can leave the record empty.
       LOG.warn("path={} action=read cause=\"{}\"", record, e.toString());
       return Optional.empty();
     }
@@ -83,7 +83,7 @@ public final class UserDirectories {
     }
   }
 
-  /** Removes those of all other attempts, in the background. */
+  /** Removes the directories of all other attempts in the background. */
   public void retain(Set<AttemptKey> keys) {
     String[] found = records.toFile().list();
     if (found != null) {

@@ -79,7 +79,7 @@ public record UserDirectory(OsUser user, Path path) {
     return directory;
   }
 
-  /** Replaces one of those files atomically. Fails if its directory does not exist. */
+  /** Replaces a file atomically. Fails if its directory does not exist. */
   public void replace(Path file, byte[] content) throws IOException {
     String script = "umask 077 && cat >\"$1.next\" && mv -f -- \"$1.next\" \"$1\"";
     check(
@@ -105,7 +105,7 @@ public record UserDirectory(OsUser user, Path path) {
     check(user.shell(timeout, script, target.toString()).run(archive, InputStream::readAllBytes));
   }
 
-  /** Packs those of the trees and regular files below a directory that exist. */
+  /** Archives the given trees and regular files below a directory, skipping missing ones. */
   public void pack(String directory, List<String> trees, List<String> files, Subprocess.Output to)
       throws IOException {
     byte[] lines =
@@ -144,7 +144,7 @@ public record UserDirectory(OsUser user, Path path) {
   }
 
   /**
-   * The variables below the task's own. The rest of the worker's, worker.env-pass included, stay.
+   * Returns the task's default variables. Others, even those in worker.env-pass, are not inherited.
    */
   public Map<String, String> baseEnv(Map<String, String> worker) {
     Map<String, String> env = new TreeMap<>(worker);
@@ -157,9 +157,10 @@ public record UserDirectory(OsUser user, Path path) {
   }
 
   /**
-   * Wraps a program so that it runs as the user. The switch is part of the command, so no version
-   * of the supervisor can ignore it. The directory and the variables take effect only after it:
-   * until then the variables have other names. They are not arguments, which anybody can read.
+   * Wraps a program so that it runs as the user. The switch is part of the command, so no
+   * supervisor version can ignore it. The directory and variables take effect only after the
+   * switch. Until then the variables are renamed, not passed as arguments, which all users can
+   * read.
    */
   public Invocation invocation(List<String> argv, Map<String, String> env, String workdir)
       throws FileProblem {

@@ -18,7 +18,7 @@ class LastErrorTest {
   }
 
   @Test
-  void itIsTheLastLineThatSaysSomething() {
+  void returnsLastLineWithText() {
     assertThat(after()).isEmpty();
     assertThat(after("Traceback:\n  File x\nValueError: no ", "such day\n", "\n \n"))
         .isEqualTo("ValueError: no such day");
@@ -34,19 +34,19 @@ class LastErrorTest {
   }
 
   @Test
-  void aLineWithACodeTellsMoreThanWhatFollowsIt() {
+  void prefersLineWithErrorCodeOverLaterLines() {
     assertThat(after("SB-SQL-422: no column x\n  1 | select x\n    |        ^\n"))
         .isEqualTo("SB-SQL-422: no column x");
   }
 
   @Test
-  void ofMuchOnlyTheEndIsKept() {
+  void keepsOnlyTailOfLongOutput() {
     assertThat(after("x".repeat(1_000_000), "\nthe end\n")).isEqualTo("the end");
     assertThat(after("a\n", "é".repeat(5_000))).hasSize(300).endsWith("é…");
   }
 
   @Test
-  void thePlaceBelowAnErrorIsNotTheError() {
+  void ignoresSourceLocationBelowError() {
     assertThat(after("ERROR: no x\nLINE 1: select x\n   ^\n")).isEqualTo("ERROR: no x");
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** No secret comes through, wherever the stream is cut. */
+/** Checks that secrets are masked wherever the stream is split. */
 final class MaskTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final List<String> SECRETS =
@@ -45,7 +45,7 @@ final class MaskTest {
   }
 
   @Test
-  void secretsAreReplacedInTheirUsualCodes() {
+  void masksSecretsInCommonEncodings() {
     String secret = SECRETS.getFirst();
     String line = Base64.getEncoder().encodeToString((secret + "\n").getBytes(UTF_8));
     for (String form :
@@ -64,7 +64,7 @@ final class MaskTest {
   }
 
   @Test
-  void secretsAreReplacedWithinABase64OfMore() {
+  void masksSecretsInsideLongerBase64Text() {
     String secret = "0123456789".repeat(20);
     for (String user : List.of("", "a", "ab", "app:")) {
       byte[] text = (user + secret + " and more").getBytes(UTF_8);
@@ -77,7 +77,7 @@ final class MaskTest {
   }
 
   @Test
-  void whatMayBeTheBeginningOfASecretWaits() {
+  void buffersPossibleSecretPrefix() {
     Mask mask = new Mask(SECRETS);
     assertThat(mask.pass("user: pass ".getBytes(UTF_8))).asString(UTF_8).isEqualTo("user: ");
     assertThat(mask.pass("port".getBytes(UTF_8))).asString(UTF_8).isEqualTo("pass port");

@@ -81,7 +81,7 @@ final class SinkTest {
   }
 
   @Test
-  void aSecretThatIsCutInTwoIsReplacedAlsoWhenItsBeginningHasWaited() throws Exception {
+  void masksSplitSecretAcrossFlush() throws Exception {
     Sink lines =
         MaskedSink.of(new Sink.Lines(file(1000), FrameCodec.KIND_STDOUT), List.of("hunter22"));
     feed(lines, "is hunt");
@@ -117,7 +117,7 @@ final class SinkTest {
   }
 
   @Test
-  void framesAreCopiedWholeHoweverTheyCome() throws Exception {
+  void copiesWholeFramesHoweverInputIsSplit() throws Exception {
     byte[] bytes = encoded();
     for (int size : new int[] {1, 2, 3, 7, bytes.length}) {
       OutputFile file = file(1 << 20);
@@ -133,7 +133,7 @@ final class SinkTest {
   }
 
   @Test
-  void whatIsNoFrameIsLogged() throws Exception {
+  void logsMalformedFrameData() throws Exception {
     byte[] bytes = encoded();
     Sink frames = new Sink.Frames(file(1 << 20));
     feed(frames, bytes);
@@ -157,7 +157,7 @@ final class SinkTest {
   }
 
   @Test
-  void whatTheDiskRefusesWaitsAndIsWrittenOnce() throws Exception {
+  void failedWriteIsBufferedAndWrittenOnce() throws Exception {
     OutputFile file = file(1 << 20);
     Files.delete(directory.resolve("deep"));
     Sink lines = new Sink.Lines(file, FrameCodec.KIND_STDOUT);
@@ -175,7 +175,7 @@ final class SinkTest {
   }
 
   @Test
-  void timesCountTowardTheLimit() throws Exception {
+  void timestampsCountTowardLimit() throws Exception {
     OutputFile file = file(32);
     file.recordTimes(new AtomicLong(100)::incrementAndGet);
     Sink lines = new Sink.Lines(file, FrameCodec.KIND_STDOUT);
@@ -188,7 +188,7 @@ final class SinkTest {
   }
 
   @Test
-  void aTimeFitsBeforeTheLongestHeldLine() throws Exception {
+  void timestampFitsBeforeLongestBufferedLine() throws Exception {
     OutputFile file = file(1 << 20);
     file.recordTimes(() -> 7);
     Sink lines = new Sink.Lines(file, FrameCodec.KIND_STDOUT);

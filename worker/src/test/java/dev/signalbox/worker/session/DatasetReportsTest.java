@@ -146,7 +146,7 @@ final class DatasetReportsTest {
   }
 
   @Test
-  void anOutputThatIsNoEventFailsOnlyInNewJobs() {
+  void invalidEventOutputFailsOnlyInNewJobs() {
     Outcome written = outcome("signalbox_event=launch\nsignalbox_event_count=3");
     assertThat(EndReports.PLAIN.of(KEY, written, 0, 0).outcome().message())
         .contains("signalbox_event: it is not a JSON object");

@@ -36,9 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What each version of the supervisor has said and written, as golden files: a server meets
- * supervisors and journals of versions before it, and after a step back of later ones. {@code
- * -Dsignalbox.golden=write} writes the file of this version; those of earlier ones never change.
+ * Checks the protocol and journal of each supervisor version against golden files. A server must
+ * handle older versions, and newer ones after a rollback. {@code -Dsignalbox.golden=write} writes
+ * the current version's file; earlier files never change.
  */
 final class FormatTest {
   private static final Path GOLDEN = Path.of("src/test/resources/dev/signalbox/worker/supervisor");
@@ -213,7 +213,7 @@ final class FormatTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 4, 5, Message.VERSION})
-  void whatAVersionHasWrittenCanBeRead(int version) throws Exception {
+  void readsDataOfEveryVersion(int version) throws Exception {
     Map<String, byte[]> golden = golden(version);
     messages(version)
         .forEach(
@@ -229,7 +229,7 @@ final class FormatTest {
     assertThat(new Journal(Arena.ofAuto(), file).replay()).isEqualTo(JOURNAL);
   }
 
-  /** A message with a field more, as a later version would write it. */
+  /** Returns the message with an extra field, as a later version would write it. */
   private static ByteReader withMore(byte[] bytes) {
     ByteWriter out = new ByteWriter(64).raw(bytes, 4, bytes.length - 4);
     TaggedFields.write(4_711, new ByteWriter(8).string("what may come"), out);
@@ -237,7 +237,7 @@ final class FormatTest {
   }
 
   @Test
-  void whatLaterVersionsAddIsPassedOver() throws Exception {
+  void ignoresAdditionsOfLaterVersions() throws Exception {
     Map<String, byte[]> golden = golden(Message.VERSION);
     messages(Message.VERSION)
         .forEach(
@@ -251,7 +251,7 @@ final class FormatTest {
   }
 
   @Test
-  void journalEntriesOfLaterVersionsArePassedOver() throws Exception {
+  void skipsJournalEntriesOfLaterVersions() throws Exception {
     byte[] newer = {0, 0, 0, 2, 0, 0, 0, 0, 99, 1};
     CRC32 crc = new CRC32();
     crc.update(newer, 8, 2);

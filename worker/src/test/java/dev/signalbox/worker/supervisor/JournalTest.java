@@ -45,13 +45,13 @@ final class JournalTest {
   }
 
   @Test
-  void saysWhatItWasTold() throws Exception {
+  void replaysAppendedEntries() throws Exception {
     writeAll();
     assertThat(open().replay()).isEqualTo(ALL);
   }
 
   @Test
-  void aTornEndIsCutOffWhereverItIsTorn() throws Exception {
+  void truncatesTornLastEntryAtAnyOffset() throws Exception {
     writeAll();
     byte[] whole = Files.readAllBytes(file());
     for (int length = 0; length < whole.length; length++) {
@@ -65,14 +65,14 @@ final class JournalTest {
   }
 
   @Test
-  void garbageAtTheEndIsNoEntry() throws Exception {
+  void ignoresTrailingGarbage() throws Exception {
     writeAll();
     Files.write(file(), new byte[] {0, 0, 0, 1, 9, 9, 9, 9, 1}, StandardOpenOption.APPEND);
     assertThat(open().replay()).isEqualTo(ALL);
   }
 
   @Test
-  void rewritingKeepsWhatMatters() throws Exception {
+  void rewriteKeepsGivenEntries() throws Exception {
     writeAll();
     Journal journal = open();
     journal.replay();

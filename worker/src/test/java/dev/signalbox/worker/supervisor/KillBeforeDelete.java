@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDirDeletionStrategy;
 
 /**
  * Kills the processes that use a test's temporary directory before JUnit deletes it. Supervisors
- * and local nodes outlive the test that started them, and would create files during the deletion.
+ * and local servers outlive their test, and would create files during the deletion.
  */
 public final class KillBeforeDelete implements TempDirDeletionStrategy {
   private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
@@ -46,7 +46,7 @@ public final class KillBeforeDelete implements TempDirDeletionStrategy {
           || new String(Files.readAllBytes(proc.resolve("cmdline")), StandardCharsets.UTF_8)
               .contains(directory + "/");
     } catch (IOException e) {
-      return false; // It has exited, or belongs to another user.
+      return false; // The process has exited, or belongs to another user.
     }
   }
 }

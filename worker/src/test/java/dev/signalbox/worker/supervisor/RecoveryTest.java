@@ -29,7 +29,7 @@ final class RecoveryTest {
   private final Arena arena = Arena.ofAuto();
   private final ProcessTable table = new ProcessTable(arena);
 
-  /** Runs a sweep of what a dead supervisor left, as its journal has it. */
+  /** Kills the processes of a dead supervisor's attempt, given the values from its journal. */
   private void sweep(int pid, long startTicks, String marker) {
     Timers timers = new Timers();
     ProcessKiller killer = new ProcessKiller(arena, timers);
@@ -46,16 +46,16 @@ final class RecoveryTest {
   }
 
   @Test
-  void whatADeadSupervisorLeftIsKilled() throws Exception {
+  void killsProcessesLeftByDeadSupervisor() throws Exception {
     Process left = new ProcessBuilder("setsid", "sh", "-c", "echo; exec sleep 1000").start();
-    // Only then does it lead a session, as a task does from its start.
+    // Wait until the process leads its own session, as a real task does from its start.
     assertThat(left.getInputStream().read()).isEqualTo('\n');
     sweep((int) left.pid(), table.startTicks((int) left.pid()), "none");
     assertThat(left.waitFor()).isEqualTo(128 + 9);
   }
 
   @Test
-  void aStrangerWithItsNumberIsLeftAlone() throws Exception {
+  void sparesUnrelatedProcessWithReusedPid() throws Exception {
     Process stranger = new ProcessBuilder("setsid", "sleep", "1000").start();
     sweep((int) stranger.pid(), table.startTicks((int) stranger.pid()) - 1, "none");
     assertThat(stranger.isAlive()).isTrue();
@@ -63,7 +63,7 @@ final class RecoveryTest {
   }
 
   @Test
-  void whatCarriesItsMarkIsKilledWhereverItWent() throws Exception {
+  void killsDetachedProcessByItsMarker() throws Exception {
     ProcessBuilder builder = new ProcessBuilder("setsid", "sleep", "1000");
     builder.environment().put(ProcessTable.MARKER, "mark-4711");
     Process left = builder.start();
@@ -84,7 +84,7 @@ final class RecoveryTest {
   }
 
   @Test
-  void theJournalTellsWhoHadNotEnded() {
+  void journalIdentifiesUnfinishedAttempts() {
     Recovery.Past past =
         Recovery.read(
             List.of(

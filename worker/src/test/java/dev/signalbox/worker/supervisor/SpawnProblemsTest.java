@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class SpawnProblemsTest {
   @Test
-  void aDirectoryThatIsGoneMayBeOneThatNobodyWroteDown() {
+  void missingWorkdirErrorSuggestsReapplyingJob() {
     Order order =
         new Order(
             Mode.BYTES,

@@ -26,7 +26,7 @@ final class WaitingOrdersTest {
           (key, order) -> begun.add(key));
 
   @Test
-  void asManyServeAsThereAreProcessorsAndTheNextWaitsUntilOneIsOver() {
+  void queuesOrdersBeyondOneReusableProcessPerCpu() {
     for (int i = 0; i < WaitingOrders.AT_ONCE + 2; i++) {
       waiting.take(key(i), order(true));
     }
@@ -60,7 +60,7 @@ final class WaitingOrdersTest {
   }
 
   @Test
-  void whatTheSupervisorHasNoDescriptorsForWaitsUntilAnotherIsOver() {
+  void orderWaitsAtDescriptorLimitUntilAnotherEnds() {
     live = 1_000;
     waiting.take(key(1), order(false));
     waiting.take(key(2), order(false));
@@ -72,7 +72,7 @@ final class WaitingOrdersTest {
   }
 
   @Test
-  void whatIsWithdrawnNeverBegins() {
+  void withdrawnOrderNeverStarts() {
     serveAll();
     waiting.take(key(100), order(true));
 

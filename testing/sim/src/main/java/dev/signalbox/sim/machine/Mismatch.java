@@ -1,6 +1,6 @@
 package dev.signalbox.sim.machine;
 
-/** A difference between recovery and a clean run, or a broken rule on the way. */
+/** A difference between a recovered run and a clean run, or a violated rule. */
 public final class Mismatch extends RuntimeException {
   private static final long serialVersionUID = 1;
 

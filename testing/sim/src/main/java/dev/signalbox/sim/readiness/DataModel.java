@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tasks have written, and from which source data. It keeps the whole history, and answers
- * each question by searching it.
+ * A model of the data that tasks have written, and of its sources. Queries search the full history.
  */
 final class DataModel {
   /** The data of one scheduled time of a producer. */
@@ -37,7 +36,7 @@ final class DataModel {
   private final List<Write> writes = new ArrayList<>();
   private final Map<Source, Long> latest = new LinkedHashMap<>();
 
-  /** The user has chosen not to pass a new version of these on. */
+  /** Sources that the user has rewritten without triggering downstream jobs. */
   private final Set<Source> notPassedOn = new LinkedHashSet<>();
 
   void add(GeneratedJob job, Schedule schedule) {

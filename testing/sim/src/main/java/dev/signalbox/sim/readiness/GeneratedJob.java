@@ -26,9 +26,9 @@ record GeneratedJob(
   enum Kind {
     PRODUCER,
     TRIGGERED,
-    /** It has {@code after}. */
+    /** A scheduled consumer with an {@code after} key. */
     SCHEDULED,
-    /** It has a {@code wait-for} task. */
+    /** A consumer with a {@code wait-for} task. */
     WAITING
   }
 

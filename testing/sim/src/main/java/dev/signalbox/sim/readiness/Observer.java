@@ -126,7 +126,7 @@ final class Observer {
    * When no work is left and no failure is open, each write has been read by a run, unless another
    * input still lacks data around it.
    */
-  @SuppressWarnings("ReferenceEquality") // See compare.
+  @SuppressWarnings("ReferenceEquality") // Equal writes must be distinguished by identity.
   void checkAllRead(GeneratedJob job) {
     List<Start> runs = starts.getOrDefault(job.name(), List.of());
     for (DataModel.Write write :
@@ -140,7 +140,7 @@ final class Observer {
     }
   }
 
-  /** A span that includes every window that the job could have for this one. */
+  /** Returns a span that covers every window in which the job could process {@code span}. */
   private Span widest(GeneratedJob job, Span span) {
     boolean alike =
         job.inputs().stream()

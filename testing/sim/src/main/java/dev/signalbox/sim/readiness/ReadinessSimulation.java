@@ -72,7 +72,7 @@ public final class ReadinessSimulation {
   private final Map<RunId, Span> spans = new TreeMap<>();
   private final Observer observer;
 
-  /** With a level below the current one, it follows the rules of that level. */
+  /** An older feature level makes the simulation use that level's rules. */
   public ReadinessSimulation(long seed, FeatureLevel level, Consumer<String> trace) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.cluster = new Cluster(level);
@@ -228,7 +228,9 @@ public final class ReadinessSimulation {
     return failed;
   }
 
-  /** A user's retry does not wait, so this user retries a consumer only if its inputs are whole. */
+  /**
+   * A manual retry does not wait for inputs, so a consumer is retried only if they are complete.
+   */
   private void retry(Run failed) {
     try {
       observer.model.checkRead(
@@ -303,7 +305,7 @@ public final class ReadinessSimulation {
     }
   }
 
-  /** A wait that has been set aside must still have a reason when it is evaluated anew. */
+  /** Checks that each deferred wait is still justified when it is re-evaluated. */
   private void checkNothingIsOverlooked() {
     State state = cluster.state();
     if (!state.level().has(Feature.READINESS)) {

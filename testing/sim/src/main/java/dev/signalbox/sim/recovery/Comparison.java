@@ -57,7 +57,8 @@ record Comparison(Execution recovered, Run last, Consumer<String> trace) {
   }
 
   /**
-   * What only the recovery has written comes from failure handlers, or from branches not taken now.
+   * Ignores data that only the recovery wrote: it comes from failure handlers or branches no longer
+   * taken.
    */
   private void compare(Execution clean, Run reference) {
     clean.world.cells.forEach(

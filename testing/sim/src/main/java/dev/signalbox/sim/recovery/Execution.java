@@ -36,10 +36,10 @@ final class Execution {
   final Cluster cluster;
   final OutsideWorld world = new OutsideWorld();
 
-  /** The appends that a user knowingly repeats, by cell. */
+  /** The tasks ({@link OutsideWorld#cell}) whose appends a user knowingly repeats. */
   final Set<String> repeatable = new TreeSet<>();
 
-  /** The outputs that tasks take over instead of doing their work, by cell. */
+  /** The outputs that tasks reuse instead of running, by {@link OutsideWorld#cell}. */
   final Map<String, Values> given = new TreeMap<>();
 
   private final Random random;
@@ -96,7 +96,7 @@ final class Execution {
     }
   }
 
-  /** A job declares that it is complete without an optional task, so that has no faults. */
+  /** Optional tasks get no faults, because the job counts as complete without them. */
   private static boolean mayFail(Run run, int task) {
     for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
       int loop = run.spec().indexOf(run.taskSpec(at).fanOut().of());
@@ -122,7 +122,8 @@ final class Execution {
     if (!stopped && !fails) {
       outcome = perform(run, task, spec);
     } else {
-      // Nothing can release what a set-up task has created without reporting it.
+      // A set-up task never fails after its effect, because an unreported resource cannot be
+      // released.
       boolean afterEffect =
           random.nextBoolean()
               && spec.env().containsKey("OP")

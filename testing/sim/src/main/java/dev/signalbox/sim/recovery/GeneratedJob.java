@@ -41,8 +41,7 @@ final class GeneratedJob {
   private int blocks;
 
   /**
-   * Draws a job.
-   *
+   * Generates a random job.
    * @param nested the jobs that it may run
    */
   GeneratedJob(String name, Random random, int size, List<String> nested) {
@@ -240,7 +239,8 @@ final class GeneratedJob {
   }
 
   private void add(String id, String keys) {
-    // Which outputs an early start sees is a race, in a clean run too.
+    // A task with a "first-" rule races with upstream outputs even in a clean run, so it must not
+    // use them.
     boolean races = keys.contains("when: first-") && keys.contains("OP: work");
     tasks.put(id, races ? keys.replaceAll("\\$\\{tasks[^}]*}", "") : keys);
     exits.add(id);

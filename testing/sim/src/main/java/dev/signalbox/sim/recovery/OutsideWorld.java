@@ -33,7 +33,7 @@ final class OutsideWorld {
   private final Set<String> approved = new TreeSet<>();
   private int created;
 
-  /** The approver rejects every question about one of the variable's values. */
+  /** Approves every question, except those for the variable value {@code x2}. */
   boolean answer(String question) {
     if (!question.endsWith("x2")) {
       approved.add(question);

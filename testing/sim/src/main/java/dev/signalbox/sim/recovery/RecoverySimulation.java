@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 public final class RecoverySimulation {
   private static final int RETRIES_MAX = 14;
 
-  /** After so many retries there are no more faults. */
+  /** Faults stop after this many retries. */
   private static final int DISTURBED_RETRIES = 5;
 
   private static final List<String> FIXED_JOBS =
@@ -55,7 +55,7 @@ public final class RecoverySimulation {
   private final List<GeneratedJob> jobs = new ArrayList<>();
   private final Set<String> cases = new TreeSet<>();
 
-  /** By cell: the step of each task's last attempt, and of its last success. */
+  /** The step of each task's last attempt and last success, by {@link OutsideWorld#cell}. */
   private final Map<String, Integer> attempted = new TreeMap<>();
 
   private final Map<String, Integer> succeeded = new TreeMap<>();
@@ -63,7 +63,7 @@ public final class RecoverySimulation {
   private boolean updated;
   private boolean otherParams;
 
-  /** With a level below the current one, it follows the rules of that level. */
+  /** An older feature level makes the simulation use that level's rules. */
   public RecoverySimulation(long seed, FeatureLevel level, Consumer<String> trace) {
     random = new Random(new SplittableRandom(seed).nextLong());
     cluster = new Cluster(level);
@@ -132,7 +132,10 @@ public final class RecoverySimulation {
             .iterator());
   }
 
-  /** Retries the teardowns that a run shows as unreleased. Every resource must be visible so. */
+  /**
+   * Retries the teardowns that runs list as unreleased. Every remaining resource must be listed
+   * there.
+   */
   private boolean releasesAny(int retry) {
     execution.world.resources.forEach(
         (resource, creator) -> {

@@ -38,13 +38,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Namespaces submit small tasks without end, and now and then a large one. No capacity or quota may
- * be exceeded, and every run that fits some worker must end while the others keep coming.
+ * Namespaces continuously submit small tasks, and occasionally a large one. No capacity or quota
+ * may be exceeded, and no run that fits a worker may starve.
  */
 public final class ResourceSimulation {
   private static final int FAULTY_STEPS = 100;
 
-  /** Far more than the backlog at any moment takes, one attempt after another. */
+  /** Far more steps than it takes to run any backlog serially. */
   private static final int DRAIN_STEPS_MAX = 3_000;
 
   private static final int BACKLOG = 6;
@@ -63,8 +63,7 @@ public final class ResourceSimulation {
   }
 
   /**
-   * Returns the kinds of situation that it has met.
-   *
+   * Returns the names of the cases that occurred.
    * @throws Mismatch if a rule is broken
    */
   public Set<String> run() {
@@ -183,7 +182,7 @@ public final class ResourceSimulation {
     return new JobSpec(job.name(), job.params(), queue, job.timeoutMs(), job.tasks());
   }
 
-  /** It fits the quota, and one of the workers. */
+  /** Generates a task that fits the quota and at least one worker. */
   private TaskSpec task(String namespace, String name) {
     var worker = workers.get(random.nextInt(workers.size()));
     Resources all = worker.capacity().resources();
@@ -258,9 +257,7 @@ public final class ResourceSimulation {
         });
   }
 
-  /**
-   * The model: the task as it was submitted, with the default, and with more memory after an OOM.
-   */
+  /** The submitted resources plus the quota's defaults, with more memory after an OOM kill. */
   private Resources expected(Run run, int task) {
     TaskSpec spec = run.submission().spec().tasks().get(task);
     Quota quota = Objects.requireNonNull(quotas.get(FullName.namespace(run.spec().name())));

@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Leaves out what Argo's executor, which starts the program, writes into the same log. */
+/** Filters out the lines that Argo's executor writes into the program's log. */
 final class ExecutorLines extends LineSink {
-  /** As text, as the JSON of Argo 3, or as that of Argo 4, whose keys are in another order. */
+  /**
+   * Matches an executor line in text format, or in the JSON of Argo 3 or 4, whose key orders
+   * differ.
+   */
   private static final Pattern LOGGED =
       Pattern.compile(
           "time=.{1,40} level=\\w+ msg=.* argo=true\\b|\\{\"argo\":true,.*\"msg\":"
@@ -29,7 +32,7 @@ final class ExecutorLines extends LineSink {
     Matcher logged = LOGGED.matcher(text);
     if (text.contains("argo") && logged.find()) {
       if (logged.start() > 0) {
-        // The program's last line on stderr had no end.
+        // The program's last line on stderr had no trailing newline.
         line[logged.start()] = '\n';
         next.write(StreamKind.STDOUT, line, 0, logged.start() + 1);
       }

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Reads and changes the workflow of a run: a DAG that grows by the steps of each attempt. One more
- * task keeps it from ending before its run. That waits for a mutex which the DAG itself holds,
- * since {@code argo resume} would end a task that is merely suspended.
+ * Reads and changes a run's Argo workflow, a DAG to which each attempt adds its steps. A sentinel
+ * task keeps the workflow open until the run ends. It waits for a mutex that the DAG holds, because
+ * {@code argo resume} would end a suspended task.
  */
 record RunWorkflow(Workflow resource) {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -32,17 +32,17 @@ record RunWorkflow(Workflow resource) {
   /** Ten years, since a timeout cannot be unset. */
   private static final String NO_TIMEOUT = "87600h";
 
-  /** How its run has ended. Argo's tools do not change it. */
+  /** The label with the run's final state. Argo's tools do not change it. */
   static final String END_LABEL = "dev.signalbox/end";
 
-  /** Argo's pages show it. */
+  /** An annotation that Argo's UI displays. */
   private static final String DESCRIPTION = "workflows.argoproj.io/description";
 
-  /** One without steps. */
+  /** Creates a workflow without steps. */
   static RunWorkflow empty(String name, Map<String, String> labels, String title) {
     ObjectNode spec = JsonNodeFactory.instance.objectNode().put("entrypoint", DAG);
     spec.putObject("ttlStrategy").put("secondsAfterCompletion", KEPT.toSeconds());
-    // Said, since the controller's default may remove a pod before its log is read.
+    // Set explicitly, because the controller's default may delete a pod before its log is read.
     spec.putObject("podGC").put("strategy", "OnWorkflowSuccess");
     ArrayNode templates = spec.putArray("templates");
     ObjectNode dag = templates.addObject().put("name", DAG);
@@ -93,7 +93,7 @@ record RunWorkflow(Workflow resource) {
         .orElseGet(JsonNodeFactory.instance::objectNode);
   }
 
-  /** In the order in which they were added. */
+  /** Returns the steps in insertion order. */
   List<StepTemplate> steps() {
     return templates()
         .valueStream()
@@ -106,9 +106,7 @@ record RunWorkflow(Workflow resource) {
     return steps().stream().filter(step -> step.workload().equals(workload)).toList();
   }
 
-  /**
-   * @param depends in Argo's words; empty if it waits for nothing
-   */
+  /** Adds a step. {@code depends} is an Argo dependency expression, or empty for none. */
   void add(StepTemplate step, String depends) {
     templates().add(step.json());
     ObjectNode task = dag().withArrayProperty("tasks").addObject();
@@ -118,13 +116,13 @@ record RunWorkflow(Workflow resource) {
     }
   }
 
-  /** Argo skips it if it has not begun, and gives it up if it waits for a pod. */
+  /** Makes Argo skip the step if it has not started, or time it out if it is waiting for a pod. */
   void withdraw(StepTemplate step) {
     named(dag().path("tasks"), step.name()).put("when", "false");
     step.json().put("timeout", "1s");
   }
 
-  /** Gives it so many empty steps, to ask the API server whether it accepts them. */
+  /** Adds empty steps, to test whether the API server accepts that many. */
   void addPlaceholders(int count) {
     for (int i = 0; i < count; i++) {
       ObjectNode template = JsonNodeFactory.instance.objectNode().put("name", "step-" + i);
@@ -134,8 +132,8 @@ record RunWorkflow(Workflow resource) {
   }
 
   /**
-   * What Argo says of a step; missing before it is its turn. Under a default retry strategy the pod
-   * belongs to a child node.
+   * Returns the step's Argo status node, which is missing until the step is reached. Under a
+   * default retry strategy the pod belongs to a child node.
    */
   JsonNode node(StepTemplate step) {
     JsonNode nodes = nodes();
@@ -147,7 +145,9 @@ record RunWorkflow(Workflow resource) {
         .orElse(MissingNode.getInstance());
   }
 
-  /** Missing if there are none, or Argo stores them in a form that cannot be read here. */
+  /**
+   * Returns Argo's status nodes; a missing node if there are none or their format is unsupported.
+   */
   private JsonNode nodes() {
     String compressed = status().path("compressedNodes").asText();
     if (compressed.isEmpty()) {
@@ -198,7 +198,7 @@ record RunWorkflow(Workflow resource) {
         .map(ObjectNode.class::cast);
   }
 
-  /** Whether a workflow's status, or a node, is at its end. */
+  /** Whether the status of a workflow or Argo node is terminal. */
   static boolean isFinished(JsonNode status) {
     return !List.of("", "Pending", "Running").contains(status.path("phase").asText());
   }
@@ -219,24 +219,24 @@ record RunWorkflow(Workflow resource) {
     return !spec().path("shutdown").asText().isEmpty();
   }
 
-  /** Whether it was told of its run's end. */
+  /** Whether the workflow is labelled with its run's final state. */
   boolean isClosed() {
     return resource.getMetadata().getLabels().containsKey(END_LABEL);
   }
 
-  /** Whether {@code argo retry} has taken back the shutdown that closed it. */
+  /** Whether {@code argo retry} has undone the shutdown that closed the workflow. */
   boolean isRetried() {
     return isClosed() && !isShutDown() && !dag().has("target");
   }
 
-  /** Lets it end as its run has. */
+  /** Ends the workflow with a result that matches the run's. */
   void close(RunState end, String description) {
     resource.getMetadata().getLabels().put(END_LABEL, end.name());
     resource.getMetadata().getAnnotations().put(DESCRIPTION, description);
     suspend(false);
     if (end == RunState.SUCCEEDED) {
       named(templates(), END).remove("synchronization");
-      // Attempts that failed on the way do not count.
+      // Target only the final task, so that failed attempts do not fail the workflow.
       dag().put("target", END);
     } else if (!isShutDown()) {
       spec().put("shutdown", "Stop");

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What workflows need of their server. Calls may wait, and throw {@link IllegalStateException}
- * while the servers cannot decide.
+ * The server operations that the Argo engine needs. Calls may block, and throw {@link
+ * IllegalStateException} while the cluster is unavailable.
  */
 public interface Runs {
   /** The message of an attempt that was lost with its workflow. */
   String DELETED = ErrorCode.ARGO_WORKFLOW_DELETED.message("the run's workflow was deleted");
 
-  /** The tasks that have ended and that the attempt's task came after. */
+  /** Returns the finished upstream tasks of the attempt's task. */
   List<String> before(AttemptKey key);
 
   /** The first statement of each step of a SQL program; nothing for any other task. */
@@ -24,23 +24,22 @@ public interface Runs {
   /** How many steps the run has if each of its tasks on Argo runs once. */
   int plannedSteps(RunId run);
 
-  /** Empty while it is live, or not known here. */
+  /** Returns the run's final state; empty if it is unfinished or unknown. */
   Optional<RunState> end(RunId run);
 
-  /** Whether it was cancelled or has timed out, and has not ended yet. */
+  /** Whether the run was cancelled or timed out, but has not ended yet. */
   boolean isStopping(RunId run);
 
-  /** Whether a step of it has run, and no attempt has yet been lost with its workflow. */
+  /** Whether the run has executed a step, and has not yet lost an attempt to workflow deletion. */
   boolean hasWorkflow(RunId run);
 
-  /** Stops it with all its tasks; nothing if it has ended. */
+  /** Cancels the run and all its tasks, unless it has ended. */
   void cancel(RunId run, String why);
 
   /**
-   * Begins a new run of an ended one, once for each workflow that asks.
-   *
-   * @param whole all of it, or what has not succeeded
-   * @return what came of it, for people
+   * Retries a finished run, at most once per requesting workflow.
+   * @param whole whether to rerun the successful tasks too
+   * @return the result, as a message for users
    */
   String retry(RunId run, boolean whole, String workflow);
 }

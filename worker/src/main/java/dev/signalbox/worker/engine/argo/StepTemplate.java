@@ -17,9 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/**
- * One step in a workflow: the pod that an attempt would be without Argo, as a patch over Argo's.
- */
+/** One workflow step. It applies the attempt's ordinary pod spec as a patch to Argo's pod. */
 record StepTemplate(ObjectNode json) {
   private static final String STEP_ANNOTATION = "dev.signalbox/step";
 
@@ -27,14 +25,13 @@ record StepTemplate(ObjectNode json) {
   private static final long EXECUTOR_USER = 8737;
 
   /**
-   * Those of an attempt.
-   *
-   * @param statements as {@link Runs#steps} gives them
+   * Builds the steps of an attempt.
+   * @param statements the result of {@link Runs#steps}
    * @param adapt is applied to the pod of each step
    */
   static List<StepTemplate> of(PodSpecs specs, List<Integer> statements, UnaryOperator<Pod> adapt)
       throws CannotRunException {
-    // Argo takes no name that begins with a digit.
+    // Argo rejects names that start with a digit.
     String task = PodSpecs.Owner.task(specs.order().key().task()).replaceFirst("^\\d", "task--$0");
     String attempt = task + specs.name().substring(specs.name().lastIndexOf('-'));
     if (statements.isEmpty()) {
@@ -110,7 +107,9 @@ record StepTemplate(ObjectNode json) {
     return json.has("timeout");
   }
 
-  /** Whether Argo has made this pod for it. A copy of the workflow makes others. */
+  /**
+   * Whether Argo created the pod for this step in this workflow, rather than in a resubmitted copy.
+   */
   boolean hasMade(Pod pod, RunWorkflow workflow) {
     return name().equals(pod.getMetadata().getAnnotations().get(STEP_ANNOTATION))
         && pod.hasOwnerReferenceFor(workflow.resource());

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** Argo's resource, as trees: what we do not know of it is written back as it was read. */
+/** Argo's Workflow resource as JSON trees, so that unknown fields are preserved on update. */
 @Group("argoproj.io")
 @Version("v1alpha1")
 public final class Workflow extends CustomResource<ObjectNode, ObjectNode> implements Namespaced {

@@ -40,7 +40,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
       throws IOException, CannotRunException {
     if (adoption.filter(Adoption::hasStarted).isPresent()
         || (runs.hasWorkflow(key.run()) && workflows.get(key.run()).isEmpty())) {
-      // What has run and is gone is not made again: the attempt finds that it is lost.
+      // Do not recreate a deleted workflow that has run. The attempt will end as lost.
       return;
     }
     PodSpecs specs = asked.withDefaultImage(workflows.config().image());
@@ -77,7 +77,9 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
         : UnaryOperator.identity();
   }
 
-  /** One whose worker was lost while it was being stopped may have steps to come. */
+  /**
+   * Withdraws the steps of earlier attempts, which can remain if a worker was lost during a stop.
+   */
   private void withdrawEarlier() {
     workflows.change(
         key.run(),
@@ -98,7 +100,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
         || workflow.spec().toString().length() + chars > SPEC_CHARS_MAX) {
       return;
     }
-    // That they may begin is decided: these edges only show after what, however that has ended.
+    // The steps are already allowed to start. These edges are for display, and accept any upstream
+    // result.
     List<String> edges = new ArrayList<>();
     List<StepTemplate> newestFirst = workflow.steps().reversed();
     for (String task : before) {
@@ -125,7 +128,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
             .watched(key.run())
             .map(workflow -> step(index, workflow, pods.watched()))
             .orElse(gone());
-    // The watches may be behind: that a step has no pod for good, only the API server can say.
+    // Watches may lag, so confirm with the API server that the step will never have a pod.
     return watched instanceof Step.Never
         ? workflows
             .get(key.run())
@@ -211,7 +214,9 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     return after;
   }
 
-  /** Argo would make a pod again that was deleted before it saw it run. */
+  /**
+   * Withdraws the steps, because Argo would recreate a pod that was deleted before it saw it run.
+   */
   @Override
   public Outcome failed(int index, Outcome outcome) {
     deleteSecret();
@@ -227,7 +232,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     } else {
       next = outcome.state() == AttemptState.FAILED ? index : firstUndone(index, workflow.get());
       if (workflow.get().isShutDown()) {
-        // Before the end is reported, so that no retry follows.
+        // Cancel the run before reporting the end, so that no retry follows.
         workflows.stoppedInArgo(key.run());
         end = new Outcome(AttemptState.CANCELLED, outcome.exitCode(), 0, Workflows.STOPPED);
       }
@@ -240,7 +245,10 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     return end.with(Map.of(SqlSteps.RESUME_VALUE, Integer.toString(statement)));
   }
 
-  /** Argo may have been ahead of the reader: steps go on while no server is up. */
+  /**
+   * Finds the first step that has not succeeded. Argo continues to run steps while servers are
+   * down.
+   */
   private int firstUndone(int from, RunWorkflow workflow) {
     List<Pod> succeeded = pods.ofTask(key).stream().filter(Pods::hasSucceeded).toList();
     Predicate<StepTemplate> done =
@@ -254,7 +262,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     return node.path("phase").asText().equals("Succeeded");
   }
 
-  /** Its steps stay, for whoever looks at the workflow. */
+  /** Deletes only the Secret. The steps remain visible in the workflow. */
   @Override
   public void remove() {
     deleteSecret();
@@ -264,7 +272,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     pods.client().secrets().inNamespace(pods.namespace()).withName(name).delete();
   }
 
-  /** Told by the attempts that come first in the workflow. */
+  /** Returns the link to Argo's UI, only for the first attempts in the workflow. */
   @Override
   public Optional<String> link() {
     return workflows

@@ -31,9 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The workflows of one cluster of servers. Watches tell of those that are not settled; what they
- * know is compared with their runs again and again, by every server, so that no crash loses a
- * change.
+ * Manages a Signalbox cluster's Argo workflows. Every server watches the unsettled workflows and
+ * periodically reconciles them with their runs, so a crash loses no change.
  */
 public final class Workflows implements Workload.Kind {
   static final String STOPPED = "the workflow was stopped in Argo";
@@ -49,10 +48,9 @@ public final class Workflows implements Workload.Kind {
   private static final int ALWAYS_ALLOWED_STEPS = 198;
 
   /**
-   * What is said of Argo.
-   *
-   * @param image of tasks that name none
-   * @param url of its pages, without a slash at the end
+   * The Argo settings.
+   * @param image the default image for tasks
+   * @param url the URL of Argo's UI, without a trailing slash
    */
   public record Config(String image, Optional<String> url) {}
 
@@ -61,7 +59,7 @@ public final class Workflows implements Workload.Kind {
   private final Runs runs;
   private final ScheduledExecutorService thread = new Scheduler("argo-workflows");
 
-  /** The tasks of a fan-out change one workflow at once: all but one would have to try again. */
+  /** Striped locks that avoid update conflicts when parallel tasks change the same workflow. */
   private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
   private volatile List<Store<Workflow>> watches = List.of();
@@ -80,9 +78,8 @@ public final class Workflows implements Workload.Kind {
   }
 
   /**
-   * Lets no further step of a run begin, or lets them again.
-   *
-   * @return false if it has no workflow
+   * Suspends or resumes the start of a run's further steps.
+   * @return false if the run has no workflow
    */
   public boolean suspend(RunId run, boolean suspended) throws IOException {
     try {
@@ -92,7 +89,7 @@ public final class Workflows implements Workload.Kind {
     }
   }
 
-  /** From memory. */
+  /** Reads the watch cache, without an API call. */
   public boolean isSuspended(RunId run) {
     return watched(run).filter(RunWorkflow::isSuspended).isPresent();
   }
@@ -101,7 +98,10 @@ public final class Workflows implements Workload.Kind {
     return config;
   }
 
-  /** A second one of this name is refused: that is why a run has one workflow. */
+  /**
+   * Returns the workflow's name. Kubernetes rejects duplicate names, so a run has only one
+   * workflow.
+   */
   String name(RunId run) {
     return "signalbox-" + pods.cluster() + "-" + run;
   }
@@ -111,7 +111,7 @@ public final class Workflows implements Workload.Kind {
     return pods.client().resources(Workflow.class).inNamespace(pods.namespace());
   }
 
-  /** From memory, and not to be changed. */
+  /** Returns the workflow from the watch cache. Callers must not modify it. */
   Optional<RunWorkflow> watched(RunId run) {
     return watches.stream()
         .map(all -> all.getByKey(pods.namespace() + "/" + name(run)))
@@ -157,7 +157,7 @@ public final class Workflows implements Workload.Kind {
     }
   }
 
-  /** The limit depends on the installed CRD. A dry run finds it before the first step. */
+  /** Checks with a dry run that all planned steps fit. The limit depends on the installed CRD. */
   private void requireRoom(RunId run) {
     int steps = runs.plannedSteps(run);
     if (steps > ALWAYS_ALLOWED_STEPS) {
@@ -167,7 +167,7 @@ public final class Workflows implements Workload.Kind {
     }
   }
 
-  /** Gives it as it is afterwards; empty if there is none. */
+  /** Updates the run's workflow and returns the result; empty if there is no workflow. */
   Optional<RunWorkflow> change(RunId run, Consumer<RunWorkflow> change) {
     return change(name(run), change);
   }
@@ -185,7 +185,7 @@ public final class Workflows implements Workload.Kind {
           return Optional.of(
               new RunWorkflow(before.equals(ours(found)) ? found : api().resource(found).update()));
         } catch (KubernetesClientException e) {
-          // Argo, or another server, has written it meanwhile.
+          // Retry on a conflict: Argo or another server has updated the workflow.
           if (e.getCode() != Pods.CONFLICT) {
             throw e;
           }
@@ -230,7 +230,7 @@ public final class Workflows implements Workload.Kind {
   private void beginWatch() {
     KubernetesClient client = pods.client();
     if (!client.equals(watchedClient)) {
-      // The second has those that Argo has ended before their runs: mostly none.
+      // The second watch covers the rare workflows that Argo completed before their runs ended.
       watches =
           List.of(
               watch(COMPLETED + "!=true"), watch(COMPLETED + "=true,!" + RunWorkflow.END_LABEL));
@@ -252,7 +252,7 @@ public final class Workflows implements Workload.Kind {
   private void reconcile(RunId run, RunWorkflow workflow) {
     boolean isCopy = !workflow.name().equals(name(run));
     if (isCopy ? !workflow.isShutDown() : workflow.isRetried()) {
-      // A run that has ended stays so: what `argo retry` and `argo resubmit` ask for is a new one.
+      // A finished run never changes, so `argo retry` and `argo resubmit` start a new run.
       String answer = runs.retry(run, isCopy, workflow.name());
       change(workflow.name(), found -> found.close(RunState.FAILED, answer));
     } else if (isCopy || workflow.isClosed()) {
@@ -262,7 +262,7 @@ public final class Workflows implements Workload.Kind {
     } else if (workflow.hasHarmfulDefaults()) {
       change(run, RunWorkflow::overrideDefaults);
     } else if (workflow.isSuspended() && runs.isStopping(run)) {
-      // Else what cleans up after the run would never begin.
+      // Resume the workflow, or the run's cleanup tasks would never start.
       change(run, found -> found.suspend(false));
     } else {
       runs.end(run).ifPresent(end -> change(run, found -> found.close(end, run + " " + end)));

@@ -1,7 +1,7 @@
 /**
- * Attempts as steps of an Argo workflow, one for each run: what Argo is told, and what people do
- * with its own tools. Its pods are read as all others are. It asks a server about runs, through
- * {@link dev.signalbox.worker.engine.argo.Runs}, and knows none of their rules.
+ * Runs attempts as steps of one Argo workflow per run, and reacts to changes made with Argo's
+ * tools. Its pods are read like any others. It queries runs through {@link
+ * dev.signalbox.worker.engine.argo.Runs}, and must not know their rules.
  */
 @NullMarked
 package dev.signalbox.worker.engine.argo;

@@ -17,10 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a worker must know of its containers after a restart, a file for each. There is one from
- * when the container is made, and before it runs: so a container that is missing was removed.
- *
- * @param directory theirs alone
+ * Stores one file of recovery data (a note) per container. A note is written after the container is
+ * created and before it runs, so a note without a container means that it was removed.
+ * @param directory contains only notes
  */
 public record AttemptNotes(Path directory) {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptNotes.class);
@@ -29,13 +28,12 @@ public record AttemptNotes(Path directory) {
   private static final String NO_STOP = "-";
 
   /**
-   * Of one container.
-   *
-   * @param output where its output goes
-   * @param stop as what it was to end; empty if nobody has stopped it
+   * The recovery data of one container.
+   * @param output the output file
+   * @param stop the final state that a stop requested, if any
    * @param sql whether it runs a SQL program
    * @param workflow whether its pods are steps of a workflow
-   * @param logTimes whether its log frames get times
+   * @param logTimes whether its log frames get timestamps
    */
   public record Note(
       Path output,
@@ -64,11 +62,10 @@ public record AttemptNotes(Path directory) {
   }
 
   /**
-   * How far the pods of an attempt have been read.
-   *
-   * @param step which of them is being read, from 0
-   * @param logBegins the time of the first line of its log; empty before that
-   * @param offset where a SQL program's log begins in the output; negative before that
+   * The read position in an attempt's pod logs.
+   * @param step the index of the current pod
+   * @param logBegins the timestamp of its first log line; empty until known
+   * @param offset where a SQL program's log starts in the output; negative until known
    * @param whole whether all of that log is in the output
    */
   public record Progress(int step, String logBegins, long offset, boolean whole) {
@@ -112,7 +109,9 @@ public record AttemptNotes(Path directory) {
     Files.move(next, directory.resolve(container), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Empty if there is none, or none that can be read: the container is found by its name then. */
+  /**
+   * Returns empty if the note is missing or unreadable. The container is then looked up by name.
+   */
   public Optional<Note> read(String container) {
     Path file = directory.resolve(container);
     try {

@@ -39,8 +39,8 @@ public final class ContainerPolicy {
   }
 
   /**
-   * The daemon follows symlinks as root, and does so after this check. So below the allowed
-   * directory there must be none, nor a directory in which the user could create one meanwhile.
+   * Rejects symlinks and user-writable directories below the allowed root. The daemon follows
+   * symlinks as root after this check, so the user must not be able to create one.
    */
   private static void checkPath(Path root, Path source, long uid) throws IOException {
     Path parent = root;

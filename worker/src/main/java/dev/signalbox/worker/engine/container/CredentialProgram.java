@@ -21,7 +21,7 @@ public final class CredentialProgram {
 
   private CredentialProgram() {}
 
-  /** How it ended. The standard output of a successful run is secret. */
+  /** The program's result. The standard output of a successful run is secret. */
   public record Result(int exitCode, String stdout, String stderr) {
     @Override
     public String toString() {
@@ -29,7 +29,7 @@ public final class CredentialProgram {
     }
   }
 
-  /** Runs it without a shell, with these variables added to the environment of this process. */
+  /** Runs the program without a shell, adding the variables to this process's environment. */
   public static Result run(List<String> argv, Map<String, String> variables, String input)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(argv);
@@ -61,7 +61,7 @@ public final class CredentialProgram {
     try (OutputStream stdin = process.getOutputStream()) {
       stdin.write(input.getBytes(UTF_8));
     } catch (IOException ignored) {
-      // It has exited without reading. Its exit code says why.
+      // The program exited without reading its input. Its exit code gives the reason.
     }
   }
 

@@ -4,7 +4,7 @@ import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.output.LogSink;
 import java.io.ByteArrayOutputStream;
 
-/** Looks at each line of stdout before it passes anything on. */
+/** A sink that splits stdout into lines for a subclass to filter. */
 public abstract class LineSink implements LogSink {
   private static final int LINE_BYTES_MAX = 16 * 1024;
 
@@ -15,7 +15,7 @@ public abstract class LineSink implements LogSink {
     this.next = next;
   }
 
-  /** A line with its end, or a piece of a long one. */
+  /** Handles a line including its newline, or a piece of an overlong line. */
   protected abstract void line(byte[] line) throws InterruptedException;
 
   @Override

@@ -7,7 +7,7 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Optional;
 
-/** Who pulls a task's image. */
+/** The credentials for pulling a task's image. */
 public record RegistryLogin(String registry, String user, String password) {
   private static final String DOCKER_HUB = "https://index.docker.io/v1/";
 
@@ -36,7 +36,7 @@ public record RegistryLogin(String registry, String user, String password) {
     return hasHost ? name[0] : DOCKER_HUB;
   }
 
-  /** As Docker and Kubernetes take it. */
+  /** Returns the login in the format of Docker and Kubernetes. */
   public ObjectNode json() {
     return JsonNodeFactory.instance
         .objectNode()
@@ -45,7 +45,7 @@ public record RegistryLogin(String registry, String user, String password) {
         .put("serveraddress", registry);
   }
 
-  /** Without the password. */
+  /** Omits the password. */
   @Override
   public String toString() {
     return user + " at " + registry;

@@ -13,31 +13,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Makes of a SQL program what every container engine can run: a command and a secret file.
- *
- * @param memoryBytesMax what a program's engine may take
- * @param outputBytesMax what is kept of its output
+ * Converts a SQL task into a command and a secret file, which any container engine can run.
+ * @param memoryBytesMax the database engine's memory limit
+ * @param outputBytesMax the limit on stored output
  */
 public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
-  /** Of workers without a server, which get no SQL. */
+  /** For separate workers, which run no SQL. */
   public static final SqlContainers NONE = new SqlContainers(0, 0);
 
-  /** The SQL child in the image that the build makes. */
+  /** The command that starts the SQL process in the Signalbox image. */
   private static final Action PROGRAM = new Action.Command(List.of("signalbox-sql"));
 
-  /** Whether the order is one that {@link #asCommand} has made of a SQL program. */
+  /** Whether {@link #asCommand} created this order from a SQL task. */
   public static boolean isSql(AttemptOrder order) {
     return order.secretFiles().contains(ContainerOrder.VARIABLE);
   }
 
-  /** Any other order stays as it is. */
+  /** Converts a SQL order into a command. Returns other orders unchanged. */
   public AttemptOrder asCommand(AttemptOrder order) throws CannotRunException {
     TaskSpec task = order.task();
     if (!(task.action() instanceof Action.Database database)) {
       return order;
     }
     Action.Sql sql = database.sql();
-    // Nobody has checked a run that a schedule began on its queue's default engine.
+    // A scheduled run has not yet been validated against its queue's default engine.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
       throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());

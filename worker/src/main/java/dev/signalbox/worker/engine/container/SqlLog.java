@@ -8,7 +8,7 @@ import dev.signalbox.rows.sql.FrameLine;
 import dev.signalbox.worker.output.OutputWriter;
 import java.util.Optional;
 
-/** Reads the log of a SQL program in a container, from its beginning: results, and words. */
+/** Parses a SQL container's log from the start, separating results from log text. */
 public final class SqlLog extends LineSink {
   private final OutputWriter writer;
   private long offset;
@@ -21,7 +21,7 @@ public final class SqlLog extends LineSink {
     this.writer = writer;
   }
 
-  /** Reads the spool file, where the lines go on that this one has read. */
+  /** Returns a parser for the spool file, which continues where this log stopped. */
   public SqlLog rest() {
     SqlLog rest = new SqlLog(writer);
     rest.offset = offset;
@@ -65,7 +65,7 @@ public final class SqlLog extends LineSink {
     return ended && !gap && !writer.lostResults();
   }
 
-  /** A program whose results are not whole has not succeeded, whatever its exit code. */
+  /** Turns a success into LOST if the results are incomplete. */
   public static Outcome checked(Outcome outcome, boolean whole) {
     return whole || outcome.state() != AttemptState.SUCCEEDED
         ? outcome

@@ -1,6 +1,6 @@
 /**
- * What engines share whose attempts run in containers of somebody else: notes of what they have
- * made there. Must not know which daemon or cluster that is.
+ * Code shared by the container engines, such as recovery data for the containers that they create.
+ * Must not know any specific daemon or cluster.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.container;

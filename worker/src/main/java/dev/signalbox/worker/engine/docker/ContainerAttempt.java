@@ -143,7 +143,7 @@ final class ContainerAttempt {
       return false;
     }
     try {
-      // The note comes first, so that a restarted worker knows why the container has ended.
+      // Persist the stop first, so that a restarted worker knows why the container ended.
       note(thread.requestedStop());
       boolean ran = tools.docker().stop(container, graceSeconds);
       if (!ran) {
@@ -305,7 +305,8 @@ final class ContainerAttempt {
         return judge(state, writer);
       }
     }
-    // Podman ends the output before it records the exit. The daemon has answered, so it is there.
+    // Podman closes the output before it records the exit. The daemon is still up, so keep
+    // following.
     return follow();
   }
 

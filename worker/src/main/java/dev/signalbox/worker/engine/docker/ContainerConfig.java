@@ -14,7 +14,7 @@ import dev.signalbox.worker.engine.AttemptResources;
 import dev.signalbox.worker.posix.OomScore;
 import java.util.List;
 
-/** What a Docker daemon is told of an attempt. All of it travels as data; no shell reads it. */
+/** Builds the Docker configuration of an attempt's container. No value passes through a shell. */
 final class ContainerConfig {
   static final String CLUSTER_LABEL = "dev.signalbox.cluster";
   static final String WORKER_LABEL = "dev.signalbox.worker";
@@ -22,23 +22,23 @@ final class ContainerConfig {
   /** Marks the container of a task with resources. */
   static final String RESOURCES_LABEL = "dev.signalbox.resources";
 
-  /** Where a script lies in its container. */
+  /** The script's file name in the container. */
   static final String SCRIPT = "signalbox-script";
 
-  /** The directory of its files. */
+  /** The directory for the attempt's files in the container. */
   static final String ASSETS = "signalbox-assets";
 
   private ContainerConfig() {}
 
   /**
-   * Where an attempt writes what it hands on. Every user may make a file there, which saves putting
-   * one into each container; the name is the attempt's own, for the directory may be a mount.
+   * Returns the path for task outputs. /tmp is world-writable, so no file needs to be uploaded. The
+   * name is unique because /tmp may be a shared mount.
    */
   static String valuesFile(AttemptKey key) {
     return "/tmp/signalbox-values-" + key.run() + "-" + key.fence();
   }
 
-  /** The body of the call that makes the container. */
+  /** Builds the body of the create-container request. */
   static ObjectNode of(AttemptOrder order, DockerEngine.Owner owner, boolean podman) {
     Container container = order.task().container();
     ObjectNode config = Json.MAPPER.createObjectNode();
@@ -90,7 +90,9 @@ final class ContainerConfig {
     }
   }
 
-  /** The drivers that keep every byte. They must not drop old ones, which are read from there. */
+  /**
+   * Selects a lossless log driver and prevents rotation, because output is read back from the log.
+   */
   private static void log(ObjectNode log, boolean podman) {
     ObjectNode options = log.put("Type", podman ? "k8s-file" : "local").putObject("Config");
     options.put("max-size", "1000000g");
@@ -100,7 +102,7 @@ final class ContainerConfig {
   }
 
   private static void host(ObjectNode host, Container container, ResourceLimits limits) {
-    // Without it the program is process 1, which the kernel spares from signals it does not handle.
+    // Without an init process the program is PID 1, which ignores signals that it does not handle.
     host.put("Init", true);
     if (!container.network().isEmpty()) {
       host.put("NetworkMode", container.network());
@@ -116,7 +118,7 @@ final class ContainerConfig {
   private static void resources(ObjectNode config, TaskSpec task) {
     ObjectNode host = config.withObject("/HostConfig");
     long memory = AttemptResources.containerBytes(task);
-    // The same for both: no swap besides.
+    // Equal values disable swap.
     host.put("Memory", memory).put("MemorySwap", memory);
     host.put("NanoCpus", AttemptResources.containerCpuMillis(task) * 1_000_000);
     host.put("OomScoreAdj", OomScore.OF_TASKS);
@@ -140,8 +142,8 @@ final class ContainerConfig {
   }
 
   /**
-   * Whether the script goes into its container as a file. That takes the daemon as long as half of
-   * a container's start, so what a shell can take as an argument does not.
+   * Whether the script must be uploaded as a file. An upload costs half as much as a container
+   * start, so scripts are passed as shell arguments when possible.
    */
   static boolean isFile(Action.Script script) {
     return script.text().startsWith("#!") || Bounds.bytes(script.text()) > Bounds.VALUE_BYTES_MAX;

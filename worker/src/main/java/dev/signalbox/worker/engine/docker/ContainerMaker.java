@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the container of an attempt, with its image and its script; says why it cannot run. */
+/** Creates an attempt's container, pulls its image and uploads its script. */
 record ContainerMaker(
     DockerApi docker,
     AttemptOrder order,
@@ -27,9 +27,8 @@ record ContainerMaker(
     DockerEngine.Owner owner,
     AttemptListener listener) {
   /**
-   * Makes it, unless there is one of this name: then that one is the attempt's.
-   *
-   * @return whether it is new, and so has never run
+   * Creates the container, or reuses an existing one with the same name.
+   * @return whether the container is new, and so has never run
    */
   boolean make() throws IOException, CannotRunException {
     boolean fresh = create();
@@ -88,7 +87,7 @@ record ContainerMaker(
         throw e;
       }
       if (docker.inspect(container).isEmpty()) {
-        // Its name is taken before it is there, and for a while after it is gone.
+        // Docker reserves the name before the container exists, and briefly after its removal.
         throw new IOException("the container " + container + " is being created or removed");
       }
       return false;
@@ -96,7 +95,7 @@ record ContainerMaker(
   }
 
   private void pull(String image) throws IOException, CannotRunException {
-    // Asked first, so that a daemon that is away does not give two reasons in turn.
+    // Ping first, so that the waiting reason does not alternate while the daemon is down.
     docker.ping();
     listener.waiting(order.key(), "the image " + image + " is being pulled");
     Optional<RegistryLogin> own = RegistryLogin.of(order.task());
@@ -119,7 +118,7 @@ record ContainerMaker(
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {
     if (!order.policy().runsAsServer()) {
-      // Those logins belong to the worker's user.
+      // Credentials from "docker login" belong to the worker's OS user, not to this task.
       return Optional.empty();
     }
     try {
@@ -141,7 +140,7 @@ record ContainerMaker(
     }
   }
 
-  /** What it means that the daemon does not make or start a container. */
+  /** Converts the daemon's error for a create or start request into an error for users. */
   static CannotRunException refused(String words) {
     boolean noProgram =
         words.contains("executable file not found")

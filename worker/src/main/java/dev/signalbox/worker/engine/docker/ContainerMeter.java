@@ -43,7 +43,10 @@ final class ContainerMeter {
     }
   }
 
-  /** Without cached files, as for processes. The names differ between cgroup v2, v1 and Podman. */
+  /**
+   * Records a sample, excluding the page cache as for processes. Field names differ between cgroup
+   * v2, v1 and Podman.
+   */
   void add(JsonNode stats) {
     JsonNode memory = stats.path("memory_stats");
     JsonNode parts = memory.path("stats");

@@ -9,15 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a container is.
- *
- * @param removed somebody removes it at this moment
+ * The result of inspecting a container.
+ * @param removed whether it is being removed
  * @param started whether it ever ran
- * @param error why it could not be started; empty unless it was tried
- * @param startedMs wall time, milliseconds since 1970
- * @param endedMs the same; only if it has ended
+ * @param error why its start failed, or empty
+ * @param startedMs wall time in epoch milliseconds
+ * @param endedMs wall time; valid only if it has ended
  * @param memoryBytes its limit; 0 for none
- * @param hasResources if so, any OOM kill fails it, even if its program goes on and succeeds
+ * @param hasResources if so, any OOM kill fails it, even if its program succeeds
  */
 record ContainerState(
     boolean running,
@@ -30,10 +29,10 @@ record ContainerState(
     long endedMs,
     long memoryBytes,
     boolean hasResources) {
-  /** What Docker's init process says when it finds no program, and how it exits then. */
+  /** The prefix of the error that Docker's init process prints if the program is missing. */
   private static final String INIT_FAILED = "[FATAL tini";
 
-  /** The same of Podman's, which exits with 1. */
+  /** The error of Podman's init process for a missing program. It exits with 1. */
   private static final Pattern PODMAN_INIT_FAILED =
       Pattern.compile("ERROR \\(catatonit:\\d+\\): (failed to exec pid1: .*)");
 
@@ -57,9 +56,8 @@ record ContainerState(
   }
 
   /**
-   * What it means that it has ended so.
-   *
-   * @param lastError what it said last on stderr
+   * Converts the container's exit status into an outcome.
+   * @param lastError the last text on stderr
    */
   Outcome outcome(String lastError) {
     int init = lastError.indexOf(INIT_FAILED);
@@ -78,7 +76,7 @@ record ContainerState(
     return exitCode == 0 ? outcome : outcome.because(lastError);
   }
 
-  /** Docker writes the year 1 for what has not happened. */
+  /** Docker reports an unset time as the year 1. */
   private static long time(String text) {
     try {
       return Math.max(0, Instant.parse(text).toEpochMilli());

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a Docker daemon is asked for. A daemon that says no is a {@link RefusedException}; any other
- * {@link IOException} means that it was not reached, or was lost on the way, and may be repeated.
+ * A client for the Docker API. A rejected request throws {@link RefusedException}. Any other {@link
+ * IOException} is a connection failure, and the call may be retried.
  */
 final class DockerApi {
-  /** The newest version of the API whose description was read for this. */
+  /** The newest minor API version that this client was written against. */
   private static final int MINOR_MAX = 51;
 
   private static final String JSON_TYPE = "Content-Type: application/json";
@@ -32,7 +32,7 @@ final class DockerApi {
 
   private final DockerHost host;
 
-  /** As in {@code /v1.41}; empty until the daemon was asked. */
+  /** The URL prefix, such as {@code /v1.41}; empty until the first ping. */
   private volatile String version = "";
 
   private volatile boolean podman;
@@ -41,7 +41,7 @@ final class DockerApi {
     this.host = host;
   }
 
-  /** The daemon has understood, and will not do it. */
+  /** The daemon has rejected a request. */
   static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
     private final int status;
@@ -51,7 +51,7 @@ final class DockerApi {
       this.status = status;
     }
 
-    /** What the daemon says. */
+    /** Returns the daemon's error message. */
     String words() {
       return String.valueOf(getMessage());
     }
@@ -68,7 +68,7 @@ final class DockerApi {
   /** A container in a list. */
   record Listed(String name, String worker, boolean running) {}
 
-  /** Asks whether it is there. */
+  /** Checks that the daemon responds, and negotiates the API version. */
   void ping() throws IOException {
     try (HttpExchange exchange = new HttpExchange(host.address(), request("GET", "/_ping"))) {
       check(exchange);
@@ -89,7 +89,7 @@ final class DockerApi {
     return podman;
   }
 
-  /** Makes a container, which does not run yet. */
+  /** Creates a container without starting it. */
   void create(String name, ObjectNode config) throws IOException {
     byte[] body = Json.MAPPER.writeValueAsBytes(config);
     call(new Request("POST", "/containers/create?name=" + name, JSON_TYPE, body));
@@ -100,7 +100,7 @@ final class DockerApi {
     call(new Request("PUT", "/containers/" + name + "/archive?path=/", TAR_TYPE, tar));
   }
 
-  /** The same for an archive in a file. */
+  /** Unpacks a tar file at the container's root. */
   void unpack(String name, Path tar) throws IOException {
     String target = "/containers/" + name + "/archive?path=/";
     call(new Request("PUT", target, TAR_TYPE, NOTHING, Optional.of(tar)));
@@ -125,25 +125,20 @@ final class DockerApi {
     }
   }
 
-  /**
-   * Starts it.
-   *
-   * @return false if it runs already
-   */
+  /** Starts the container. Returns false if it is already running. */
   boolean start(String name) throws IOException {
     return call(request("POST", "/containers/" + name + "/start")) != 304;
   }
 
   /**
-   * Ends it with its stop signal, and after a while by force. Comes back when it has ended.
-   *
-   * @return false if it did not run
+   * Sends the stop signal, kills the container after the timeout, and blocks until it has ended.
+   * @return false if it was not running
    */
   boolean stop(String name, long seconds) throws IOException {
     return call(request("POST", "/containers/" + name + "/stop?t=" + seconds)) != 304;
   }
 
-  /** How it is; empty if there is none. */
+  /** Returns the container's state; empty if it does not exist. */
   Optional<ContainerState> inspect(String name) throws IOException {
     try (HttpExchange exchange = open(request("GET", "/containers/" + name + "/json"))) {
       return Optional.of(ContainerState.of(read(exchange))).filter(state -> !state.removed());
@@ -163,34 +158,33 @@ final class DockerApi {
     }
   }
 
-  /** All that it writes from now on, as it comes, in the daemon's frames. */
+  /** Streams the container's future output in Docker's multiplexed format. */
   HttpExchange attach(String name) throws IOException {
     return open(request("POST", "/containers/" + name + "/attach?stream=1&stdout=1&stderr=1"));
   }
 
   /**
-   * All that it has written, in the same frames.
-   *
-   * @param follow goes on until it ends, but may leave out the last of it
+   * Streams the container's log in Docker's multiplexed format.
+   * @param follow whether to continue until the container ends, which may miss the last lines
    */
   HttpExchange logs(String name, boolean follow) throws IOException {
     String query = "/logs?stdout=1&stderr=1&follow=" + (follow ? 1 : 0);
     return open(request("GET", "/containers/" + name + query));
   }
 
-  /** Removes it, also if it runs; nothing if there is none. */
+  /** Removes the container if it exists, even if it is running. */
   void remove(String name) throws IOException {
     try {
       call(removal(name));
     } catch (RefusedException e) {
-      // A conflict: somebody else removes it at this moment.
+      // A conflict means that a removal is already in progress.
       if (!e.notFound() && !e.conflict()) {
         throw e;
       }
     }
   }
 
-  /** What {@link #remove} sends, for somebody else to send. */
+  /** Returns the raw HTTP request of {@link #remove}, for the supervisor to send. */
   byte[] removalBytes(String name) {
     Request request = removal(name);
     return HttpExchange.bytes(
@@ -217,7 +211,7 @@ final class DockerApi {
     }
   }
 
-  /** Fetches an image from its registry; comes back when it is there. */
+  /** Pulls an image, and blocks until the pull is complete. */
   void pull(String image, Optional<ObjectNode> login) throws IOException {
     byte[] auth = Json.MAPPER.writeValueAsBytes(login.orElseGet(Json.MAPPER::createObjectNode));
     String header = "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(auth);
@@ -237,7 +231,7 @@ final class DockerApi {
     }
   }
 
-  /** Answers the status. */
+  /** Sends the request and returns the HTTP status. */
   private int call(Request request) throws IOException {
     try (HttpExchange exchange = open(request)) {
       return exchange.status();
@@ -265,7 +259,7 @@ final class DockerApi {
       return;
     }
     String message = errorMessage(exchange);
-    // A daemon that is leaving, or a proxy before one that is not there.
+    // 502 to 504 are transient: the daemon is shutting down, or a proxy cannot reach it.
     throw status >= 502 && status <= 504
         ? new IOException(message)
         : new RefusedException(status, message);

@@ -158,7 +158,7 @@ public final class DockerCliConfig {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JsonProcessingException e) {
-      // Without the cause, which quotes the text.
+      // Omit the cause, because it quotes text that may contain credentials.
       throw new IOException(source + " is not JSON");
     }
   }

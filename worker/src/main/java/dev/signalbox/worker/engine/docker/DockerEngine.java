@@ -29,16 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs attempts in containers. A container is named by its attempt, so a second one is refused by
- * the daemon; it stays until the attempt's end is recorded, and its output can be read until then.
+ * Runs attempts in Docker containers. A container is named after its attempt, so the daemon rejects
+ * duplicates. It is kept, with its log, until the attempt's end is recorded.
  */
 public final class DockerEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(DockerEngine.class);
 
   /**
-   * Whose containers they are.
-   *
-   * @param cluster tells clusters apart that share a daemon; letters and digits
+   * Identifies the owner of containers.
+   * @param cluster an alphanumeric id that distinguishes clusters sharing a daemon
    * @param worker the worker's id
    */
   public record Owner(String cluster, String worker) {
@@ -48,10 +47,9 @@ public final class DockerEngine implements Engine {
   }
 
   /**
-   * What attempts get.
-   *
-   * @param directory the worker's
-   * @param outputBytesMax what is kept of an attempt's output
+   * The engine's settings.
+   * @param directory the worker's directory
+   * @param outputBytesMax the limit on an attempt's stored output
    */
   public record Config(
       DockerHost host, Path directory, Owner owner, long outputBytesMax, SqlContainers sql) {}
@@ -63,16 +61,17 @@ public final class DockerEngine implements Engine {
   private final DockerHost host;
   private final Supervisors supervisors;
 
-  /** Of attempts that have any. */
+  /** The values to mask, for attempts that have secrets. */
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
   private final Map<AttemptKey, Workspace> workspaces = new ConcurrentHashMap<>();
 
-  /** By the names of their containers. */
+  /** The attempts by container name. */
   private final Map<String, ContainerAttempt> attempts = new ConcurrentHashMap<>();
 
   /**
-   * @param supervisors end the containers when their lease is over and nobody else is there
+   * Creates the engine.
+   * @param supervisors remove the containers when the lease expires, even if the worker is down
    */
   public DockerEngine(Config config, Supervisors supervisors, AttemptListener listener) {
     owner = config.owner();
@@ -191,7 +190,7 @@ public final class DockerEngine implements Engine {
     }
   }
 
-  /** Leaves the containers alone with what they do. */
+  /** Closes the engine. The containers keep running. */
   @Override
   public void close() {
     LOG.debug("event=closed attempts={}", attempts.size());

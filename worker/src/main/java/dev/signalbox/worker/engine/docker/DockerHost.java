@@ -10,9 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a Docker daemon listens.
- *
- * @param text as people write it
+ * The address of a Docker daemon.
+ * @param text the address as a URL
  */
 public record DockerHost(String text, SocketAddress address) {
   private static final Pattern TCP =
@@ -42,8 +41,8 @@ public record DockerHost(String text, SocketAddress address) {
   }
 
   /**
-   * The usual socket, if it is there and this user may use it. Nobody is asked: where the system
-   * listens for a daemon that does not run yet, that would start it.
+   * Returns the default socket if it exists and is writable. Does not connect, because socket
+   * activation would start the daemon.
    */
   public static Optional<DockerHost> usual() {
     return Files.isWritable(USUAL) ? Optional.of(parse("unix://" + USUAL)) : Optional.empty();
@@ -56,7 +55,7 @@ public record DockerHost(String text, SocketAddress address) {
         : address.toString();
   }
 
-  /** Whether no other machine hears what is said to it. */
+  /** Whether the address is a Unix socket or a loopback address. */
   public boolean isLocal() {
     return !(address instanceof InetSocketAddress tcp)
         || (tcp.getAddress() != null && tcp.getAddress().isLoopbackAddress());

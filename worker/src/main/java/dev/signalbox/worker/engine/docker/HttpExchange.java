@@ -20,18 +20,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One request over HTTP/1.1 and its answer, on a connection of their own: the JDK's client knows no
- * Unix sockets. Whoever waits in it can be interrupted, which closes it.
+ * One HTTP/1.1 request and response on a dedicated connection. The JDK's client does not support
+ * Unix sockets. Interrupting a blocked call closes the connection.
  */
 final class HttpExchange implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
   /**
-   * What is sent.
-   *
+   * An HTTP request.
    * @param target path and query
-   * @param header one more line of the head, such as the type of the body
+   * @param header one extra header line, such as the content type
    * @param file the body, if it is too large for memory
    */
   record Request(String method, String target, String header, byte[] body, Optional<Path> file) {
@@ -77,12 +76,12 @@ final class HttpExchange implements AutoCloseable {
     return status;
   }
 
-  /** A header of the answer, by its name in lower case; empty if it has none. */
+  /** Returns a response header by its lower-case name; empty if absent. */
   String header(String name) {
     return headers.getOrDefault(name, "");
   }
 
-  /** Ends where the answer does; an answer that is cut off is an error. */
+  /** Returns the response body. Reading a truncated body throws. */
   InputStream body() {
     return body;
   }
@@ -100,7 +99,7 @@ final class HttpExchange implements AutoCloseable {
     }
   }
 
-  /** As it is sent, without the content of its file. */
+  /** Serializes the request, excluding a body that is in a file. */
   static byte[] bytes(Request request) {
     String head =
         request.method()
@@ -153,15 +152,13 @@ final class HttpExchange implements AutoCloseable {
     return line.toString().stripTrailing();
   }
 
-  /** Of a known length, or in chunks that each say theirs. */
+  /** A fixed-length or chunked response body. */
   private final class Body extends InputStream {
     private final boolean chunked;
     private long left;
     private boolean ended;
 
-    /**
-     * @param length -1 for chunks
-     */
+    /** A length of -1 selects chunked encoding. */
     Body(long length) {
       chunked = length < 0;
       left = Math.max(0, length);
@@ -187,7 +184,7 @@ final class HttpExchange implements AutoCloseable {
       }
       left -= done;
       if (left == 0 && chunked) {
-        // It came with the chunk, and would look as if more were there.
+        // Consume the chunk's trailing CRLF, or available() would count it as data.
         readLine(in);
       }
       return done;
@@ -203,7 +200,6 @@ final class HttpExchange implements AutoCloseable {
       ended = left == 0;
     }
 
-    /** What can be had without waiting, as far as it is known. */
     @Override
     public int available() throws IOException {
       return in.available();

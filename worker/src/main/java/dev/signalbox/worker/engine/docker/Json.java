@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-/** What reads and writes the daemon's JSON. Apart from all else, for it takes a while to load. */
+/** Holds the JSON mapper in its own class, so that the slow initialization is lazy. */
 final class Json {
   static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes containers that nobody needs any more, in the background: those of attempts whose end is
- * recorded, those that were left behind by a crash, and after a week those of workers that have not
- * come back for them.
+ * Removes unneeded containers in the background: those of attempts whose end is recorded, those
+ * orphaned by a crash, and, after a week, those abandoned by other workers.
  */
 final class Leftovers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
@@ -26,7 +25,8 @@ final class Leftovers implements AutoCloseable {
   private final ScheduledExecutorService thread = new Scheduler("container-leftovers");
 
   /**
-   * @param wanted whether a container of this name belongs to an attempt that is not forgotten
+   * Creates the cleaner.
+   * @param wanted tests whether a container name belongs to an attempt that is still tracked
    */
   Leftovers(DockerApi docker, DockerEngine.Owner owner, Predicate<String> wanted) {
     this.docker = docker;
@@ -34,12 +34,12 @@ final class Leftovers implements AutoCloseable {
     this.wanted = wanted;
   }
 
-  /** Looks for them now, and again every hour. */
+  /** Scans for leftover containers now and every hour. */
   void begin() {
     var _ = thread.scheduleWithFixedDelay(this::look, 0, ROUND_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Removes a container soon; if the daemon is away, when it is back. */
+  /** Removes a container asynchronously, once the daemon is available. */
   void remove(String container) {
     thread.execute(() -> tryRemove(container));
   }

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.LongConsumer;
 
 /**
- * Parts what a container has written into its two streams. The daemon sends pieces, each with eight
- * bytes before it: the stream, three zeros, the length.
+ * Demultiplexes a container's log into stdout and stderr. Each frame has an eight-byte header: the
+ * stream, three zeros and the length.
  */
 final class LogReader {
   private static final int HEADER_BYTES = 8;
@@ -22,9 +22,8 @@ final class LogReader {
   private LogReader() {}
 
   /**
-   * Copies all until the container has ended.
-   *
-   * @param grown is told how long the output is whenever nothing more is there for the moment
+   * Copies the log until the container ends.
+   * @param grown receives the output's length whenever no more data is available
    */
   static void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {

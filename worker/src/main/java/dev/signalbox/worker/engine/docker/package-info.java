@@ -1,8 +1,7 @@
 /**
- * Runs commands and scripts in containers of a Docker daemon. The daemon starts them, keeps their
- * output and knows how they ended, while servers, workers and supervisors come and go: so what
- * exists is taken up again by its name. Owns the daemon's API; must not know what a run or a job
- * is, beyond their names.
+ * Runs commands and scripts in Docker containers. The daemon keeps their output and exit status
+ * across restarts of servers, workers and supervisors, so containers are recovered by name. Owns
+ * the Docker API client; must know only the names of runs and jobs.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.docker;

@@ -16,10 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * Runs fake scripts, see {@link FakeScript} for their language, at a {@link FakeProcesses}. Whoever
- * owns the place moves its time.
- */
+/** Runs {@link FakeScript}s on a {@link FakeProcesses}, whose owner advances the time. */
 public final class FakeEngine implements Engine {
   private final FakeProcesses place;
 
@@ -28,7 +25,7 @@ public final class FakeEngine implements Engine {
     place.listen(listener);
   }
 
-  /** Writes frames to files, for places beside which real readers read. */
+  /** Appends a frame to a real file, for use with the real output readers. */
   public static long appendToFile(Path output, Frame frame) {
     try {
       Files.write(
@@ -73,7 +70,7 @@ public final class FakeEngine implements Engine {
     place.forget(key);
   }
 
-  /** The place goes on; nobody is told. */
+  /** Detaches the listener. The fake processes keep running. */
   @Override
   public void close() {
     place.listen(null);

@@ -19,19 +19,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where fake attempts live. It outlasts the engines that are opened on it, as real processes
- * outlast a server. Nothing moves but by {@link #advance}: with the same calls at the same times,
- * the same is told in the same order.
+ * Holds fake attempts, which outlive their engine as real processes outlive a server. Time moves
+ * only in {@link #advance}, so equal calls produce the same events in the same order.
  */
 public final class FakeProcesses {
-  /** Keeps what attempts write. */
+  /** Stores the output of attempts. */
   @FunctionalInterface
   public interface Frames {
-    /**
-     * Appends a frame.
-     *
-     * @return the file's length then
-     */
+    /** Appends a frame and returns the file's new length. */
     long append(Path output, Frame frame);
   }
 
@@ -64,16 +59,15 @@ public final class FakeProcesses {
   private long nowMs;
 
   /**
-   * A place with nothing in it.
-   *
-   * @param nowMs wall time, milliseconds since 1970
+   * Creates an instance without attempts.
+   * @param nowMs wall time in epoch milliseconds
    */
   public FakeProcesses(Frames frames, long nowMs) {
     this.frames = frames;
     this.nowMs = nowMs;
   }
 
-  /** When something is due next; empty if nothing ever is. */
+  /** Returns the time of the next step; empty if none is scheduled. */
   public synchronized OptionalLong nextDueMs() {
     return attempts.values().stream()
         .filter(attempt -> attempt.outcome == null)
@@ -82,7 +76,9 @@ public final class FakeProcesses {
         .min();
   }
 
-  /** Does what is due until then, in order of time. A time before the last one changes nothing. */
+  /**
+   * Runs the steps that are due up to {@code untilMs}, in time order. Ignores a time in the past.
+   */
   public synchronized void advance(long untilMs) {
     OptionalLong due = nextDueMs();
     while (due.isPresent() && due.getAsLong() <= untilMs) {
@@ -106,7 +102,7 @@ public final class FakeProcesses {
     }
   }
 
-  /** Whether an attempt lives here. */
+  /** Whether the attempt exists and has not ended. */
   public synchronized boolean lives(AttemptKey key) {
     Attempt attempt = attempts.get(key);
     return attempt != null && attempt.outcome == null;
@@ -172,7 +168,8 @@ public final class FakeProcesses {
 
   private static long dueMs(Attempt attempt) {
     if (attempt.stopState != null) {
-      // Asked to end: at once if it listens, else when it is killed or done.
+      // A stopped attempt ends at once, unless it ignores stops. Then it runs until it is killed or
+      // done.
       return attempt.stubborn ? Math.min(attempt.dueMs, attempt.killMs) : 0;
     }
     return attempt.dueMs;

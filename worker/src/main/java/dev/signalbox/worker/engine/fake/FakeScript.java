@@ -5,24 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A scripted outcome: one step a line, in order. Empty lines and lines that begin with {@code #}
- * mean nothing. A script that ends without a last word exits with 0.
- *
- * <table>
- * <caption>Steps</caption>
- * <tr><td>{@code log TEXT}</td><td>writes a line to stdout</td></tr>
- * <tr><td>{@code err TEXT}</td><td>writes a line to stderr</td></tr>
- * <tr><td>{@code bytes N}</td><td>writes N bytes to stdout, a line feed the last</td></tr>
- * <tr><td>{@code wait 5s}</td><td>takes so long; units are ms, s, m, h</td></tr>
- * <tr><td>{@code stubborn}</td><td>does not end when asked politely from now on</td></tr>
- * <tr><td>{@code exit N}</td><td>ends with an exit code from 0 to 255</td></tr>
- * <tr><td>{@code signal N}</td><td>ends by a signal from 1 to 64</td></tr>
- * <tr><td>{@code fail TEXT}</td><td>ends as FAILED with a message and no exit code</td></tr>
- * <tr><td>{@code lost}</td><td>ends as LOST</td></tr>
- * <tr><td>{@code hang}</td><td>runs until it is stopped</td></tr>
- * </table>
- *
- * @param steps in order
+ * A script for a fake attempt, with one step per line. Empty lines and lines that start with {@code
+ * #} are ignored. A script without a terminal step exits with 0.
+ * <ul>
+ * <li>{@code log TEXT} writes a line to stdout
+ * <li>{@code err TEXT} writes a line to stderr
+ * <li>{@code bytes N} writes N bytes to stdout, ending with a line feed
+ * <li>{@code wait 5s} waits; units are ms, s, m, h
+ * <li>{@code stubborn} ignores graceful stops from now on
+ * <li>{@code exit N} ends with an exit code from 0 to 255
+ * <li>{@code signal N} ends by a signal from 1 to 64
+ * <li>{@code fail TEXT} ends as FAILED with a message and no exit code
+ * <li>{@code lost} ends as LOST
+ * <li>{@code hang} runs until it is stopped
+ * </ul>
  */
 public record FakeScript(List<Step> steps) {
   /** One line of a script. */
@@ -30,13 +26,13 @@ public record FakeScript(List<Step> steps) {
     /** Writes to stdout, or to stderr. */
     record Write(boolean stderr, String text) implements Step {}
 
-    /** Writes so many bytes to stdout. */
+    /** Writes {@code count} bytes to stdout. */
     record Bytes(int count) implements Step {}
 
-    /** Takes time. */
+    /** Waits for the given time. */
     record Wait(long ms) implements Step {}
 
-    /** Takes no notice of TERM. */
+    /** Ignores SIGTERM from now on. */
     record Stubborn() implements Step {}
 
     /** Ends with an exit code. */
@@ -48,14 +44,14 @@ public record FakeScript(List<Step> steps) {
     /** Ends with a message. */
     record Fail(String message) implements Step {}
 
-    /** Nobody can know how it ended. */
+    /** Ends as LOST, with an unknown outcome. */
     record Lost() implements Step {}
 
     /** Does not end by itself. */
     record Hang() implements Step {}
   }
 
-  /** A line that is no step. */
+  /** Thrown for a script line that is not a valid step. */
   public static final class FakeScriptException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -73,9 +69,8 @@ public record FakeScript(List<Step> steps) {
   }
 
   /**
-   * Reads a script.
-   *
-   * @throws FakeScriptException for the first line that is no step
+   * Parses a script.
+   * @throws FakeScriptException for the first invalid line
    */
   public static FakeScript parse(String text) throws FakeScriptException {
     List<Step> steps = new ArrayList<>();

@@ -1,6 +1,7 @@
 /**
- * Scripted outcomes, for tests, the simulator and users' own tests. Owns the script language and a
- * place whose time is told from outside; must not know a clock, a thread or chance.
+ * An engine with scripted outcomes, for tests, the simulator and users' job tests. Owns the script
+ * language and fake processes whose time the caller advances; must not use clocks, threads or
+ * randomness.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.fake;

@@ -55,9 +55,7 @@ final class ClusterConnection implements AutoCloseable {
   private String problem = "";
   private boolean loading;
 
-  /**
-   * @param connected is given each new client
-   */
+  /** Creates a connection that passes each new client to {@code connected}. */
   ClusterConnection(Optional<Path> file, Consumer<KubernetesClient> connected) {
     this.file = file;
     this.connected = connected;
@@ -90,7 +88,7 @@ final class ClusterConnection implements AutoCloseable {
     }
   }
 
-  /** Returns what went wrong, or nothing. */
+  /** Loads the kubeconfig. Returns an error message, or an empty string on success. */
   private String load() {
     try {
       Kubeconfig kubeconfig = Kubeconfig.read(file);
@@ -106,7 +104,7 @@ final class ClusterConnection implements AutoCloseable {
       if (!keep) {
         client = current;
         if (previous != null) {
-          // Its own threads may be waiting for this lock.
+          // Close in the background, because the old client's threads may be waiting for this lock.
           Thread.ofVirtual().name("kubernetes-client-close").start(previous::close);
         }
         connected.accept(current);
@@ -118,7 +116,7 @@ final class ClusterConnection implements AutoCloseable {
     } catch (FileSystemException e) {
       return e.getFile() + " does not exist or is not readable";
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
-      // The library's parsers throw many kinds.
+      // The library's parsers throw many exception types.
       return String.valueOf(e.getMessage());
     }
   }
@@ -126,7 +124,7 @@ final class ClusterConnection implements AutoCloseable {
   private KubernetesClient build(Kubeconfig kubeconfig, Credentials next)
       throws IOException, GeneralSecurityException {
     Config config = kubeconfig.client();
-    // In these the library obeys Retry-After. Whoever calls tries again as long as it makes sense.
+    // The library honours Retry-After in these retries. Callers add their own retries.
     config.setRequestRetryBackoffLimit(CALL_RETRIES);
     if (!next.token().isEmpty()) {
       config.setOauthTokenProvider(this::token);

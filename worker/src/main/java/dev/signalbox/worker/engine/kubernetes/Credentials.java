@@ -84,7 +84,7 @@ record Credentials(String token, String certificate, String key, Instant expires
     try {
       status = new ObjectMapper().readTree(result.stdout()).path("status");
     } catch (JsonProcessingException e) {
-      // Without the cause, which quotes the output.
+      // Omit the cause, because it quotes output that may contain credentials.
       throw new IOException(plugin + " did not print JSON");
     }
     String expires = status.path("expirationTimestamp").asText("");
@@ -137,7 +137,7 @@ record Credentials(String token, String certificate, String key, Instant expires
     return info.toString();
   }
 
-  /** Without secrets. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "credentials until " + expires;

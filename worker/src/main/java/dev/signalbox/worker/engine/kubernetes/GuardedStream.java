@@ -14,17 +14,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * A stream from the API server whose reads can be given up. Load balancers drop idle connections
- * without closing them, and the client library has no read timeout.
+ * A stream from the API server with a read timeout. Load balancers drop idle connections without
+ * closing them, and the client library has no such timeout.
  */
 final class GuardedStream extends FilterInputStream {
   private static final long CHECK_MS = 250;
 
   private final Predicate<Duration> giveUp;
 
-  /**
-   * @param giveUp is asked repeatedly while a read waits, with the time that it has waited
-   */
+  /** Wraps a stream. {@code giveUp} is polled during a blocked read with the elapsed time. */
   GuardedStream(InputStream in, Predicate<Duration> giveUp) {
     super(in);
     this.giveUp = giveUp;

@@ -37,17 +37,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Runs attempts in pods. A pod is named by its attempt, so a second one is refused by the cluster;
- * it stays until the attempt's end is recorded.
+ * Runs attempts in Kubernetes pods. A pod is named after its attempt, so the API server rejects
+ * duplicates. It is kept until the attempt's end is recorded.
  */
 public final class KubernetesEngine implements Engine {
   /**
-   * Where pods run.
-   *
-   * @param kubeconfig how to reach the API server; empty for what {@code kubectl} would take, or
-   *     the account of the pod that this program runs in
-   * @param namespace of the pods
-   * @param template what each pod has besides: a file with a pod; empty for nothing
+   * The cluster, namespace and templates for pods.
+   * @param kubeconfig empty for {@code kubectl}'s default, or the in-cluster service account
+   * @param template a pod manifest that all pods are based on, if any
    * @param named the templates that a task can choose instead
    */
   public record Place(
@@ -61,12 +58,11 @@ public final class KubernetesEngine implements Engine {
   }
 
   /**
-   * What attempts get.
-   *
+   * The engine's settings.
    * @param worker the worker's id
-   * @param directory the worker's
-   * @param outputBytesMax what is kept of an attempt's output
-   * @param runHasEnded whether that is known of a run, as it is to servers
+   * @param directory the worker's directory
+   * @param outputBytesMax the limit on an attempt's stored output
+   * @param runHasEnded tests whether a run is known to have ended; only servers know that
    */
   public record Config(
       Place place,
@@ -76,7 +72,7 @@ public final class KubernetesEngine implements Engine {
       SqlContainers sql,
       Predicate<RunId> runHasEnded) {}
 
-  /** A kubelet rotates a log at 10 MiB, unless it is told otherwise. */
+  /** By default, a kubelet rotates a log at 10 MiB. */
   private static final int SQL_LOG_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final long LEFTOVERS_ROUND_MS = TimeUnit.MINUTES.toMillis(5);
@@ -94,8 +90,8 @@ public final class KubernetesEngine implements Engine {
   private final LeaseDeadline lease = new LeaseDeadline();
 
   /**
-   * @param workflows has the attempts that run on Argo; it is closed with the engine, as the pods
-   *     are
+   * Creates the engine, which closes {@code pods} and {@code workflows} when it is closed.
+   * @param workflows provides the workloads of attempts that run on Argo
    */
   public KubernetesEngine(
       Config config, Pods pods, Workload.Kind workflows, AttemptListener listener) {
@@ -120,7 +116,7 @@ public final class KubernetesEngine implements Engine {
         new PodLeftovers(tools.pods(), owner, this::isWanted, config.runHasEnded(), roundMs);
   }
 
-  /** Read for each pod, so that it may change. */
+  /** Reads the template for each pod, so that edits need no restart. */
   private Pod template(String name) {
     if (name.isEmpty() && place.template().isEmpty()) {
       return new PodBuilder().build();
@@ -189,7 +185,7 @@ public final class KubernetesEngine implements Engine {
       return;
     }
     String name = pod(order.key());
-    // This worker may have been taken for gone, and now adopts from itself.
+    // This worker may have been declared lost, and now be adopting its own earlier attempt's pod.
     attempts.forEach(
         (key, earlier) -> {
           if (key.number() < order.key().number() && earlier.name().equals(name)) {
@@ -230,7 +226,9 @@ public final class KubernetesEngine implements Engine {
     return new PodAttempt(tools, key, name, workload, note);
   }
 
-  /** Pods outlive the lease, for others adopt them; but none is made on an order from before. */
+  /**
+   * Pods outlive the lease so that other workers can adopt them, but expired orders create none.
+   */
   @Override
   public void renew(long endNs) {
     lease.renew(endNs);
@@ -299,7 +297,7 @@ public final class KubernetesEngine implements Engine {
     adoptions.remove(key);
   }
 
-  /** Leaves the pods alone with what they do. */
+  /** Closes the engine. The pods keep running. */
   @Override
   public void close() {
     attempts.values().forEach(PodAttempt::close);

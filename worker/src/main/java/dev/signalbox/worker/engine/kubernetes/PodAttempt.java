@@ -41,7 +41,7 @@ final class PodAttempt {
   /** The interval between polls for a step's pod, which is far less than a pod's start-up. */
   private static final long STEP_POLL_MS = 200;
 
-  /** How long a step is waited for that may have been given up unnoticed. */
+  /** How long to wait for a step whose status is unknown, and which Argo may have abandoned. */
   private static final Duration UNKNOWN_STEP_MAX = Duration.ofMinutes(30);
 
   /** After this time a pod is reported as waiting, even if Kubernetes gives no reason. */
@@ -95,7 +95,7 @@ final class PodAttempt {
   }
 
   /**
-   * The pod's name with this attempt's number, so attempts that share a pod have separate notes.
+   * Returns the recovery file's name. It has the attempt number, because attempts can share a pod.
    */
   static String noteName(AttemptKey key, String pod) {
     return pod.substring(0, pod.lastIndexOf('-') + 1) + key.number();
@@ -143,7 +143,7 @@ final class PodAttempt {
 
   private boolean stopOnce(long graceSeconds) throws IOException {
     try {
-      // The note comes first, so that a restarted worker knows why the pod has ended.
+      // Persist the stop first, so that a restarted worker knows why the pod ended.
       note.change(now -> now.withStop(thread.requestedStop()));
       workload.stop(graceSeconds);
       return true;
@@ -357,7 +357,7 @@ final class PodAttempt {
       if (!now.waits().isEmpty()) {
         waits(now.waits(), output);
       } else if ((nowNs - sinceNs) / 1_000_000 > WAITS_MS) {
-        // Not written to the output, which must not depend on a node's speed.
+        // Not written to the output, which must not depend on the Kubernetes node's speed.
         tools
             .listener()
             .waiting(

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
-/** A shell script that runs beside the program of a pod. */
+/** A shell script that runs in a pod through the exec API. */
 record PodExec(Pods pods, String pod, String script, List<String> arguments) {
   private static final int ERROR_BYTES_MAX = 400;
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -32,7 +32,7 @@ record PodExec(Pods pods, String pod, String script, List<String> arguments) {
     }
   }
 
-  /** Keeps the beginning only. */
+  /** A stderr buffer that keeps only the first bytes. */
   private static final class Errors extends ByteArrayOutputStream {
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
@@ -98,7 +98,7 @@ record PodExec(Pods pods, String pod, String script, List<String> arguments) {
         watch.getInput().write(chunk);
         watch.getInput().flush();
       } catch (IOException e) {
-        // The exit code says why.
+        // The write failed. The script's exit code gives the reason.
         return;
       }
     }

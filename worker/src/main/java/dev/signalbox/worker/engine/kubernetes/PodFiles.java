@@ -34,7 +34,9 @@ final class PodFiles implements AutoCloseable {
   private static final String ENDED = Workspace.CONTAINER_HOME + "/ended";
   private static final String COLLECTED = Workspace.CONTAINER_HOME + "/collected";
 
-  /** Not every sleep takes fractions. */
+  /**
+   * Falls back to whole seconds, because some implementations of {@code sleep} reject fractions.
+   */
   private static final String AWAIT =
       "await() { until [ -e $1 ]; do sleep 0.1 2>/dev/null || sleep 1; done; }\n";
 
@@ -68,7 +70,7 @@ final class PodFiles implements AutoCloseable {
   private static final String UNPACK =
       "mkdir -p \"$1\" && cd \"$1\" && head -c \"$2\" | tar -xof -";
 
-  /** For a directory that may be a volume, in which other pods are reading. */
+  /** Unpacks with atomic renames, for a volume that other pods may be reading. */
   private static final String UNPACK_ATOMICALLY =
       """
       set -e
@@ -92,9 +94,7 @@ final class PodFiles implements AutoCloseable {
   private volatile boolean closed;
   private volatile String failure = "";
 
-  /**
-   * @param mayWork false while another worker may have adopted the pod
-   */
+  /** Creates the copier. {@code mayWork} is false while another worker may have adopted the pod. */
   PodFiles(Pods pods, String pod, Workspace workspace, BooleanSupplier mayWork) {
     this.pods = pods;
     this.pod = pod;
@@ -103,7 +103,7 @@ final class PodFiles implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("files-" + pod).unstarted(this::run);
   }
 
-  /** What goes before the program's own arguments. */
+  /** Returns the wrapper command to put before the program's arguments. */
   static List<String> wrapper(Workspace workspace) {
     String script = BEFORE + (workspace.artifactRoots().isEmpty() ? "exec \"$@\"" : RUN_AND_HOLD);
     return List.of("/bin/sh", "-c", script, "sh", workspace.workdirAsSeen());
@@ -216,7 +216,7 @@ final class PodFiles implements AutoCloseable {
         words[2]);
   }
 
-  /** The end of the pod, with its artifacts, or with the reason why it was deleted. */
+  /** Adds the pod's artifacts to its outcome, or replaces the outcome if the transfer failed. */
   Outcome addTo(Outcome outcome) {
     if (!failure.isEmpty()) {
       return Outcome.failed(failure);
@@ -236,7 +236,7 @@ final class PodFiles implements AutoCloseable {
     closed = true;
     thread.interrupt();
     try {
-      // The next one uses the same files.
+      // Wait for the thread, because the next PodFiles instance uses the same files.
       thread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

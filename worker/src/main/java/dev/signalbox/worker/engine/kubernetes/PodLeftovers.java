@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes pods that nobody needs any more, in the background: those of attempts whose end is
- * recorded, those that were left behind by a crash, and after a week those of workers that have not
- * come back for them.
+ * Removes unneeded pods in the background: those of attempts whose end is recorded, those orphaned
+ * by a crash, and, after a week, those abandoned by other workers.
  */
 final class PodLeftovers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodLeftovers.class);
@@ -32,12 +31,15 @@ final class PodLeftovers implements AutoCloseable {
   private final long roundMs;
   private final ScheduledExecutorService thread = new Scheduler("pod-leftovers");
 
-  /** Own pods that nobody wanted at the last look. They have until the next to be adopted. */
+  /**
+   * This worker's pods that had no attempt at the last scan. They can be adopted until the next.
+   */
   private Set<String> unwanted = Set.of();
 
   /**
-   * @param wanted whether a pod of this name belongs to an attempt that is not forgotten
-   * @param roundMs between two looks
+   * Creates the cleaner.
+   * @param wanted tests whether a pod name belongs to an attempt that is still tracked
+   * @param roundMs the interval between scans
    */
   PodLeftovers(
       Pods pods,
@@ -57,7 +59,7 @@ final class PodLeftovers implements AutoCloseable {
     var _ = thread.scheduleWithFixedDelay(this::endOrphans, 0, RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Removes a pod soon; if the API server is away, when it is back. */
+  /** Removes a workload asynchronously, once the API server is available. */
   void remove(Workload workload) {
     thread.execute(() -> tryRemove(workload));
   }
@@ -98,7 +100,7 @@ final class PodLeftovers implements AutoCloseable {
         String name = pod.getMetadata().getName();
         boolean own =
             owner.worker().equals(pod.getMetadata().getLabels().get(PodSpecs.WORKER_LABEL));
-        // The pods of a workflow go with it.
+        // A workflow's pods are deleted with the workflow.
         if (wanted.test(name) || !PodSpecs.workload(pod).equals(name)) {
           continue;
         }

@@ -15,17 +15,19 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * How far a pod's log has been read. Each line comes with its time before it, so that who was cut
- * off asks for what is since then, and leaves out what it has. Belongs to one thread.
+ * Tracks the read position in a pod's log by line timestamps. After a disconnect, the reader
+ * requests lines since that time and skips duplicates. Not thread-safe.
  */
 final class PodLog {
   private static final int TIME_CHARS_MAX = 40;
   private static final int SAID_CHARS_MAX = 500;
 
-  /** A kubelet looks every ten seconds whether a log is to be rotated: a file has no less. */
+  /**
+   * A lower bound on the time that a log file covers: the kubelet checks for rotation every 10 s.
+   */
   private static final Duration FILE_SPAN_MIN = Duration.ofSeconds(5);
 
-  /** It rotates no log that is smaller. */
+  /** The kubelet does not rotate smaller logs. */
   private static final long FILE_BYTES_MIN = 1024 * 1024;
 
   /**
@@ -36,19 +38,19 @@ final class PodLog {
 
   private static final int RECENT_TIMES_MAX = 1_024;
 
-  /** How many lines were begun with each of the last times. */
+  /** The number of lines seen with each recent timestamp. */
   private final SequencedMap<String, Integer> recentTimes = new LinkedHashMap<>();
 
-  /** The greatest time of any line that was begun. */
+  /** The greatest timestamp seen. */
   private Instant latest = Instant.MIN;
 
-  /** Of the line that was begun last, as the log has it; empty before the first. */
+  /** The raw timestamp of the current line; empty before the first line. */
   private String time = "";
 
-  /** How many lines were begun that have this time. */
+  /** The number of lines seen with the current timestamp. */
   private int sameTime;
 
-  /** How much of the last one was taken. */
+  /** The number of bytes consumed from the current line. */
   private long lineBytes;
 
   /** The time of the first line that was ever read; empty if that is not known. */
@@ -59,7 +61,7 @@ final class PodLog {
   private boolean gap;
   private long bytesRead;
 
-  /** How long after it was written the last line was read. */
+  /** The delay between the writing and the reading of the last line. */
   private Duration lag = Duration.ZERO;
 
   /** The log begins later than it did: its oldest part was dropped. */
@@ -68,17 +70,16 @@ final class PodLog {
   }
 
   /**
-   * A log from its beginning.
-   *
-   * @param first its first time, if it was read before; else empty
-   * @param begins is told the time of its first line
+   * Creates a reader at the start of the log.
+   * @param first the log's first timestamp if it was read before, or empty
+   * @param begins receives the timestamp of the first line
    */
   PodLog(String first, Consumer<String> begins) {
     this.first = first;
     this.begins = begins;
   }
 
-  /** What comes after a time. */
+  /** Creates a reader for the lines after the given time. */
   static PodLog after(Instant last) {
     PodLog log = new PodLog("", any -> {});
     log.time = last.toString();
@@ -88,20 +89,19 @@ final class PodLog {
     return log;
   }
 
-  /** Whether a rotation has probably taken lines before they were read; Kubernetes does not say. */
+  /** Whether rotation has probably dropped unread lines. Kubernetes does not report that. */
   boolean hasGap() {
     return gap;
   }
 
-  /** From when on lines are wanted; empty for all. */
+  /** Returns the timestamp to request lines from; empty for the whole log. */
   String since() {
     return time.isEmpty() ? "" : Instant.parse(time).minus(DISORDER_MAX).toString();
   }
 
   /**
-   * Copies what is new until nothing more comes.
-   *
-   * @param grown is told how long the output is whenever nothing more is there for the moment
+   * Copies new lines until the stream ends.
+   * @param grown receives the output's length whenever no more data is available
    */
   void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {
@@ -144,11 +144,11 @@ final class PodLog {
     if (!before.isEmpty()) {
       throw new IOException(before.toString().strip());
     }
-    // The last line that was read comes again, unless its file is gone.
+    // The last line read is always resent, unless its file was rotated away.
     gap |= known.isGone() && bytesRead > FILE_BYTES_MIN;
   }
 
-  /** A line begins; answers how much of it was taken before. */
+  /** Starts a line, and returns how many of its bytes were already consumed. */
   private long begin(StringBuilder before, Known known) throws IOException {
     String at = before.toString().strip();
     try {
@@ -160,7 +160,7 @@ final class PodLog {
       throw new IOException(at, e);
     }
     Instant written = Instant.parse(at);
-    // A reader that is behind goes from its file to the newest, past any that were between.
+    // A lagging reader jumps to the newest log file, and skips any files in between.
     gap |=
         bytesRead > FILE_BYTES_MIN
             && lag.compareTo(FILE_SPAN_MIN) > 0
@@ -197,8 +197,8 @@ final class PodLog {
   }
 
   /**
-   * What was read before, and comes again: all lines up to the last one that was begun. If that one
-   * was rotated away, the first line that is later than all others is new.
+   * Recognizes resent lines, up to the last one read. If that line was rotated away, new data
+   * starts at the first timestamp later than all those seen.
    */
   private static final class Known {
     private static final long NOTHING = -1;
@@ -222,7 +222,7 @@ final class PodLog {
       return !time.isEmpty() && seen == 0;
     }
 
-    /** How much is known of the line that begins here; negative if it is new. */
+    /** Returns how many bytes of this line were already read; negative if the line is new. */
     long bytesOf(String at) {
       Instant now = Instant.parse(at);
       if (over) {

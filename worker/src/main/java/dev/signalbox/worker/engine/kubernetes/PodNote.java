@@ -5,7 +5,7 @@ import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 
-/** The note of one attempt, for several threads. It is on the disk once its pods are made. */
+/** An attempt's recovery data, persisted once its pods exist. Thread-safe. */
 final class PodNote {
   private final AttemptNotes notes;
   private final String name;

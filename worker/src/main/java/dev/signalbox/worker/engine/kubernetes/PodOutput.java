@@ -23,17 +23,17 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings what the pods of an attempt write into its output, once. Belongs to one thread. */
+/** Copies the logs of an attempt's pods to its output file, without duplicates. Not thread-safe. */
 final class PodOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodOutput.class);
   private static final String GAP =
       ErrorCode.CONTAINER_OUTPUT_LOST.message(
           "Kubernetes has rotated the log before all of it was read:" + " lines may be missing");
 
-  /** So often a log that should be there is asked for. */
+  /** The maximum number of tries to read a finished pod's log. */
   private static final int LOG_TRIES = 5;
 
-  /** A silent read of a complete log is repeated after this time. */
+  /** A read of a finished log is retried after this long without data. */
   private static final Duration COMPLETE_SILENCE_MAX = Duration.ofSeconds(20);
 
   private final PodAttempt.Tools tools;
@@ -43,10 +43,10 @@ final class PodOutput implements AutoCloseable {
   private OutputWriter writer;
   private PodLog log;
 
-  /** Whether its SQL program may have a spool file: after a restart that is not known. */
+  /** Whether the SQL program may be waiting with a spool file. After a restart this is unknown. */
   private boolean mayWait = true;
 
-  /** One for all reads: a line may be cut between two of them. */
+  /** Shared by all reads, because a line may be split between two of them. */
   private final LogSink commandLines;
 
   PodOutput(PodAttempt.Tools tools, AttemptKey key, Workload workload, PodNote note)
@@ -80,10 +80,10 @@ final class PodOutput implements AutoCloseable {
     return writer.length() == 0;
   }
 
-  /** A line of ours, where whoever waits for the attempt looks. */
+  /** Writes a Signalbox status line to the attempt's stderr. */
   void say(String what) throws InterruptedException {
     if (note.get().progress().offset() >= 0) {
-      // Whoever reads the log of this SQL program again would count it as the program's.
+      // When a SQL log is reread, this line would be counted as the program's output.
       return;
     }
     byte[] line = ("signalbox: " + what + "\n").getBytes(StandardCharsets.UTF_8);
@@ -120,7 +120,7 @@ final class PodOutput implements AutoCloseable {
         }
         LOG.debug("attempt={} action=read cause=\"{}\"", key, e.toString());
         if (followed && now.deleted()) {
-          // Its log goes with it, and was followed to its end.
+          // The log is deleted with the pod, and was already followed to its end.
           break;
         }
         if (now.isOver() && isForGood(pod, ++tries)) {
@@ -136,7 +136,9 @@ final class PodOutput implements AutoCloseable {
     }
   }
 
-  /** Asks the API server, so that the time in which that is away is not counted. */
+  /**
+   * Whether to give up on the log. Calls the API server first, so that outages do not use up tries.
+   */
   private boolean isForGood(WatchedPod pod, int tries) throws InterruptedException {
     if (tools.pods().state(pod.name()).phase() == Phase.GONE || tries == LOG_TRIES) {
       return true;
@@ -175,7 +177,7 @@ final class PodOutput implements AutoCloseable {
                 + " lines may be missing here"));
   }
 
-  /** Each time from its beginning: the writer leaves out what it has. */
+  /** Reads a SQL log from the start. The writer skips what it has already written. */
   private void readSql(WatchedPod pod, boolean follow)
       throws CannotRunException, IOException, InterruptedException {
     Progress progress = note.get().progress();
@@ -227,7 +229,7 @@ final class PodOutput implements AutoCloseable {
     }
   }
 
-  /** Lets a program end that waits for its results to be safe. */
+  /** Deletes the spool file, which lets the SQL program exit now that its results are stored. */
   private void release(WatchedPod pod, boolean runs) throws IOException, CannotRunException {
     if (runs && mayWait) {
       try (InputStream in = exec(pod, "rm", "-f", FrameLine.SPOOL_FILE)) {
@@ -237,7 +239,7 @@ final class PodOutput implements AutoCloseable {
     }
   }
 
-  /** How a pod has ended, with what its log says of that. */
+  /** Adds the errors found in the log to the pod's outcome. */
   Outcome explain(Outcome outcome) {
     if (note.get().sql()) {
       boolean failed =
@@ -246,11 +248,11 @@ final class PodOutput implements AutoCloseable {
           ? outcome.because(writer.lastError())
           : SqlLog.checked(outcome, note.get().progress().whole());
     }
-    // The line in its output may be beyond the limit.
+    // Repeat the gap notice in the outcome, because the output limit may have dropped it.
     return log.hasGap() && outcome.message().isEmpty() ? outcome.because(GAP) : outcome;
   }
 
-  /** Nothing more will come; gives its length. */
+  /** Finishes the output and returns its length. */
   long finish() throws InterruptedException {
     return writer.finish();
   }

@@ -68,7 +68,7 @@ public final class PodSecurity {
     return pod;
   }
 
-  /** The same for one container. */
+  /** Adds the missing {@code restricted} settings to one container. */
   public static Container restrict(Container container) {
     SecurityContext own =
         Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);

@@ -41,12 +41,11 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * What an API server is told of an attempt. All of it travels as data: scripts and secrets in a
- * Secret that belongs to the pod, and nothing is read by a shell or a template on the way.
- *
- * @param template what all pods have besides, as its owner has written it
- * @param secrets what must not stand in the pod's own text
- * @param workspace if it receives or passes on files
+ * Builds an attempt's Kubernetes objects. Scripts and secrets go into a Secret that the pod owns,
+ * and no value passes through a shell or template engine.
+ * @param template the operator's base manifest for the pod
+ * @param secrets values that must not appear in the pod spec
+ * @param workspace present if the attempt receives or produces files
  */
 public record PodSpecs(
     AttemptOrder order,
@@ -61,7 +60,7 @@ public record PodSpecs(
   public static final String RUN_LABEL = "dev.signalbox/run";
   public static final String TASK_LABEL = "dev.signalbox/task";
 
-  /** Whose step a pod is that a workflow has made and named. */
+  /** Names the workload that an Argo pod belongs to, because Argo chooses the pod's own name. */
   public static final String WORKLOAD_ANNOTATION = "dev.signalbox/workload";
 
   /** Keeps autoscalers from removing the node under a running task. */
@@ -72,13 +71,13 @@ public record PodSpecs(
 
   private static final int SECRET_BYTES_MAX = 1024 * 1024;
 
-  /** A longer text would fill its workflow. */
+  /** Longer values go into the Secret, to keep the Argo workflow small. */
   private static final int INLINE_CHARS_MAX = 256;
 
-  /** Of the variables that stand for arguments; a number follows. */
+  /** The prefix of the numbered variables that hold arguments. */
   private static final String ARGUMENT = "SIGNALBOX_ARGUMENT_";
 
-  /** What a container writes there, Kubernetes tells with its end. */
+  /** Kubernetes reports this file's content in the container's termination status. */
   private static final String VALUES_FILE = "/dev/termination-log";
 
   private static final String SCRIPT = "script";
@@ -87,7 +86,7 @@ public record PodSpecs(
   private static final String DIRECTORY = "/signalbox";
   private static final String ASSETS = "assets";
 
-  /** Of the job's files in the Secret; a number follows. */
+  /** The prefix of the numbered Secret keys that hold the job's files. */
   private static final String FILE = "file-";
 
   /** Where a task finds the job's files. */
@@ -96,18 +95,17 @@ public record PodSpecs(
   private static final int EXECUTABLE = 0755;
 
   /**
-   * Whose pods they are.
-   *
-   * @param cluster tells clusters of servers apart that share a namespace
+   * Identifies the owner of pods.
+   * @param cluster distinguishes Signalbox clusters that share a namespace
    * @param worker the worker's id
    */
   public record Owner(String cluster, String worker) {
-    /** A pod's name: that of its attempt, in the letters that Kubernetes allows. */
+    /** Returns the attempt's pod name, using only characters that Kubernetes allows. */
     String pod(AttemptKey key, int number) {
       return "signalbox-" + cluster + "-" + key.run() + "-" + task(key.task()) + "-" + number;
     }
 
-    /** The same for two tasks only if they are one. */
+    /** Converts a task name to a valid Kubernetes name, keeping different tasks distinct. */
     public static String task(String name) {
       String plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
       return plain.equals(name)
@@ -137,7 +135,7 @@ public record PodSpecs(
         .findFirst();
   }
 
-  /** With this image, unless the task has one. */
+  /** Returns a copy that uses this image if the task specifies none. */
   public PodSpecs withDefaultImage(String image) {
     return order.task().container().isNone()
         ? new PodSpecs(
@@ -153,7 +151,7 @@ public record PodSpecs(
         : this;
   }
 
-  /** The task's container is its last one. */
+  /** Builds the pod, with the task's container last. */
   public Pod pod() throws CannotRunException {
     Container asked = order.task().container();
     List<Volume> volumes = new ArrayList<>();
@@ -220,7 +218,7 @@ public record PodSpecs(
     }
   }
 
-  /** The task's container, with what the template says of it. */
+  /** Returns the task's container, initialized from the template. */
   private static ContainerBuilder main(PodBuilder template) {
     return template.buildSpec().getContainers().stream()
         .filter(each -> CONTAINER.equals(each.getName()))
@@ -237,7 +235,7 @@ public record PodSpecs(
     try {
       return template.get();
     } catch (RuntimeException e) {
-      // Its parsers throw many kinds.
+      // The library's parsers throw many exception types.
       String named = order.task().get(TaskOption.POD_TEMPLATE);
       String key = named.isEmpty() ? "kubernetes.pod" : "kubernetes.pod-templates." + named;
       throw new CannotRunException(
@@ -279,14 +277,14 @@ public record PodSpecs(
     context.endSecurityContext();
   }
 
-  // ---- what it runs ----------------------------------------------------------------------------
+  // ---- program, files and environment ----
 
   private void program(ContainerBuilder main, Container asked) {
     List<String> argv = argv();
     for (int i = 0; i < argv.size(); i++) {
       argv.set(i, isInSecret(argv.get(i)) ? "$(" + ARGUMENT + i + ")" : literal(argv.get(i)));
     }
-    // Argo would have to ask the registry for the image's own entry point.
+    // Set the full command, or Argo would have to look up the image's entry point in the registry.
     boolean whole =
         order.task().action() instanceof Action.Script
             || Engines.isInWorkflow(order.task())
@@ -312,7 +310,7 @@ public record PodSpecs(
     return argv;
   }
 
-  /** Its script, if that is a file, and the job's own files, by their paths. */
+  /** Returns the job's files by path, and the script if it is passed as a file. */
   private Map<String, byte[]> files() {
     Map<String, byte[]> files = new TreeMap<>();
     if (order.task().action() instanceof Action.Script script && isFile(script)) {
@@ -322,7 +320,7 @@ public record PodSpecs(
     return files;
   }
 
-  /** A token has a key that any worker can find without the order. */
+  /** Returns a file's key in the Secret. Tokens have fixed keys, so any worker can renew them. */
   private String fileKey(String path, int index) {
     return order.task().get(TaskOption.IDENTITY).tokens().keySet().stream()
         .filter(variable -> path.equals(ASSETS + "/" + AttemptOrder.secretPath(variable)))
@@ -366,12 +364,17 @@ public record PodSpecs(
         || isInSecret(script.text());
   }
 
-  /** Kubernetes replaces {@code $(NAME)} in arguments and variables; two dollars are one. */
+  /**
+   * Escapes dollar signs, because Kubernetes expands {@code $(NAME)} in arguments and variables.
+   */
   private static String literal(String text) {
     return text.replace("$", "$$");
   }
 
-  /** Argo takes two braces for a template, and has no way to escape them; it reads no Secret. */
+  /**
+   * Whether a value must go into the Secret. Argo expands double braces and has no escape for them,
+   * but it does not read Secrets.
+   */
   private boolean isInSecret(String text) {
     return secrets.stream().anyMatch(text::contains)
         || (Engines.isInWorkflow(order.task())
@@ -386,7 +389,7 @@ public record PodSpecs(
     }
     all.values().removeIf(value -> !isInSecret(value));
     if (Engines.isInWorkflow(order.task())) {
-      // So no step starts once the Secret is deleted, whoever tells Argo to run it again.
+      // Every step depends on the Secret, so Argo cannot rerun one after the Secret is deleted.
       all.put("SIGNALBOX_WORKLOAD", name);
     }
     return all;
@@ -403,7 +406,7 @@ public record PodSpecs(
     return List.copyOf(env.values());
   }
 
-  // ---- what it may have ------------------------------------------------------------------------
+  // ---- mounts and secrets ----
 
   private static void mounts(ContainerBuilder main, Container asked, List<Volume> volumes) {
     for (String mount : asked.mounts()) {
@@ -422,7 +425,7 @@ public record PodSpecs(
     }
   }
 
-  /** The Secret with all that must not stand in the pod's own text; empty if there is nothing. */
+  /** Builds the Secret for data that must not be in the pod spec; empty if there is none. */
   public Optional<Secret> secret() throws CannotRunException {
     Map<String, byte[]> data = new TreeMap<>();
     files().forEach((path, bytes) -> data.put(fileKey(path, data.size()), bytes));

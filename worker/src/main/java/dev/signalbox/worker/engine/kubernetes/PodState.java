@@ -20,16 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a pod is, as far as its attempt must know.
- *
- * @param phase where in its life it is
- * @param waits why it does not run yet, in the cluster's words; empty if that has none
- * @param hopeless whether what it waits for will not come by itself, most likely
- * @param startedMs wall time, milliseconds since 1970; 0 if it never ran
- * @param endedMs the same; only if it has ended
- * @param outcome how it ended; empty while it has not
- * @param message what its program has left for Kubernetes to tell
- * @param deleted whether it is gone, or has ended while it was to go
+ * The parts of a pod's status that its attempt needs.
+ * @param waits Kubernetes's reason why the pod has not started, or empty
+ * @param hopeless whether that reason is unlikely to resolve by itself
+ * @param startedMs wall time in epoch milliseconds; 0 if it never ran
+ * @param endedMs wall time; valid only if it has ended
+ * @param outcome empty until it has ended
+ * @param message the container's termination message
+ * @param deleted whether it is gone, or ended during its deletion
  */
 record PodState(
     Phase phase,
@@ -40,7 +38,7 @@ record PodState(
     Optional<Outcome> outcome,
     TerminationMessage message,
     boolean deleted) {
-  /** Of a pod's life, in their order. */
+  /** A pod's lifecycle phases, in order. */
   enum Phase {
     WAITS,
     RUNS,
@@ -49,7 +47,7 @@ record PodState(
     GONE
   }
 
-  /** Exit codes beyond are those of signals. */
+  /** Exit codes above this indicate a signal. */
   private static final int SIGNALS = 128;
 
   static final String REMOVED =
@@ -59,7 +57,7 @@ record PodState(
   static final PodState NEW = unended(Phase.WAITS, "", false, 0);
   static final PodState GONE = unended(Phase.GONE, "", false, 0);
 
-  /** The cluster has ended these for reasons of its own. */
+  /** Status reasons which mean that Kubernetes ended the pod, through no fault of the task. */
   private static final Set<String> TAKEN_AWAY =
       Set.of("Evicted", "Preempting", "NodeLost", "NodeShutdown", "Terminated", "NodeAffinity");
 
@@ -67,7 +65,7 @@ record PodState(
   private static final Pattern REJECTED =
       Pattern.compile("OutOf.+|UnexpectedAdmissionError|.+(Affinity|Alignment)Error|NodePorts");
 
-  /** The exit code of these is made up: the node has lost the container, or was restarted. */
+  /** Reasons with a synthetic exit code: the Kubernetes node lost the container, or restarted. */
   private static final Set<String> UNKNOWN_END = Set.of("ContainerStatusUnknown", "Unknown");
 
   /** Errors of a pull that usually pass: rate limits, timeouts, and outages of the registry. */
@@ -148,7 +146,7 @@ record PodState(
     return unended(Phase.WAITS, why, stuck.isPresent(), 0);
   }
 
-  /** The cluster's words for a condition, if the pod is in it. */
+  /** Returns Kubernetes's explanation of a pod condition, if the condition has this value. */
   private static Optional<String> condition(PodStatus status, String type, String value) {
     return status.getConditions().stream()
         .filter(each -> each.getType().equals(type) && each.getStatus().equals(value))
@@ -160,7 +158,10 @@ record PodState(
     return ended == null || Objects.requireNonNullElse(ended.getExitCode(), -1) > SIGNALS;
   }
 
-  /** A program that is told to go may well exit with 0: its work is not done for that. */
+  /**
+   * Whether deletion ended the pod. A program may exit with 0 on SIGTERM without finishing its
+   * work.
+   */
   private static boolean wasRemoved(Pod pod, @Nullable ContainerStateTerminated ended) {
     long dueMs = time(pod.getMetadata().getDeletionTimestamp());
     long graceMs =

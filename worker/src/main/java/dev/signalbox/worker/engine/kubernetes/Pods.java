@@ -41,7 +41,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The pods of one cluster of servers, as the API server has them; one watch tells of all. */
+/** Accesses the pods of one Signalbox cluster, with a single watch for all of them. */
 public final class Pods implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Pods.class);
   private static final int FORBIDDEN = 403;
@@ -57,10 +57,10 @@ public final class Pods implements AutoCloseable {
 
   private final ClusterConnection connection;
 
-  /** Who is told of a pod's changes, by its name. */
+  /** The listeners for pod changes, by pod name. */
   private final Map<String, Consumer<PodState>> told = new ConcurrentHashMap<>();
 
-  /** What the watch has told, by the names of the pods. */
+  /** The watch cache, by pod name. */
   private final Map<String, Pod> watched = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -69,7 +69,7 @@ public final class Pods implements AutoCloseable {
     this.namespace = place.namespace();
     this.cluster = cluster;
     connection = new ClusterConnection(place.kubeconfig(), this::beginWatch);
-    // The library takes seconds to load, which nobody should wait for who has no pods.
+    // Load the client library in the background: it takes seconds, and only pods need it.
     Thread.ofPlatform().daemon().name("kubernetes-client").start(this::connect);
   }
 
@@ -93,11 +93,11 @@ public final class Pods implements AutoCloseable {
             .runnableInformer(0)
             .exceptionHandler((begun, problem) -> !closed && !made.getHttpClient().isClosed())
             .addEventHandler(new Changes());
-    // It begins at once, or as soon as the API server answers.
+    // The watch starts as soon as the API server responds.
     var _ = watch.start();
   }
 
-  /** Each attempt as one pod. */
+  /** Returns the workload kind that runs each attempt as one pod. */
   public Workload.Kind single() {
     return (key, name) -> new SinglePod(this, name);
   }
@@ -106,17 +106,19 @@ public final class Pods implements AutoCloseable {
     return namespace;
   }
 
-  /** Tells clusters of servers apart that share a namespace. */
+  /** Returns the id that distinguishes Signalbox clusters sharing a namespace. */
   public String cluster() {
     return cluster;
   }
 
-  /** What the API server has said. */
+  /** Returns the API server's error message. */
   public static String words(KubernetesClientException e) {
     return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
   }
 
-  /** Whether the account may not do it. An API server that has just started says so of all. */
+  /**
+   * Whether RBAC denied the call. An API server that has just started denies all calls this way.
+   */
   static boolean lacksRight(KubernetesClientException e) {
     return e.getCode() == FORBIDDEN && words(e).matches("(?s).* cannot \\w+ resource .*");
   }
@@ -137,7 +139,9 @@ public final class Pods implements AutoCloseable {
     return e instanceof ClusterConnection.UnusableException || e.getCode() == UNAUTHORIZED;
   }
 
-  /** Waits until its library is loaded. Another client follows when a certificate is renewed. */
+  /**
+   * Returns the client, blocking until it has loaded. A certificate renewal replaces the client.
+   */
   public KubernetesClient client() {
     return connection.client();
   }
@@ -169,7 +173,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Tells of a pod's changes, until what it gives back is run. */
+  /** Registers a listener for a pod's changes. Run the result to unregister it. */
   Runnable watch(String name, Consumer<PodState> to) {
     told.put(name, to);
     return () -> told.remove(name, to);
@@ -179,17 +183,18 @@ public final class Pods implements AutoCloseable {
     return Optional.ofNullable(watched.get(name)).map(PodState::of);
   }
 
-  /** All that the watch knows, from memory. */
+  /** Returns all pods in the watch cache. */
   public Collection<Pod> watched() {
     return watched.values();
   }
 
-  /** Creates a pod, unless there is one of its name; answers which one is there now. */
+  /** Creates and returns the pod, or returns the existing pod of that name. */
   Pod create(Pod pod) {
     try {
       return pods().resource(pod).create();
     } catch (KubernetesClientException e) {
-      // A quota is looked at before the name, and may be used up by this very pod.
+      // Kubernetes checks quotas before name conflicts, and this same pod may have used up the
+      // quota.
       if (e.getCode() != CONFLICT && e.getCode() != FORBIDDEN) {
         throw e;
       }
@@ -210,12 +215,12 @@ public final class Pods implements AutoCloseable {
       if (mayPass(e) && !lacksRight(e) && e.getCode() != CONFLICT) {
         throw e;
       }
-      // Other policies may accept the pod that a controller makes of it.
+      // Ignore other policies, which may accept the pod once a controller creates it.
       return PodSecurity.isViolation(e);
     }
   }
 
-  /** Creates a Secret unless it exists, which goes when its owner goes. */
+  /** Creates a Secret unless it exists. Kubernetes deletes it with its owner. */
   public void create(Secret secret, HasMetadata owner) {
     secret.getMetadata().setNamespace(namespace);
     secret.addOwnerReference(owner);
@@ -254,7 +259,7 @@ public final class Pods implements AutoCloseable {
     return Optional.ofNullable(pods().withName(name).get()).map(PodState::of).orElse(PodState.GONE);
   }
 
-  /** Labels a pod, if it is there, as this worker's: the one before must not clear it away. */
+  /** Labels an existing pod as this worker's, so that its previous worker does not delete it. */
   void claim(String name, String worker) {
     patchMetadata(name, Map.of("labels", Map.of(PodSpecs.WORKER_LABEL, worker)));
   }
@@ -270,14 +275,13 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Asks for its end; it is gone when the watch says so. */
+  /** Requests the pod's deletion. The watch reports when it is gone. */
   void delete(String name, long graceSeconds) {
     // With 0 the API server would forget the pod at once, while its processes still live.
     long seconds = Math.max(1, graceSeconds);
     pods().withName(name).withGracePeriod(seconds).delete();
   }
 
-  /** Whether its program has ended well. */
   public static boolean hasSucceeded(Pod pod) {
     return PodState.of(pod)
         .outcome()
@@ -285,7 +289,7 @@ public final class Pods implements AutoCloseable {
         .isPresent();
   }
 
-  /** Deletes a pod unless its program has ended; whether it had not. */
+  /** Deletes a pod unless its program has ended. Returns whether it requested the deletion. */
   public boolean end(Pod pod, long graceSeconds) {
     boolean lives = !PodState.of(pod).isOver();
     if (lives) {
@@ -294,7 +298,9 @@ public final class Pods implements AutoCloseable {
     return lives;
   }
 
-  /** An earlier attempt of the task may be lost to us, and live on there. */
+  /**
+   * Deletes the pods of the task's earlier attempts, which may still run although they are LOST.
+   */
   public void endEarlier(PodSpecs specs) throws Workload.NotYetException {
     AttemptKey key = specs.order().key();
     boolean lives = false;
@@ -306,7 +312,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Those of all attempts of a task. */
+  /** Returns the pods of all attempts of a task. */
   public List<Pod> ofTask(AttemptKey key) {
     return list(
         Map.of(
@@ -316,7 +322,7 @@ public final class Pods implements AutoCloseable {
             PodSpecs.Owner.task(key.task())));
   }
 
-  /** What a command writes that is run beside the program of a pod. */
+  /** Executes a command in a pod, and returns its stdout. */
   InputStream exec(String name, String... argv) throws IOException, CannotRunException {
     try {
       ExecWatch command = container(name).redirectingOutput().exec(argv);
@@ -347,7 +353,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** From the API server; empty if the pod is gone. */
+  /** Reads a pod's annotation from the API server; empty if the pod is gone. */
   Optional<String> annotation(String name, String key) {
     return Optional.ofNullable(pods().withName(name).get())
         .map(pod -> pod.getMetadata().getAnnotations().get(key));
@@ -357,16 +363,15 @@ public final class Pods implements AutoCloseable {
     patchMetadata(name, Map.of("annotations", Map.of(key, value)));
   }
 
-  /** Those that have these labels. */
+  /** Lists this cluster's pods that have the labels. */
   List<Pod> list(Map<String, String> labels) {
     return pods().withLabel(PodSpecs.CLUSTER_LABEL, cluster).withLabels(labels).list().getItems();
   }
 
   /**
-   * Its log, each line with its time.
-   *
-   * @param since a time of a line, or empty for all
-   * @param follow whether to wait for more as long as it runs
+   * Opens a pod's log, with a timestamp on each line.
+   * @param since the timestamp to start at, or empty for all lines
+   * @param follow whether to stream until the pod ends
    * @param giveUp as for {@link GuardedStream}
    */
   InputStream log(String name, String since, boolean follow, Predicate<Duration> giveUp)

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** An attempt as one pod, which has its name. */
+/** A workload of one pod, named after its attempt. */
 record SinglePod(Pods pods, String name) implements Workload {
   @Override
   public void create(PodSpecs specs, Optional<Adoption> adoption)
@@ -17,7 +17,7 @@ record SinglePod(Pods pods, String name) implements Workload {
     if (adoption.isPresent()) {
       pods.claim(name, specs.owner().worker());
       if (adoption.get().hasStarted()) {
-        // If it is gone, making it again would run it twice.
+        // Do not recreate an adopted pod that is gone, because the task would run twice.
         return;
       }
     }

@@ -17,8 +17,9 @@ final class StartDeadline {
   private boolean transientPull;
 
   /**
-   * @param waited since the first check
-   * @throws CannotRunException if the pod is given up
+   * Checks whether to keep waiting for the pod.
+   * @param waited the time since the first check
+   * @throws CannotRunException if the deadline has passed
    */
   void check(PodState state, Duration waited) throws CannotRunException {
     if (!state.hopeless()) {

@@ -8,17 +8,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The values of a pod, as Kubernetes tells them with its end.
- *
- * @param bytesMax where Kubernetes cuts without a word: a text of that length is not to be trusted
+ * A pod's termination message, which carries the task outputs.
+ * @param bytesMax the length at which Kubernetes silently truncates it
  */
 record TerminationMessage(String text, int bytesMax) {
   private static final int CONTAINER_BYTES_MAX = 4 * 1024;
 
-  /** Its containers have equal shares of this. */
+  /** The limit per pod, divided equally among its containers. */
   private static final int POD_BYTES_MAX = 12 * 1024;
 
-  /** What Kubernetes puts for bytes that are no text. */
+  /** The character that Kubernetes substitutes for invalid UTF-8. */
   private static final int REPLACEMENT = 0xfffd;
 
   static final TerminationMessage NONE = new TerminationMessage("", CONTAINER_BYTES_MAX);
@@ -32,7 +31,7 @@ record TerminationMessage(String text, int bytesMax) {
     return new TerminationMessage(text, Math.min(CONTAINER_BYTES_MAX, POD_BYTES_MAX / containers));
   }
 
-  /** The end of a program with these values. */
+  /** Parses the task outputs and adds them to the outcome. */
   Outcome addTo(Outcome outcome, List<String> secrets) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= bytesMax) {

@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.worker.engine.kubernetes.PodState.Phase;
 
-/** What is known of one pod, for a thread that waits for it. */
+/** The latest known state of one pod, which a thread can wait on. */
 final class WatchedPod implements AutoCloseable {
   private static final long WAIT_MS = 1_000;
 
@@ -25,7 +25,9 @@ final class WatchedPod implements AutoCloseable {
     return state;
   }
 
-  /** An end is known for good, also when the pod is gone; an answer may be older than the watch. */
+  /**
+   * Only advances the phase, because an API response may be older than the watch. ENDED is final.
+   */
   private synchronized void know(PodState next) {
     if (state.phase() != Phase.ENDED && next.phase().compareTo(state.phase()) >= 0) {
       state = next;
@@ -33,10 +35,10 @@ final class WatchedPod implements AutoCloseable {
     }
   }
 
-  /** Waits a second at most for this phase or a later one; answers what is then. */
+  /** Waits up to a second for this phase or a later one, and returns the current state. */
   PodState await(Phase phase) throws InterruptedException {
     if (!state().isOver()) {
-      // The watch may have told of it before, or not have begun yet.
+      // The watch may have fired before this listener was added, or may not have started yet.
       know(pods.watched(name).orElseGet(() -> pods.state(name)));
     }
     long endNs = System.nanoTime() + WAIT_MS * 1_000_000;

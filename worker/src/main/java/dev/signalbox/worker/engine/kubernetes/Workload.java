@@ -9,34 +9,34 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * What an attempt has in a cluster: a pod, or steps of a workflow, whose pods run one after the
- * other. Every call may be repeated, and throws the client's exception if the cluster is away.
+ * An attempt's Kubernetes objects: one pod, or workflow steps whose pods run in sequence. Calls are
+ * idempotent, and throw the client's exception if Kubernetes is unavailable.
  */
 public interface Workload {
-  /** Finds that of an attempt, which need not exist yet. */
+  /** Provides handles to workloads, which need not exist yet. */
   interface Kind extends AutoCloseable {
-    /** By the name of the attempt, or of the one that it adopts. */
+    /** Returns the workload with this name, which is the attempt's own or the adopted attempt's. */
     Workload of(AttemptKey key, String name);
 
     @Override
     default void close() {}
   }
 
-  /** How one of its steps stands. */
+  /** The status of one step. */
   sealed interface Step {
     record InPod(String pod, boolean last) implements Step {}
 
-    /** It has no pod yet; the reason may be empty. */
+    /** The step has no pod yet. The reason may be empty. */
     record Waits(String why) implements Step {}
 
-    /** It has no pod, and nothing tells whether it will get one. */
+    /** The step has no pod, and it is unknown whether it will get one. */
     record Unknown(String why) implements Step {}
 
-    /** It has no pod, and will have none. */
+    /** The step has no pod and will not get one. */
     record Never(Outcome outcome) implements Step {}
   }
 
-  /** It cannot be made now, but later. The message is for users. */
+  /** The workload cannot be created yet. The message is for users. */
   final class NotYetException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -45,29 +45,29 @@ public interface Workload {
     }
   }
 
-  /** Makes it, unless it is there, or was. */
+  /** Creates the workload, unless it exists or has existed. */
   void create(PodSpecs specs, Optional<Adoption> adoption) throws IOException, CannotRunException;
 
-  /** By its index. While it waits the answer comes from memory. */
+  /** Returns a step's status. For a waiting step, it comes from the watch cache. */
   Step step(int index);
 
-  /** Ends what runs, and lets nothing more begin. Pods that have ended keep their logs. */
+  /** Stops running pods and prevents further steps. Finished pods keep their logs. */
   void stop(long graceSeconds);
 
-  /** A step has not succeeded: gives the attempt's end. */
+  /** Handles an unsuccessful step, and returns the attempt's outcome. */
   default Outcome failed(int index, Outcome outcome) {
     return outcome;
   }
 
-  /** The attempt's end is recorded. */
+  /** Cleans up after the attempt's end has been recorded. */
   void remove();
 
-  /** Where people can look at it. */
+  /** Returns a URL at which users can view the workload. */
   default Optional<String> link() {
     return Optional.empty();
   }
 
-  /** Leaves out of a pod's log what its program has not written. */
+  /** Filters out the log lines that the task's program did not write. */
   default LogSink filter(LogSink to) {
     return to;
   }

@@ -1,8 +1,7 @@
 /**
- * Runs commands and scripts in pods of a Kubernetes cluster. The cluster starts them, keeps what
- * they write for a while and knows how they ended; a pod is named by its attempt, so that creating
- * it twice is refused there. Owns the API server's API; must not know what a run or a job is,
- * beyond their names.
+ * Runs commands and scripts in Kubernetes pods. Kubernetes keeps their exit status and, for a
+ * while, their logs. A pod is named after its attempt, so it cannot be created twice. Owns all use
+ * of the Kubernetes API; must know only the names of runs and jobs.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.kubernetes;

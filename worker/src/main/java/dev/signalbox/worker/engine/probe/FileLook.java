@@ -6,9 +6,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Looks whether there is a file, or a directory. */
+/** Checks whether a file or directory exists. */
 record FileLook(Path file) implements Look {
-  /** An empty user is the worker's own. */
+  /** Returns a check that runs as this OS user; empty means the worker's user. */
   static Look as(String user, Path file) {
     return user.isEmpty() ? new FileLook(file) : new UserFileLook(file, user);
   }

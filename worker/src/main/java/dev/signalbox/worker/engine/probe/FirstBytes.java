@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
-/** The beginning of an answer: what is beyond it is not even fetched. */
+/** Collects the first bytes of an HTTP response, and does not download the rest. */
 final class FirstBytes implements BodySubscriber<byte[]> {
   private final int countMax;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

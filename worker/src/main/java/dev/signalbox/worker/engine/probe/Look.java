@@ -5,26 +5,25 @@ import dev.signalbox.core.run.Outcome;
 import java.util.Map;
 import java.util.Optional;
 
-/** One way to look at the world. Takes a while, but not for ever. */
+/** Checks an external condition once. May block for a bounded time. */
 @FunctionalInterface
 interface Look {
   /**
-   * What a look has seen.
-   *
-   * @param text for the log; the same for as long as nothing has changed
-   * @param end of the attempt; empty if it waits on
+   * The result of one check.
+   * @param text a log message that stays the same until the condition changes
+   * @param end the attempt's outcome; empty to keep waiting
    */
   record Seen(String text, Optional<Outcome> end) {
     static Seen notYet(String text) {
       return new Seen(text, Optional.empty());
     }
 
-    /** The wait is over, and hands on these values. */
+    /** The condition is met, and the task succeeds with these outputs. */
     static Seen there(String text, Map<String, String> values) {
       return new Seen(text, Optional.of(Outcome.exited(0).with(values)));
     }
 
-    /** It can never be seen. */
+    /** The condition can never be met, so the task fails. */
     static Seen never(String why) {
       return new Seen(why, Optional.of(Outcome.failed(ErrorCode.TASK_WAIT_INVALID, why)));
     }

@@ -88,7 +88,9 @@ record PatternLook(Path pattern, String user) implements Look {
     }
   }
 
-  /** Only a list that is too long anyway is cut. */
+  /**
+   * Lists the matches as the OS user. Truncation affects only lists that exceed the limit anyway.
+   */
   private List<String> matchesAsUser() throws IOException, FileProblem {
     String glob = pattern.toString().replace("[", "[[]");
     byte[] output = OsUser.resolve(user).requireSwitch().shell(TIMEOUT, LIST, glob).run().output();

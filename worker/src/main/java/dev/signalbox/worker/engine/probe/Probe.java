@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt that waits. It looks without its lock, so that it can be stopped meanwhile. */
+/** An attempt that polls a condition. Checks run outside the lock, so they do not block a stop. */
 final class Probe {
   private static final Logger LOG = LoggerFactory.getLogger(Probe.class);
 
@@ -31,7 +31,7 @@ final class Probe {
     }
   }
 
-  /** Whether it must look again. */
+  /** Runs one check, and returns whether to keep polling. */
   boolean look() throws InterruptedException {
     if (hasEnded()) {
       return false;
@@ -56,17 +56,17 @@ final class Probe {
         listener.output(key, log.length());
       }
     } catch (IOException e) {
-      // The wait is worth more than its log.
+      // A failure to write the log must not fail the wait.
       LOG.warn("attempt={} action=log cause=\"{}\"", key, e.toString());
     }
   }
 
-  /** Nobody wants to hear of it any more. */
+  /** Stops polling without reporting an outcome. */
   synchronized void leave() {
     ended = true;
   }
 
-  /** Once: what comes later changes nothing. */
+  /** Reports the outcome. Later calls are ignored. */
   synchronized void end(Outcome outcome) {
     if (!ended) {
       ended = true;

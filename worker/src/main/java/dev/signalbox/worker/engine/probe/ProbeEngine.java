@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for files and answers: thousands of attempts share a few threads, which look for one after
- * the other. It keeps nothing for its next life, in which the same attempts are started again.
+ * Polls for files and HTTP responses. Thousands of attempts share a few threads. Nothing is
+ * persisted: after a restart, the attempts are started again.
  */
 public final class ProbeEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(ProbeEngine.class);
 
-  /** So many looks at the same time. */
+  /** The maximum number of concurrent checks. */
   private static final int LOOKS_MAX = 10;
 
   private static final long IDLE_SECONDS = 60;
@@ -51,7 +51,7 @@ public final class ProbeEngine implements Engine {
   private final Map<AttemptKey, Probe> probes = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor looks = new Scheduler("look-", LOOKS_MAX);
 
-  /** Made when it is needed: it reads all certificates that the machine trusts. */
+  /** Created lazily, because it loads the machine's whole trust store. */
   private @Nullable HttpClient http;
 
   private @Nullable HttpClient restrictedHttp;
@@ -154,7 +154,7 @@ public final class ProbeEngine implements Engine {
           ? new PatternLook(file, user)
           : FileLook.as(user, file);
     } catch (IllegalArgumentException e) {
-      // Its own words would have the whole URL, with what is secret in it.
+      // Omit the exception's message, which has the full URL and may contain secrets.
       return () -> Look.Seen.never(wait.subject() + " is neither a path nor a URL");
     }
   }
@@ -168,7 +168,7 @@ public final class ProbeEngine implements Engine {
       LOG.debug("event=interrupted");
     } catch (RuntimeException e) {
       if (!looks.isShutdown()) {
-        // Without its message, which may contain a URL with a secret.
+        // Omit the exception's message, which may contain a URL with a secret.
         probe.end(
             Outcome.failed(ErrorCode.EXEC_INTERNAL, "internal error: " + e.getClass().getName()));
         LOG.error(
@@ -179,7 +179,7 @@ public final class ProbeEngine implements Engine {
     }
   }
 
-  /** Of an earlier life it knows nothing, and none of it is alive. */
+  /** Returns all keys as unknown, because no probe survives a restart. */
   @Override
   public Set<AttemptKey> recover(Set<AttemptKey> expected) {
     return Set.copyOf(expected);

@@ -15,11 +15,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The output of an attempt that waits: a line with the time for each change of what it sees. The
- * file is open only while a line is written, since thousands may wait.
+ * The output of a polling attempt: a timestamped line whenever the check's result changes. The file
+ * is open only during a write, because thousands of attempts may wait.
  */
 final class ProbeLog {
-  /** What changes so often need not be known longer. */
+  /** Limits the log of a check whose result keeps changing. */
   private static final int BYTES_MAX = 1024 * 1024;
 
   private final Path file;
@@ -27,13 +27,13 @@ final class ProbeLog {
   private long length;
   private String last = "";
 
-  /** Goes on with the file, if an earlier life of this program has begun it. */
+  /** Continues the existing file, if one remains from before a restart. */
   ProbeLog(Path file, boolean timed) throws IOException {
     this.timed = timed;
     this.file = file;
     if (Files.exists(file)) {
       ByteReader in = new ByteReader(Files.readAllBytes(file));
-      // The last frame may not be there to its end.
+      // The last frame may be incomplete.
       while (in.remaining() >= 4) {
         int size = in.i32();
         if (size > in.remaining()) {
@@ -48,16 +48,15 @@ final class ProbeLog {
     }
   }
 
-  /** The bytes of whole frames. */
+  /** Returns the total length of the complete frames. */
   long length() {
     return length;
   }
 
   /**
-   * Adds a line if it says something new.
-   *
-   * @return whether it did
-   * @param end it is the last one, and must outlive the machine's power
+   * Appends a line unless it repeats the previous one.
+   * @param end whether this is the last line, which is synced to disk
+   * @return whether the line was added
    */
   boolean add(String text, boolean end) throws IOException {
     if (text.equals(last)) {

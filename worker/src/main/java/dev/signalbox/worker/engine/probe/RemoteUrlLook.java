@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps a restricted namespace from the services that trust this machine: those on its loopback and
- * link-local addresses.
+ * Blocks a restricted namespace from loopback and link-local addresses, whose services trust this
+ * machine.
  */
 record RemoteUrlLook(URI url, Look probe) implements Look {
   @Override

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Looks whether a URL answers with success, and with the text that is waited for. */
+/** Checks whether a URL returns a success status and the expected text. */
 final class UrlLook implements Look {
   private static final int SECONDS_MAX = 10;
   private static final int ANSWER_BYTES_MAX = 1024 * 1024;
@@ -22,9 +22,7 @@ final class UrlLook implements Look {
   private final String contains;
   private final String shown;
 
-  /**
-   * @throws IllegalArgumentException if it has no URL
-   */
+  /** Throws an {@link IllegalArgumentException} if the probe's URL is invalid. */
   UrlLook(HttpClient http, Action.Probe wait) {
     this.http = http;
     this.request = HttpRequest.newBuilder(URI.create(wait.url())).build();
@@ -41,7 +39,7 @@ final class UrlLook implements Look {
     } catch (TimeoutException e) {
       return Seen.notYet(shown + " did not respond within " + SECONDS_MAX + " s");
     } catch (ExecutionException e) {
-      // Its kind says enough; some messages have the whole URL, with what is secret in it.
+      // Report only the exception's type, because its message may contain a URL with secrets.
       String why = String.valueOf(e.getCause()).replaceFirst(":.*", "").replaceFirst(".*\\.", "");
       return Seen.notYet(shown + " cannot be reached: " + why);
     } finally {

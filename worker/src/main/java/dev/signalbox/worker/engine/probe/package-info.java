@@ -1,6 +1,6 @@
 /**
- * Waits until files or answers are there, without processes or threads of their own. Owns what a
- * look sees; remembers nothing beyond its own life, since a look may be repeated.
+ * Polls for files and HTTP responses, without a process or thread per attempt. Owns the checks.
+ * Persists no state, because a check can safely be repeated.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.probe;

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files and directories that are made for attempts and go with them, all of one kind. */
+/** Manages one kind of per-attempt file or directory, which is deleted with its attempt. */
 public final class AttemptFiles implements AttemptPlace {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptFiles.class);
   private static final Set<PosixFilePermission> OWNERS =
@@ -35,9 +35,7 @@ public final class AttemptFiles implements AttemptPlace {
 
   private final Path directory;
 
-  /**
-   * @param directory theirs alone; made if it is missing
-   */
+  /** Uses the directory exclusively, and creates it if needed. */
   public AttemptFiles(Path directory) {
     this.directory = directory.toAbsolutePath();
     try {
@@ -64,14 +62,14 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   /**
-   * An order may come again: after a full disk, which has cut the file, or while its process reads
-   * the file, and would take an empty script for one that has succeeded.
+   * Whether the file already has this content. A repeated order must repair a file truncated by a
+   * full disk, but not rewrite one in use: an empty script would appear to succeed.
    */
   private static boolean isWritten(Path file, byte[] bytes) throws IOException {
     return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), bytes);
   }
 
-  /** Writes several into a directory, for nobody to change: this user can read them, and run. */
+  /** Writes read-only, executable files into the attempt's private directory. */
   public void write(AttemptKey key, Map<String, byte[]> files) throws IOException {
     Path made = realDirectory(key);
     for (Map.Entry<String, byte[]> each : files.entrySet()) {
@@ -90,7 +88,7 @@ public final class AttemptFiles implements AttemptPlace {
     return inMemory(makeDirectory(key)).orElse(path(key));
   }
 
-  /** Replaces one of them atomically. Fails if its directory does not exist. */
+  /** Replaces one of the attempt's files atomically. Fails if its directory does not exist. */
   void replace(AttemptKey key, String name, byte[] bytes) throws IOException {
     Path file = path(key).resolve(name);
     Path next =
@@ -98,11 +96,11 @@ public final class AttemptFiles implements AttemptPlace {
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Makes the attempt's directory a link to one in memory, which no disk and no backup sees. */
+  /** Links the attempt's directory to shared memory, to keep its files off disks and backups. */
   public void placeInMemory(AttemptKey key) throws IOException {
     Path link = path(key);
     if (!Files.isDirectory(link)) {
-      // The link comes first, so that nothing is ever there of which nobody knows.
+      // Create the link first, so that a crash cannot leave an untracked directory.
       Path place = MEMORY.resolve(IN_MEMORY + UUID.randomUUID());
       Files.deleteIfExists(link);
       Files.createSymbolicLink(link, place);
@@ -130,7 +128,7 @@ public final class AttemptFiles implements AttemptPlace {
     return made;
   }
 
-  /** Removes what was made for the attempt; nothing if there is nothing. */
+  /** Removes the attempt's files, if any. */
   public void remove(AttemptKey key) {
     // Most attempts have few of these files. With NOFOLLOW_LINKS, the JDK would throw internally
     // for
@@ -140,7 +138,7 @@ public final class AttemptFiles implements AttemptPlace {
     }
   }
 
-  /** Removes what was made for all but these. */
+  /** Removes the files of all other attempts. */
   public void retain(Set<AttemptKey> keys) {
     Set<String> names = new HashSet<>();
     keys.forEach(key -> names.add(name(key)));
@@ -160,8 +158,8 @@ public final class AttemptFiles implements AttemptPlace {
   }
 
   /**
-   * A working directory may be left with millions of files: then it goes in the background, for
-   * whoever asks has attempts to start and to stop.
+   * Removes a non-empty directory in the background, because it may hold millions of files and the
+   * caller must keep starting and stopping attempts.
    */
   private static void remove(Path path) {
     try {
@@ -177,7 +175,7 @@ public final class AttemptFiles implements AttemptPlace {
   private static void removeTree(Path path) {
     try {
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-        // Some package managers take the right to write away from what they have unpacked.
+        // Some package managers make the directories that they unpack read-only.
         if (!Files.isWritable(path)) {
           Files.setPosixFilePermissions(path, OWNERS);
         }

@@ -17,7 +17,7 @@ public interface AttemptPlace {
     return Optional.empty();
   }
 
-  /** The place of an attempt that runs as another OS user. */
+  /** The file location for an attempt that runs as another OS user. */
   record OfUser(UserDirectory directory) implements AttemptPlace {
     @Override
     public Path write(AttemptKey key, byte[] bytes) throws IOException {

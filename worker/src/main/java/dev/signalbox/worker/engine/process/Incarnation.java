@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which attempts may have been handed over before the machine was started anew, or to the original
- * of a copied directory: of those a supervisor's journal may not know, for it is not forced to the
- * disk. They have no later fence than those which the first server after it finds.
+ * Tracks which attempts may have started before a reboot, or in the original of a copied directory.
+ * The supervisor's journal is not synced, so it may lack them. They are the attempts up to the
+ * highest fence that the first server start afterwards finds.
  */
 public final class Incarnation {
   private final Path file;
@@ -28,7 +28,7 @@ public final class Incarnation {
     lastFence = begins ? 0 : Long.parseLong(record.get(1));
   }
 
-  /** To be told of all that the state has here, before anything new is handed over. */
+  /** Records the attempts assigned to this worker. Call it before starting any new attempt. */
   public void expect(Set<AttemptKey> expected) throws IOException {
     if (begins) {
       expected.forEach(key -> lastFence = Math.max(lastFence, key.fence()));
@@ -40,7 +40,7 @@ public final class Incarnation {
     }
   }
 
-  /** Whether it may have run although no supervisor knows of it. */
+  /** Whether the attempt may have run although no supervisor has a record of it. */
   public boolean mayHaveHad(AttemptKey key) {
     return key.fence() <= lastFence;
   }

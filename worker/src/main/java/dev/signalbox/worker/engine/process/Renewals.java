@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the worker's lease to one supervisor, in the form that its version understands. */
 final class Renewals {
-  /** Earlier versions of the supervisor hang up on a renewal. */
+  /** Supervisors before this version disconnect when they receive a renewal. */
   private static final int LEASES_SINCE = 3;
 
   /** Earlier versions count from when they read a renewal, and let it revive an expired lease. */
   private static final int DEADLINES_SINCE = 5;
 
-  /** A renewal that gains less than this is not worth a message. */
+  /** A renewal that extends the lease by less than this is not sent. */
   private static final long GAIN_NS_MIN = 200_000_000;
 
   private Consumer<Message> supervisor = _ -> {};
@@ -33,6 +33,7 @@ final class Renewals {
   }
 
   /**
+   * Sends a new lease deadline.
    * @param loseAll stops all attempts, for a supervisor that would let them outlive their lease
    */
   synchronized void renew(long newEndNs, Runnable loseAll) {
@@ -74,7 +75,7 @@ final class Renewals {
     }
   }
 
-  /** That of the supervisor which was connected last. Never waits for a blocked send. */
+  /** Returns the version of the last connected supervisor. Never waits for a blocked send. */
   int version() {
     return version;
   }

@@ -31,19 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine whose attempts are processes of this machine, started and watched by the supervisor.
- * Its kinds differ in what they make of an order.
+ * An engine whose attempts are local processes under the task supervisor. Subclasses turn an order
+ * into a command.
  */
 public abstract class SupervisedEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisedEngine.class);
   private static final long DISK_RETRY_MS = 500;
 
   /**
-   * What attempts get.
-   *
-   * @param directory the worker's
-   * @param baseEnv the environment below a task's own, see {@link #baseEnv}
-   * @param outputBytesMax what is kept of an attempt's output
+   * The engine's settings.
+   * @param directory the worker's directory
+   * @param baseEnv default variables that a task may override; see {@link #baseEnv}
+   * @param outputBytesMax the limit on an attempt's stored output
    */
   public record Config(Path directory, Map<String, String> baseEnv, long outputBytesMax) {
     public Config {
@@ -61,17 +60,15 @@ public abstract class SupervisedEngine implements Engine {
   private final AttemptFiles assets;
   private final UserDirectories users;
 
-  /** Orders whose files the full disk has refused. */
+  /** Attempts that wait for disk space for their files. */
   private final Set<AttemptKey> waiting = ConcurrentHashMap.newKeySet();
 
-  /** Of attempts that have any. */
+  /** The values to mask, for attempts that have secrets. */
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
 
-  /**
-   * @param kind names the directories of its files
-   */
+  /** Creates the engine. {@code kind} is part of the names of its directories. */
   protected SupervisedEngine(
       String kind, Config config, Supervisors supervisors, AttemptListener listener) {
     this.config = config;
@@ -85,7 +82,7 @@ public abstract class SupervisedEngine implements Engine {
     supervisors.register();
   }
 
-  /** The environment that a task gets from the server's: what a shell needs, and what is named. */
+  /** Selects the server's variables that tasks inherit: a shell's basics, plus {@code passed}. */
   public static Map<String, String> baseEnv(Map<String, String> server, Set<String> passed) {
     Set<String> names = Set.of("PATH", "HOME", "LANG", "TZ", "USER", "LOGNAME", "SHELL", "TMPDIR");
     Map<String, String> env = new TreeMap<>();
@@ -99,15 +96,14 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   /**
-   * What an order comes to.
-   *
-   * @param mode what the process's stdout carries
-   * @param argv the program first
-   * @param env variables that the program needs to run at all, whatever the task says
-   * @param input what it reads; empty for nothing
-   * @param limits what the operating system is to hold it to
-   * @param serial the process may serve other orders too: so its environment has nothing of this
-   *     one
+   * The process to start for an order.
+   * @param mode the format of its stdout
+   * @param argv the program and its arguments
+   * @param env required variables, which the task cannot override
+   * @param input its stdin; may be empty
+   * @param limits the limits that the operating system enforces
+   * @param serial whether the process may be reused, so its environment must not depend on this
+   * order
    */
   public record Launch(
       Mode mode,
@@ -116,19 +112,18 @@ public abstract class SupervisedEngine implements Engine {
       byte[] input,
       ResourceLimits limits,
       boolean serial) {
-    /** A process that serves one order and reads nothing. */
+    /** Describes a single-use process without input. */
     static Launch once(List<String> argv, ResourceLimits limits) {
       return new Launch(Mode.BYTES, argv, Map.of(), new byte[0], limits, false);
     }
   }
 
   /**
-   * What to run.
-   *
-   * @param made for files that the process reads; they go with the attempt
-   * @param workdir where it shall work
-   * @throws IOException if something for it is not to be had; a message with a code of its own is
-   *     told as it is
+   * Returns the process to start for an order.
+   * @param made stores files for the process, which are deleted with the attempt
+   * @param workdir the working directory
+   * @throws IOException if the launch cannot be prepared; a message with an error code is reported
+   * unchanged
    */
   protected abstract Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException;
@@ -213,12 +208,12 @@ public abstract class SupervisedEngine implements Engine {
     assets.remove(key);
   }
 
-  /** Where an attempt writes what it hands on to later tasks. */
+  /** Returns the file to which an attempt writes its task outputs. */
   protected final Path valuesFile(AttemptKey key) {
     return values.path(key);
   }
 
-  /** Leaves the connections to supervisors open: others share it. */
+  /** Leaves the supervisor connections open, because other engines share them. */
   @Override
   public final void close() {
     closed = true;
@@ -298,7 +293,7 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   /**
-   * As the supervisor finds it from its own directory: that may be moved while the attempt runs.
+   * Returns the output path relative to the supervisor's directory, which may be moved meanwhile.
    */
   private Path output(AttemptOrder order) {
     return SupervisorDirectory.own(config.directory())
@@ -306,16 +301,16 @@ public abstract class SupervisedEngine implements Engine {
   }
 
   /**
-   * Whether the disk is full, or the user's part of it. The JDK has no type of its own for it: a
-   * file that cannot be made tells it otherwise than one that cannot be written.
+   * Whether the disk or the user's quota is full. The JDK has no exception type for that, and
+   * reports it differently for creating and writing a file.
    */
   private boolean isFull(IOException e) {
     String text = String.valueOf(e.getMessage());
     if (e instanceof FileProblem) {
-      // Another user's disk.
+      // This error concerns another OS user's files, not the worker's disk.
       return false;
     }
-    // The system may say it in another language.
+    // The message may be localized, so also check the free space.
     return text.contains("No space left")
         || text.contains("quota exceeded")
         || config.directory().toFile().getUsableSpace() == 0;

@@ -32,9 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's end of one supervisor. Starts it when there is none, finds the running one again,
- * and starts another when it was killed. What was asked for while there was no supervisor is asked
- * again.
+ * The client of one supervisor. It starts the supervisor or reconnects to it, and restarts it if it
+ * dies. Requests made while disconnected are resent.
  */
 final class SupervisorClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorClient.class);
@@ -46,7 +45,7 @@ final class SupervisorClient implements AutoCloseable {
     final AttemptKey key;
     final AttemptListener listener;
 
-    /** Until the supervisor has said that it has it. */
+    /** The order, kept until the supervisor acknowledges it. */
     @Nullable Order order;
 
     volatile BooleanSupplier leaseIsOver = () -> false;
@@ -62,7 +61,7 @@ final class SupervisorClient implements AutoCloseable {
       this.listener = listener;
     }
 
-    /** Tells all again, to a listener that asks again. */
+    /** Reports the latest status to the listener again. */
     synchronized void repeat() {
       startedTold = false;
       endedTold = false;
@@ -77,7 +76,9 @@ final class SupervisorClient implements AutoCloseable {
       tell(new Status(key, 0, 0, new Ended(outcome, System.currentTimeMillis())));
     }
 
-    /** Calls for one attempt come in order and one at a time: whoever calls holds this entry. */
+    /**
+     * Reports status changes. The entry's lock keeps one attempt's callbacks serial and in order.
+     */
     synchronized void tell(Status status) {
       last = status;
       if (endedTold) {
@@ -105,13 +106,13 @@ final class SupervisorClient implements AutoCloseable {
   private final CountDownLatch firstListing = new CountDownLatch(1);
   private final Map<AttemptKey, Entry> entries = new ConcurrentHashMap<>();
 
-  /** What the supervisor has that no engine has asked for yet. */
+  /** The supervisor's attempts that no engine has claimed yet. */
   private final Map<AttemptKey, Status> strangers = new HashMap<>();
 
-  /** Who waits to hear how far an attempt's input is. */
+  /** The pending acknowledgements of input, by attempt. */
   private final Map<AttemptKey, CompletableFuture<InputTaken>> inputs = new ConcurrentHashMap<>();
 
-  /** What the supervisor is to say when the lease is over. */
+  /** The requests that the supervisor must send when the lease expires. */
   private final Map<AttemptKey, Message.AtLeaseEnd> words = new ConcurrentHashMap<>();
 
   final Renewals renewals = new Renewals();
@@ -132,8 +133,9 @@ final class SupervisorClient implements AutoCloseable {
   private long listing;
 
   /**
+   * Creates a client.
    * @param takesNewAttempts if so, a supervisor of an earlier version, or with other privileges, is
-   *     replaced once it is idle
+   * replaced once it is idle
    */
   SupervisorClient(SupervisorStarter starter, boolean takesNewAttempts) {
     this.takesNewAttempts = takesNewAttempts;
@@ -157,9 +159,8 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /**
-   * Finds again what the supervisor has of these attempts.
-   *
-   * @return those that it never heard of
+   * Reattaches to the expected attempts.
+   * @return the attempts that the supervisor has no record of
    */
   Set<AttemptKey> recover(Set<AttemptKey> expected, AttemptListener listener) {
     awaitListing();
@@ -196,7 +197,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** 0 while no supervisor is connected. */
+  /** Returns the supervisor's process id, or 0 while disconnected. */
   int pid() {
     return pid;
   }
@@ -206,7 +207,7 @@ final class SupervisorClient implements AutoCloseable {
     return entries.containsKey(key);
   }
 
-  /** Whether every engine has recovered, and all that the supervisor had is forgotten. */
+  /** Whether every engine has recovered and no attempt is tracked any more. */
   synchronized boolean isDone() {
     return recovered == engines && entries.isEmpty();
   }
@@ -232,9 +233,8 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /**
-   * Ends an attempt.
-   *
-   * @param listener told if nobody knows of it
+   * Stops an attempt.
+   * @param listener receives the result if the attempt has no listener yet
    */
   void stop(Message.Stop stop, AttemptListener listener) {
     synchronized (this) {
@@ -277,7 +277,7 @@ final class SupervisorClient implements AutoCloseable {
     send(word);
   }
 
-  /** The supervisor need not remember the attempt. */
+  /** Discards the attempt here and in the supervisor. */
   void forget(AttemptKey key) {
     words.remove(key);
     synchronized (this) {
@@ -289,8 +289,8 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /**
-   * An order is in {@link #entries} before it is sent, so none can be on its way. Later ones are
-   * sent to the next supervisor, as after a crash.
+   * Kills an idle inherited supervisor. No order can be in flight, because orders enter {@link
+   * #entries} before they are sent. Later orders go to the next supervisor.
    */
   private synchronized void replaceIfIdle() {
     if (inherited != null && isDone()) {
@@ -302,7 +302,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** Leaves the supervisor alone with what runs. */
+  /** Disconnects. The supervisor and its attempts keep running. */
   @Override
   public void close() {
     closed = true;
@@ -310,7 +310,7 @@ final class SupervisorClient implements AutoCloseable {
     hangUp();
   }
 
-  /** However long it takes: without it nobody can say what became of the attempts. */
+  /** Waits indefinitely for the supervisor's list of attempts, which recovery cannot do without. */
   private void awaitListing() {
     try {
       while (!firstListing.await(SILENCE.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -325,7 +325,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** What cannot be sent now is sent after the next listing. */
+  /** Sends a message if connected. Unsent requests are repeated after the next attempt listing. */
   private void send(Message message) {
     send(link, message);
   }
@@ -394,7 +394,7 @@ final class SupervisorClient implements AutoCloseable {
     link = to;
     boolean outdated = takesNewAttempts && welcome.version() < Message.VERSION;
     synchronized (this) {
-      // Orders that come from now on reach this supervisor: only what is older may need repeating.
+      // New orders go to this supervisor, so only earlier ones may need to be resent.
       listing++;
       replacing = false;
       inherited =
@@ -444,7 +444,7 @@ final class SupervisorClient implements AutoCloseable {
     entry.tell(status);
   }
 
-  /** Nobody wants it: it ends and is forgotten. */
+  /** Stops and discards an attempt that no engine has claimed. */
   private void endStranger(Status status) {
     if (status.ended() != null) {
       send(new Message.Forget(status.key()));
@@ -454,7 +454,7 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** Asks again for what the supervisor should know by now and does not. */
+  /** Resends the requests for attempts that are missing from the supervisor's listing. */
   private void listed() {
     Set<Entry> missing = new HashSet<>();
     synchronized (this) {

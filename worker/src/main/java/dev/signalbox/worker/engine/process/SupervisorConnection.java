@@ -14,7 +14,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** One connection to a supervisor. Reading belongs to one thread; any may write. */
+/** A connection to a supervisor. Only one thread may read, but any may write. */
 final class SupervisorConnection implements AutoCloseable {
   private final SocketChannel channel;
   private final Object writing = new Object();
@@ -26,7 +26,7 @@ final class SupervisorConnection implements AutoCloseable {
     in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel), 64 * 1024));
   }
 
-  /** Connects, and says the first word before any other thread can say another. */
+  /** Connects, and sends the handshake before any other thread can write. */
   static SupervisorConnection connect(Path socket) throws IOException {
     SupervisorConnection link =
         new SupervisorConnection(SocketChannel.open(UnixDomainSocketAddress.of(socket)));

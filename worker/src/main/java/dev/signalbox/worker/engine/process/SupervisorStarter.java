@@ -48,7 +48,7 @@ record SupervisorStarter(Path directory, List<String> command) {
     command = List.copyOf(command);
   }
 
-  /** Where the supervisor's own words go. */
+  /** Returns the supervisor's own log file. */
   Path log() {
     return directory.resolve("keeper.log");
   }
@@ -113,7 +113,7 @@ record SupervisorStarter(Path directory, List<String> command) {
     try {
       return SupervisorConnection.connect(socket);
     } catch (IOException e) {
-      // No supervisor listens there any more: whoever did was killed or has gone home.
+      // The socket is stale: the supervisor was killed or has exited.
       return null;
     }
   }

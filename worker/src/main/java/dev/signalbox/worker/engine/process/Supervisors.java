@@ -42,11 +42,10 @@ public final class Supervisors implements AutoCloseable {
   }
 
   /**
-   * Finds out which there are.
-   *
-   * @param worker the worker's directory; only its user may enter it
+   * Discovers a worker's supervisors.
+   * @param worker the worker's directory, accessible only to its owner
    * @param command starts a supervisor when the supervisor's directory is added as the last
-   *     argument
+   * argument
    */
   public static Supervisors of(Path worker, List<String> command) {
     try {
@@ -66,14 +65,14 @@ public final class Supervisors implements AutoCloseable {
     return this;
   }
 
-  /** Connects to them, or starts them, in the background. */
+  /** Connects to the supervisors, or starts them, in the background. */
   public Supervisors begin() {
     own.begin();
     others.forEach(SupervisorClient::begin);
     return this;
   }
 
-  /** To be called by every engine that shares them, before the first recovers. */
+  /** Registers an engine. All engines must register before any of them recovers. */
   void register() {
     own.register();
     others.forEach(SupervisorClient::register);
@@ -128,7 +127,7 @@ public final class Supervisors implements AutoCloseable {
     }
   }
 
-  /** Who has this attempt, or shall have it. */
+  /** Returns the supervisor that has the attempt, or else the one for new attempts. */
   SupervisorClient with(AttemptKey key) {
     return others.stream().filter(other -> other.has(key)).findFirst().orElse(own);
   }
@@ -140,14 +139,14 @@ public final class Supervisors implements AutoCloseable {
   }
 
   /**
-   * Has something said to whoever runs an attempt, should the lease end before the attempt is
-   * forgotten: also when this program is not there any more.
+   * Registers a request that the supervisor sends if the lease expires before the attempt is
+   * forgotten, even if this process has died.
    */
   public void atLeaseEnd(Message.AtLeaseEnd word) {
     own.atLeaseEnd(word);
   }
 
-  /** No supervisor need remember the attempt. */
+  /** Discards the attempt in its supervisor. */
   public void forget(AttemptKey key) {
     SupervisorClient supervisor = with(key);
     supervisor.forget(key);
@@ -160,7 +159,7 @@ public final class Supervisors implements AutoCloseable {
     }
   }
 
-  /** Leaves the supervisors alone with what runs. */
+  /** Disconnects. The supervisors and their attempts keep running. */
   @Override
   public void close() {
     own.close();

@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Adds to the end of an attempt what it hands on to later tasks: lines {@code name=value} in the
- * file that {@code SIGNALBOX_VALUES} names. An attempt whose lines cannot be read has failed: a
- * later task would work with something else than what was meant.
+ * Adds task outputs to an attempt's outcome. They are {@code name=value} lines in the file that
+ * {@code SIGNALBOX_VALUES} names. Invalid lines fail the attempt, because downstream tasks would
+ * get wrong values.
  */
 public record ValuesReader(
     AttemptListener listener,
@@ -58,7 +58,7 @@ public record ValuesReader(
   }
 
   private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
-    // Most hand on nothing, and an exception would cost them more than this question.
+    // Most tasks have no outputs, and this check is cheaper than an exception.
     if (!Files.exists(file)) {
       return outcome;
     }
@@ -71,7 +71,7 @@ public record ValuesReader(
     }
   }
 
-  /** The same for a file that was read elsewhere: all of it, or more than is allowed. */
+  /** Parses task outputs from bytes, which must be the whole file or exceed the size limit. */
   public static Outcome withValues(Outcome outcome, byte[] file, List<String> secrets) {
     try {
       if (file.length > Outcome.VALUES_BYTES_MAX) {
@@ -146,7 +146,7 @@ public record ValuesReader(
             .anyMatch(field -> isIn(TypedValue.ofJson(field), secret));
   }
 
-  /** The end of an attempt whose values cannot be read. */
+  /** Returns the outcome for an attempt whose task outputs are invalid. */
   public static Outcome refused(String why) {
     return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }

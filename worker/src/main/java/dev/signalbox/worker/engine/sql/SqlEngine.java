@@ -32,10 +32,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Runs SQL programs. A child reads its order, with the program in it, from a file that only this
- * user can read, and writes frames to its stdout. It runs one program after another, for its start
- * takes longer than most programs; but a task with limits or variables of its own gets a child of
- * its own.
+ * Runs SQL programs in SQL processes, which read an order from a private file and write frames to
+ * stdout. A process is reused, because its start takes longer than most programs. A task with its
+ * own limits or variables gets a dedicated process.
  */
 public final class SqlEngine extends SupervisedEngine {
   private static final long MEBIBYTE = 1024 * 1024;
@@ -44,29 +43,28 @@ public final class SqlEngine extends SupervisedEngine {
       Set.of(Datasource.DEFAULT, "duckdb", "sqlite", "postgresql", "postgres", "mysql", "mariadb");
   private static final long HEAP_MIB = 1024;
 
-  /** The child holds a program about three times, with up to two bytes for each character. */
+  /** The SQL process holds about three copies of a program, at up to two bytes per character. */
   private static final int HEAP_PER_FILE_BYTE = 12;
 
   /**
-   * How programs are run.
-   *
-   * @param command the child, which reads a {@link SqlHandover} from its stdin
+   * The settings of the SQL process.
+   * @param command starts the process, which reads a {@link SqlHandover} from stdin
    * @param defaultDatabase the file of the data source {@code default}
-   * @param env variables for the child itself
-   * @param memoryBytesMax what a program's engine may take; the rest of the child is small
+   * @param env the process's environment variables
+   * @param memoryBytesMax the database engine's memory limit; the rest of the process is small
    */
   public record Child(
       List<String> command, Path defaultDatabase, Map<String, String> env, long memoryBytesMax) {
     public Child {
       command = List.copyOf(command);
       Map<String, String> all = new TreeMap<>(env);
-      // The child's start script shall find the JDK that this program runs on, wherever it is.
+      // Make the SQL process's start script use the same JDK as this process.
       all.putIfAbsent("JAVA_HOME", System.getProperty("java.home"));
       env = Map.copyOf(all);
       defaultDatabase = defaultDatabase.toAbsolutePath().normalize();
     }
 
-    /** With the options of its JVM. */
+    /** Returns the SQL process's environment, including its JVM options. */
     private Map<String, String> env(TaskSpec task, long outputBytesMax, long fileBytes) {
       long bytes = AttemptResources.sqlEngineBytes(task, memoryBytesMax);
       Map<String, String> all = new TreeMap<>(env);
@@ -96,7 +94,7 @@ public final class SqlEngine extends SupervisedEngine {
         listener);
   }
 
-  /** For a server, whose backups share the databases. */
+  /** Creates a server's engine, which shares {@code databases} with backups. */
   public SqlEngine(
       Config config,
       Child child,
@@ -126,7 +124,8 @@ public final class SqlEngine extends SupervisedEngine {
     boolean serial =
         ofUser.isEmpty()
             && !needsOwnProcess(order.task())
-            // After an upgrade, an idle child may be too old for these two.
+            // After an upgrade, an idle SQL process may not support statement retries or program
+            // files.
             && !sql.retryStatement()
             && programFile.isEmpty()
             && !order.task().input();
@@ -154,7 +153,7 @@ public final class SqlEngine extends SupervisedEngine {
         child.command(),
         env,
         handover,
-        // Its engine keeps to what it may take. The address space of a JVM is many times that.
+        // The database engine limits its own memory. A JVM needs far more address space than that.
         limits.withoutMemory(),
         serial);
   }
@@ -165,7 +164,7 @@ public final class SqlEngine extends SupervisedEngine {
         || !Set.of(FanOut.VARIABLE).containsAll(task.env().keySet());
   }
 
-  /** The run's id is not in the environment, because a child serves many runs. */
+  /** Passes the run's id as a setting, not a variable, because a SQL process serves many runs. */
   private static Map<String, String> settings(AttemptOrder order) {
     Map<String, String> settings = new TreeMap<>(order.source().settings());
     settings.put("SIGNALBOX_RUN", order.key().run().toString());
@@ -179,11 +178,11 @@ public final class SqlEngine extends SupervisedEngine {
       Map<String, String> connection)
       throws IOException {
     if (connection.containsKey(CopyOrder.SETTING)) {
-      // An idle child of an earlier release would ignore the copy. It lacks this variable.
+      // Prevents reuse of an idle SQL process from an earlier release, which would ignore the copy.
       env.put("SIGNALBOX_SQL_COPIES", "true");
     }
     if (!order.policy().namespace().isEmpty()) {
-      // The supervisor reuses a child only for orders with the same variables.
+      // The supervisor reuses a SQL process only for orders with the same variables.
       env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
     }
     if (made.userDirectory().isPresent()) {
@@ -205,7 +204,7 @@ public final class SqlEngine extends SupervisedEngine {
     }
     UserDirectory directory = made.userDirectory().get();
     if (!Datasource.usesDefault(order.task())) {
-      // Databases in memory spill beside it.
+      // In-memory databases spill to this file's directory.
       return directory.path().resolve("default.duckdb");
     }
     if (directory.user().home().isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Runs SQL programs, each in a child process of its own with its own memory limit. Owns how a
- * program travels to the child; must not know SQL, a database or what the child does.
+ * Runs SQL programs in separate, memory-limited SQL processes. Owns how a program is passed to such
+ * a process; must not know SQL, databases or the process's internals.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.sql;

@@ -158,7 +158,7 @@ public final class StagingEngine implements Engine {
   @Override
   public void close() {
     attempts.values().forEach(Attempt::abandon);
-    // The next engine works in the same directories.
+    // Wait for the threads, because the next engine instance uses the same directories.
     attempts.values().forEach(Attempt::awaitThread);
     engine.close();
   }
@@ -244,7 +244,7 @@ public final class StagingEngine implements Engine {
       }
     }
 
-    /** A full disk is no fault of the task. */
+    /** Waits for disk space before staging, because a full disk must not fail the task. */
     private AttemptOrder stageWhenThereIsRoom(AttemptOrder order)
         throws IOException, InterruptedException {
       while (workspace.isDiskFull()) {
@@ -255,7 +255,7 @@ public final class StagingEngine implements Engine {
       if (workspace.isInContainer()) {
         return workspace.stage(ContainerPolicy.apply(order));
       }
-      // What an interrupted start has left may belong to another user.
+      // Files left by an interrupted start may belong to another OS user.
       users.remove(key);
       if (policy.runsAsServer()) {
         placeIn(Optional.empty());

@@ -17,70 +17,57 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client and the supervisor say to each other. On the socket each is its length (4 bytes,
- * most significant first), its kind (1 byte) and its fields. Every message may be repeated: each
- * says how things are or shall be, not what to do next.
- *
- * <p>Server and supervisor may be of different versions, for a supervisor outlives upgrades. So
- * what stands here stays as it is: a message gets more by {@link TaggedFields} at its end, and a
- * kind that one end does not know is {@link Newer} to it, and ignored.
+ * A message between a client and the supervisor: a big-endian length (4 bytes), a kind (1 byte) and
+ * fields. Messages describe actual or desired state, so they are idempotent.
+ * <p>A supervisor outlives upgrades, so existing encodings must never change. New fields are
+ * appended as {@link TaggedFields}, and an unknown kind is read as {@link Newer} and ignored.
  */
 public sealed interface Message {
   /**
-   * Raised with the first change of what is said or journalled since a release; each version has
-   * its golden file. A supervisor outlives restarts of its server, so a change in how it runs
-   * attempts raises it too: a server replaces one of an earlier version as soon as that is idle.
+   * Increment once per release if the protocol, the journal or the supervisor's behaviour changes.
+   * A server replaces an older supervisor as soon as it is idle. Each version has a golden file.
    */
   int VERSION = 6;
 
   /**
-   * The version that had no {@link TaggedFields}; it wants to hear its own number from everybody.
+   * The version without {@link TaggedFields}, which accepts only its own number in the handshake.
    */
   int VERSION_FIRST = 2;
 
-  /** Of {@link Start}: the order's {@link Order#open}. */
+  /** The tag of {@link Order#open} in {@link Start}. */
   int OPEN_TAG = 1;
 
-  /** Of {@link Start}: the order's {@link Order#secrets}. */
+  /** The tag of {@link Order#secrets} in {@link Start}. */
   int SECRETS_TAG = 2;
 
-  /** Of {@link Start}: the order's {@link Order#logTimes}. */
+  /** The tag of {@link Order#logTimes} in {@link Start}. */
   int LOG_TIMES_TAG = 3;
 
-  /** Of {@link Start}: the order's {@link Order#resources}. */
+  /** The tag of {@link Order#resources} in {@link Start}. */
   int RESOURCES_TAG = 4;
 
-  /** The first version that enforces them. */
+  /** The first version that enforces resource limits. */
   int VERSION_WITH_RESOURCES = 6;
 
-  /** Of an {@link Ended}: its outcome's usage. */
+  /** The tag of the resource usage in {@link Ended}. */
   int USAGE_TAG = 1;
 
-  /** Of {@link Hello} and {@link Welcome}. */
+  /** The tag of the version in {@link Hello} and {@link Welcome}. */
   int VERSION_TAG = 1;
 
-  /** Of {@link Renew}. */
+  /** The tag of the deadline in {@link Renew}. */
   int DEADLINE_TAG = 1;
 
-  /** Why an attempt is lost whose order came too late. */
+  /** The message for an attempt whose order arrived after the lease expired. */
   String LEASE_EXPIRED = "the worker's lease expired before the attempt started";
 
-  /** No message is longer; a start with all its arguments and variables fits. */
+  /** The maximum message size, enough for a start with all its arguments and variables. */
   int BYTES_MAX = 8 * 1024 * 1024;
 
-  /**
-   * The client's first word.
-   *
-   * @param version the client's
-   */
+  /** The client's handshake, with its protocol version. */
   record Hello(int version) implements Message {}
 
-  /**
-   * The supervisor's answer to it.
-   *
-   * @param version the supervisor's
-   * @param pid its process id
-   */
+  /** The supervisor's response to {@link Hello}, with its protocol version and process id. */
   record Welcome(int version, int pid) implements Message {}
 
   /** Asks to start an attempt, once for each key. */
@@ -92,44 +79,42 @@ public sealed interface Message {
   /** Gives an attempt's process a part of its input. */
   record Input(AttemptKey key, InputPart part) implements Message {}
 
-  /** The answer to it, when there is room for another part or there never will be. */
+  /** Acknowledges {@link Input} when there is room for another part, or there never will be. */
   record Taken(AttemptKey key, InputTaken taken) implements Message {}
 
   /**
-   * Sets the end of the lease.
-   *
-   * @param ms what was left of it when this was sent, for versions before 5; 0 for no end
-   * @param endNs a time of {@code BootClock}; 0 for no end, and from versions before 5
+   * Sets the lease deadline.
+   * @param ms the remaining time when sent, for versions before 5; 0 for no deadline
+   * @param endNs the deadline on {@code BootClock}; 0 for none, or if the sender is older than
+   * version 5
    */
   record Renew(long ms, long endNs) implements Message {}
 
   /**
-   * Asks to say something to somebody else when the lease is over, unless the attempt is forgotten
-   * before: it runs there, and must end.
-   *
+   * Registers a request that stops an external attempt, such as a container. The supervisor sends
+   * it if the lease expires before the attempt is forgotten.
    * @param address a socket's path, or HOST:PORT
-   * @param request is answered there
+   * @param request the bytes to send, which must get a response
    */
   record AtLeaseEnd(AttemptKey key, String address, byte[] request) implements Message {}
 
-  /** The supervisor need not remember the attempt. */
+  /** Asks the supervisor to discard its record of the attempt. */
   record Forget(AttemptKey key) implements Message {}
 
   /** Asks for the status of every attempt, then {@link Listed}. */
   record ListAll() implements Message {}
 
-  /** Every attempt has been told. */
+  /** Marks the end of the response to {@link ListAll}. */
   record Listed() implements Message {}
 
   /** The supervisor knows nothing of this attempt. */
   record Unknown(AttemptKey key) implements Message {}
 
   /**
-   * How an attempt stands.
-   *
-   * @param startedMs wall time; 0 if it did not start yet
-   * @param outputBytes whole frames in its file
-   * @param ended how and when, or null while it lives
+   * An attempt's status.
+   * @param startedMs wall time; 0 if it has not started
+   * @param outputBytes the length of the complete frames in its output file
+   * @param ended null until it has ended
    */
   record Status(AttemptKey key, long startedMs, long outputBytes, @Nullable Ended ended)
       implements Message {}
@@ -139,7 +124,7 @@ public sealed interface Message {
 
   /** An attempt's end. */
   record Ended(Outcome outcome, long endedMs) {
-    /** Nothing but other tagged fields may follow. */
+    /** Appends the resource usage. Only other tagged fields may follow it. */
     public void writeUsage(ByteWriter out) {
       if (!outcome.usage().equals(Usage.NONE)) {
         ByteWriter value = new ByteWriter(16);
@@ -164,19 +149,18 @@ public sealed interface Message {
   }
 
   /**
-   * What to run and how.
-   *
-   * @param argv the program first, looked up in the PATH of {@code env}
+   * The process to start.
+   * @param argv the program, looked up in the PATH of {@code env}, and its arguments
    * @param env the whole environment
    * @param workdir an absolute path
-   * @param output the file for its frames
-   * @param outputBytesMax what is written to it at most
-   * @param input what the process reads first; empty for a process that has nothing to read
-   * @param serial the process may serve further orders of the same {@code argv} and {@code env}: it
-   *     answers each input with its exit code, as one byte to where it reads from, and reads on
-   * @param open more follows the input by {@link Input}, until its end is said
-   * @param secrets what its log must not show
-   * @param logTimes whether its log frames get times
+   * @param output the output file
+   * @param outputBytesMax the output file's size limit
+   * @param input the initial stdin; empty for none
+   * @param serial whether the process is reusable for orders with the same {@code argv} and {@code
+   * env}. After each order it writes a one-byte exit code to its stdin socket.
+   * @param open whether stdin stays open for {@link Input} messages, until one marks the end
+   * @param secrets the values to mask in the log
+   * @param logTimes whether log frames get timestamps
    * @param resources the limits of all its processes together; empty for none
    */
   record Order(
@@ -193,7 +177,7 @@ public sealed interface Message {
       List<String> secrets,
       boolean logTimes,
       Resources resources) {
-    /** So much is taken at once by a socket that nobody reads yet. */
+    /** The input must fit the socket's buffer, because the process may not be reading yet. */
     public static final int INPUT_BYTES_MAX = 96 * 1024;
 
     public Order {
@@ -218,7 +202,7 @@ public sealed interface Message {
         writeVersion(hello.version(), out);
       }
       case Welcome welcome -> {
-        // The last said whether the machine had been started anew.
+        // The boolean is obsolete. It used to indicate a reboot.
         out.u8(2).varint(VERSION_FIRST).varint(welcome.pid()).bool(false);
         writeVersion(welcome.version(), out);
       }
@@ -259,9 +243,8 @@ public sealed interface Message {
 
   /**
    * Reads a message.
-   *
-   * @param in stands after the length and holds just this message
-   * @throws MalformedException if it is none
+   * @param in exactly one message, without its length prefix
+   * @throws MalformedException if the message is invalid
    */
   static Message read(ByteReader in) {
     int kind = in.u8();

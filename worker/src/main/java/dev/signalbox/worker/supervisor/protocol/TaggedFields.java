@@ -7,14 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * TaggedFields that a message or a journal entry has got since its first version. They stand at its
- * end, each as its tag, its length and its bytes: so a program of before passes over them, and one
- * that misses them takes a default. A tag is never used again for something else.
+ * Optional fields at the end of a message or journal entry, each with a tag, length and value.
+ * Older readers skip them, and newer readers use defaults for missing ones. Tags are never reused.
  */
 public final class TaggedFields {
   private final Map<Integer, ByteReader> byTag = new HashMap<>();
 
-  /** Reads all that is left. */
+  /** Parses the remaining input as tagged fields. */
   TaggedFields(ByteReader in) {
     while (in.remaining() > 0) {
       int tag = in.count(Integer.MAX_VALUE);

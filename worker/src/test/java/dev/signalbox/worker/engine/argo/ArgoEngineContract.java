@@ -71,7 +71,7 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
     return false;
   }
 
-  /** A step that nobody wants is ended with its run: until then another server may adopt it. */
+  /** An unclaimed step is stopped only when its run ends, because another server may adopt it. */
   @Override
   protected boolean isGone(AttemptKey key) {
     runHasEnded = true;
@@ -124,7 +124,7 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   }
 
   @Test
-  void itsTokenIsRenewed() throws Exception {
+  void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
     // Without the annotation, the token arrives in time only if the kubelet happens to sync.
     assertThat(argo.pods().list().getItems())

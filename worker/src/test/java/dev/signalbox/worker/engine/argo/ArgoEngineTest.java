@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.argo;
 
 import org.junit.jupiter.api.Tag;
 
-/** On a real Kubernetes, with the stand-in for Argo's controller. */
+/** Runs the contract on a real Kubernetes cluster with a fake Argo controller. */
 @Tag("slow")
 @Tag("kubernetes")
 final class ArgoEngineTest extends ArgoEngineContract {

@@ -8,7 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** The stand-in has no executor, so its suites do not exercise this filter. */
+/** The fake Argo controller has no executor, so its suites do not exercise this filter. */
 final class ExecutorLinesTest implements LogSink {
   private static final String EXITED =
       "time=\"2026-01-02T03:04:05.678Z\" level=info msg=\"sub-process exited\" argo=true\n";

@@ -35,14 +35,14 @@ final class RunWorkflowTest {
   }
 
   @Test
-  void offloadedNodesAreToldFromMissingOnes() {
+  void distinguishesOffloadedFromMissingNodes() {
     assertThat(workflow.hidesNodes()).isFalse();
     status.put("offloadNodeStatusVersion", "fnv:1");
     assertThat(workflow.hidesNodes()).isTrue();
   }
 
   @Test
-  void underARetryStrategyTheNodeOfThePodCounts() {
+  void usesPodsChildNodeUnderRetryStrategy() {
     status.withObject("/nodes/x").put("displayName", "a-1");
     status.withObject("/nodes/y").put("displayName", "a-1(0)").put("hostNodeName", "n");
     assertThat(workflow.node(step).has("hostNodeName")).isTrue();

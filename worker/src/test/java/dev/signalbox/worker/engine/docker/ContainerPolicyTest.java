@@ -108,7 +108,7 @@ class ContainerPolicyTest {
   }
 
   /** Whether a file that a task output names is taken from the host. */
-  @SuppressWarnings("NullAway") // Nothing is transferred.
+  @SuppressWarnings("NullAway") // No files are transferred, so null is safe.
   private boolean readsMount(boolean restricted) {
     var plan = new FilePlan(List.of(), false, List.of(), List.of("file"), SharedDirectory.NONE);
     var transfer =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.worker.engine.kubernetes.FakeApiServer;
 import org.junit.jupiter.api.Test;
 
-/** Answers that come from a proxy before the daemon. */
+/** Tests responses from a proxy in front of the daemon. */
 final class DockerApiTest {
   @Test
   void anErrorInHtmlIsARefusalWithItsText() throws Exception {

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** How long an attempt in a container takes, in turn with a plain {@code docker run}. */
+/** Measures the duration of a container attempt, alternating with a plain {@code docker run}. */
 final class DockerBench {
   private static final int ROUNDS = 20;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A Docker daemon of the tests' own, with an image {@code busybox:test} that is made here: no
- * registry is asked. Its containers can outlive it, as on machines where {@code live-restore} is
- * on. All tests of a JVM share it: it starts on first use and ends with the JVM.
+ * A private Docker daemon with a locally built {@code busybox:test} image, so no registry is
+ * needed. With {@code live-restore}, its containers can outlive it. All tests of a JVM share it: it
+ * starts on first use and ends with the JVM.
  */
 public final class DockerDaemon {
   public static final String IMAGE = "busybox:test";
@@ -24,7 +24,7 @@ public final class DockerDaemon {
   private static final long START_MS_MAX = 60_000;
   private static final FutureTask<DockerDaemon> SHARED = new FutureTask<>(DockerDaemon::new);
 
-  // Short, for a socket's path has 107 bytes at most.
+  // Short, because a socket's path is limited to 107 bytes.
   private final Path root = Path.of("/tmp", "dk-" + ProcessHandle.current().pid());
   private volatile Optional<Process> containerd = Optional.empty();
   private volatile Optional<Process> dockerd = Optional.empty();
@@ -50,17 +50,17 @@ public final class DockerDaemon {
     return SHARED.resultNow();
   }
 
-  /** Where it has its files; gone after {@link #close}. */
+  /** Returns the daemon's directory, which {@link #close} deletes. */
   public Path root() {
     return root;
   }
 
-  /** Its address as in {@code docker.host}. */
+  /** Returns the daemon's address in the format of {@code docker.host}. */
   public String host() {
     return "unix://" + root.resolve("docker.sock");
   }
 
-  /** Runs the docker command and answers what it prints. */
+  /** Runs the docker command and returns its output. */
   public String docker(String... arguments) {
     List<String> argv = new ArrayList<>(List.of("docker", "-H", host()));
     argv.addAll(List.of(arguments));
@@ -72,7 +72,7 @@ public final class DockerDaemon {
     dockerd.ifPresent(process -> process.destroyForcibly().onExit().join());
   }
 
-  /** Starts it again after {@link #kill}. */
+  /** Restarts the daemon after {@link #kill}. */
   public void restart() {
     try {
       dockerd = Optional.of(launchDocker());
@@ -94,7 +94,7 @@ public final class DockerDaemon {
     Process process =
         launch(
             "dockerd",
-            // Else it would remove the bridge of another daemon on this machine.
+            // Without its own network namespace, the daemon would remove another daemon's bridge.
             "unshare",
             "--net",
             "sh",
@@ -168,7 +168,7 @@ public final class DockerDaemon {
     }
   }
 
-  /** Ends it with all that it runs. */
+  /** Stops the daemon and removes its containers. */
   private void close() {
     try {
       if (dockerd.isPresent()) {
@@ -193,7 +193,7 @@ public final class DockerDaemon {
   private void stopDaemons() {
     dockerd.ifPresent(DockerDaemon::end);
     containerd.ifPresent(DockerDaemon::end);
-    // A daemon that was killed leaves what it has mounted.
+    // A killed daemon leaves its mounts behind.
     String clean =
         "grep -o \" $1[^ ]*\" /proc/mounts | sort -r | xargs -r umount -l; rm -rf \"$1\"";
     HostPrograms.run(List.of("sh", "-c", clean, "sh", root.toString()));

@@ -51,7 +51,7 @@ final class DockerEngineTest extends ProgramContract {
   private final DockerEngine.Owner owner = new DockerEngine.Owner("t" + System.nanoTime(), "w1");
   private Container container = Container.of(DockerDaemon.IMAGE);
 
-  /** One for all tests: none of them ends its lease. */
+  /** Shared by all tests, because none of them lets its lease expire. */
   private static final AtomicReference<Supervisors> SUPERVISORS = new AtomicReference<>();
 
   @BeforeAll
@@ -121,7 +121,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void argumentsAndVariablesArriveAsTheyAre() throws Exception {
+  void passesArgumentsAndVariablesVerbatim() throws Exception {
     String hostile = "a b'\"$(echo no)`echo no`;\n\\é ${HOME}";
     AttemptOrder order =
         order(KEY, new Action.Command(List.of("sh", "-c", "printf %s \"$1$V\"", "sh", hostile)));
@@ -162,7 +162,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void outputBeyondItsLimitIsCountedAsAProcesssIs() throws Exception {
+  void countsOutputBeyondLimitLikeProcessEngine() throws Exception {
     Outcome outcome = run(new Action.Script("head -c 9000000 /dev/zero | tr '\\0' 'y'; exit 7"));
     assertThat(outcome.exitCode()).isEqualTo(7);
     long kept = Recorder.stream(output(KEY), StreamKind.STDOUT).length;
@@ -172,7 +172,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void outputIsTakenUpWhereItWasAsOftenAsItMustBe() throws Exception {
+  void resumesOutputAfterRepeatedRestarts() throws Exception {
     current()
         .start(
             order(KEY, new Action.Script("for i in $(seq 3000); do echo $i; echo e$i >&2; done")));
@@ -193,7 +193,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void aContainerGoesOnWithoutItsDaemon() throws Exception {
+  void containerSurvivesDaemonOutage() throws Exception {
     container = mounted(directory.toString());
     String script = "echo one; until test -e /seen/go; do sleep 0.1; done; echo two; exit 4";
     current().start(order(KEY, new Action.Script(script)));
@@ -206,7 +206,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatIsOrderedWhileTheDaemonIsAwayStartsLater() throws Exception {
+  void attemptOrderedDuringDaemonOutageStartsLater() throws Exception {
     daemon.kill();
     current().start(order(KEY, writes("late", "", 0)));
     daemon.restart();
@@ -215,7 +215,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void aContainerThatSomebodyRemovesIsLost() {
+  void externallyRemovedContainerIsLost() {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
     daemon.docker("rm", "-f", owner.container(KEY));
@@ -266,7 +266,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatCannotRunSaysWhy() {
+  void startFailuresReportTheirCause() {
     assertThat(run(new Action.Command(List.of("no-such-program"))).message())
         .startsWith("SB-CONTAINER-422")
         .contains("no-such-program");
@@ -297,7 +297,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void tooMuchMemoryIsToldAsThat() {
+  void reportsOutOfMemory() {
     container = mounted(directory.toString());
     Outcome outcome =
         run(new Action.Script("x=$(head -c 60000000 /dev/zero | tr '\\0' 'y'); echo ${#x}"));
@@ -320,7 +320,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void itsUsageIsSampled() {
+  void samplesResourceUsage() {
     String holds = "{ head -c 20000000 /dev/zero; sleep 6; } | tail -n 1 >/dev/null";
     assertThat(runWith(holds, Map.of("memory", "200MiB", "cpus", "1")))
         .isEqualTo(Outcome.exited(0));
@@ -329,7 +329,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatIgnoresItsSignalIsKilledAfterTheGracePeriod() {
+  void killsContainerThatIgnoresSignalAfterGracePeriod() {
     current()
         .start(order(KEY, new Action.Script("trap '' TERM; echo x; while :; do sleep 1; done")));
     recorder.awaitBytes(KEY, 1);
@@ -362,7 +362,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void aContainerThatNobodyKnowsOfIsRemoved() {
+  void removesUnknownContainer() {
     AttemptKey stray = key(77);
     daemon.docker(
         "create",
@@ -377,7 +377,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void nothingIsLeftOfWhatIsForgotten() {
+  void forgottenAttemptLeavesNothingBehind() {
     run(writes("x", "", 0));
     assertThat(isGone(KEY)).isFalse();
     current().forget(KEY);
@@ -385,13 +385,13 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void aContainerEndsWithItsLeaseThoughNobodyIsThere() {
+  void leaseExpiryEndsContainerWhileWorkerIsDown() {
     Path worker = directory.resolve("alone");
     Supervisors own = Supervisors.of(worker, SupervisorFixture.supervisorCommand()).begin();
     Recorder first = new Recorder(() -> {});
     DockerEngine.Config config = config("alone");
     Engine engine = new DockerEngine(config, own, first);
-    // As every worker does: it knows what the supervisor has before anything starts.
+    // Like a real worker, recover the supervisor's attempts before starting any.
     new ProcessEngine(new SupervisedEngine.Config(worker, Map.of(), 0), own, first)
         .recover(Set.of());
     engine.start(order(KEY, hangs()));
@@ -423,7 +423,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void valuesAreHandedOnWithoutSecretsAndNeverCut() {
+  void taskOutputsExcludeSecretsAndAreNeverTruncated() {
     container =
         new Container(
             DockerDaemon.IMAGE, Container.Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
@@ -467,7 +467,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatIsCancelledBeforeItIsMadeEndsWithoutTheDaemon() {
+  void cancelBeforeCreationNeedsNoDaemon() {
     daemon.kill();
     try {
       current().start(order(KEY, hangs()));
@@ -479,7 +479,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void itsTokenIsRenewed() throws Exception {
+  void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
   }
 }

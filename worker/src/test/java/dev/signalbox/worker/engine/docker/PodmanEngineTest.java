@@ -97,7 +97,7 @@ final class PodmanEngineTest extends ProgramContract {
   }
 
   @Test
-  void aScriptFileRunsAndPassesOnValues() {
+  void scriptFileRunsAndProducesTaskOutputs() {
     Outcome outcome = run(1, new Action.Script("#!/bin/sh\necho a=1 > $SIGNALBOX_VALUES"));
     assertThat(outcome.message()).isEmpty();
     assertThat(outcome.values().encoded()).isEqualTo(Map.of("a", "1"));
@@ -133,7 +133,7 @@ final class PodmanEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatCannotRunSaysWhy() {
+  void startFailuresReportTheirCause() {
     assertThat(run(1, new Action.Command(List.of("no-such-program"))).message())
         .startsWith("SB-CONTAINER-422");
     container = Container.of("127.0.0.1:1/absent");

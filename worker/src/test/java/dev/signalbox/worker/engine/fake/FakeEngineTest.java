@@ -54,7 +54,7 @@ final class FakeEngineTest extends ProgramContract {
   }
 
   @Test
-  void timeIsTheCallers() {
+  void callerControlsTime() {
     current().start(order(KEY, new Action.Fake("wait 5s\nexit 2")));
     place.advance(4_999);
     assertThat(recorder.told(KEY).starts).isEqualTo(1);
@@ -65,7 +65,7 @@ final class FakeEngineTest extends ProgramContract {
   }
 
   @Test
-  void everyLastWordHasItsOutcome() {
+  void eachTerminalStepGivesItsOutcome() {
     assertThat(run("fail no luck")).isEqualTo(Outcome.failed("no luck"));
     current().forget(KEY);
     reopen();
@@ -76,7 +76,7 @@ final class FakeEngineTest extends ProgramContract {
   }
 
   @Test
-  void theStubbornAreKilledAfterTheirGrace() {
+  void killsAttemptThatIgnoresStopAfterGracePeriod() {
     current().start(order(KEY, new Action.Fake("stubborn\nhang")));
     place.advance(10);
     current().stop(KEY, StopReason.CANCEL, 1_000);
@@ -87,7 +87,7 @@ final class FakeEngineTest extends ProgramContract {
   }
 
   @Test
-  void aWrongScriptFailsWithItsLine() {
+  void invalidScriptFailsWithLineNumber() {
     assertThat(run("log a\n\n# b\nexot 1").message())
         .startsWith("SB-FAKE-400: line 4")
         .contains("'exot'");

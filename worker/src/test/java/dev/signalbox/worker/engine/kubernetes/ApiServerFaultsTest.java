@@ -38,7 +38,7 @@ final class ApiServerFaultsTest {
   private volatile String state = "\"running\": {\"startedAt\": \"2026-01-01T00:00:00Z\"}";
   private volatile int version = 1;
 
-  /** It refuses watches, so the client learns of changes by listing again. */
+  /** Rejects watches, so the client detects changes by listing again. */
   private void handle(HttpExchange exchange) throws IOException {
     String uri = exchange.getRequestURI().toString();
     String pod =

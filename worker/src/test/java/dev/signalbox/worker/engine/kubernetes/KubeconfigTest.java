@@ -138,7 +138,7 @@ final class KubeconfigTest {
         "|" + PLUGIN + "-absent, installHint: install it}|install it",
         ", proxy-url: \"socks5://127.0.0.1:1\"|token: t|not socks5://"
       })
-  void whatCannotWorkIsRefusedWithItsCause(@Nullable String cluster, String user, String cause)
+  void rejectsUnusableKubeconfigWithCause(@Nullable String cluster, String user, String cause)
       throws Exception {
     plugin("echo log in again >&2; exit 3");
     try (ClusterConnection connection = connect(http + Kubeconfig.text(cluster), user)) {

@@ -123,7 +123,7 @@ public final class KubernetesCluster {
     send("node " + size);
   }
 
-  /** Pods keep running. */
+  /** Kills the API server. Pods keep running. */
   void killApiServer() {
     send("stop apiserver");
   }

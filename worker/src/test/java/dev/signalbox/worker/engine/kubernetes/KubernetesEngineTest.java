@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On a real Kubernetes. */
+/** Tests the engine on a real Kubernetes cluster. */
 @Tag("slow")
 @Tag("kubernetes")
 @SharesCluster
@@ -121,7 +121,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void argumentsVariablesAndScriptsArriveAsTheyAre() throws Exception {
+  void passesArgumentsVariablesAndScriptsVerbatim() throws Exception {
     String hostile = "a b'\"$(V)$$(echo no)`echo no`;{{x}}\\é ${HOME}";
     AttemptOrder order =
         order(
@@ -147,7 +147,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void theFilesOfItsJobAreThere() throws Exception {
+  void podReceivesJobFiles() throws Exception {
     AttemptOrder order =
         order(
             KEY, new Action.Script("#!/bin/sh\ncd $SIGNALBOX_ASSETS; cat a.sql lib/b | sha256sum"));
@@ -158,7 +158,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void outputIsTakenUpWhereItWasAsOftenAsItMustBe() throws Exception {
+  void resumesOutputAfterRepeatedRestarts() throws Exception {
     current()
         .start(order(KEY, new Action.Script("for i in $(seq 3000); do echo $i; done; sleep 1")));
     for (int i = 1; i <= 3; i++) {
@@ -173,7 +173,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatSomebodyRemovesIsLost() {
+  void externallyDeletedPodIsLost() {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
     namespace.kubectl("delete", "--grace-period=0", "--force", pods(KEY).strip());
@@ -183,7 +183,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatCannotRunSaysWhy() {
+  void startFailuresReportTheirCause() {
     container = new Container("nowhere:1", Pull.NEVER, List.of(), "", "", List.of(), 0, 0);
     assertThat(run(new Action.Script("true")).message()).startsWith("SB-CONTAINER-404");
     container = Container.of(KubernetesCluster.IMAGE);
@@ -193,7 +193,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void whoNeedsMoreMemoryThanItMayHaveIsTold() {
+  void reportsOutOfMemory() {
     container =
         new Container(
             KubernetesCluster.IMAGE, Pull.NEVER, List.of(), "", "", List.of(), 20 << 20, 0);
@@ -202,7 +202,7 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   @ResourceLock(KubernetesCluster.LOCK)
-  void nothingChangesWhileTheApiServerIsAwayButTheDelay() throws Exception {
+  void apiServerOutageOnlyDelaysAttempts() throws Exception {
     container =
         new Container(
             KubernetesCluster.IMAGE,
@@ -231,7 +231,9 @@ final class KubernetesEngineTest extends ProgramContract {
     assertThat(recorder.awaitEnd(other).state()).isEqualTo(AttemptState.SUCCEEDED);
   }
 
-  /** The first is lost to us, and lives on: the next one ends it before it begins. */
+  /**
+   * The first attempt is lost but its pod still runs, so the second must stop it before starting.
+   */
   @Test
   void noTwoAttemptsOfATaskLiveAtOnce() throws Exception {
     current().start(order(KEY, hangs()));
@@ -246,7 +248,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void valuesAreHandedOnWithoutSecretsAndNeverCut() {
+  void taskOutputsExcludeSecretsAndAreNeverTruncated() {
     container =
         new Container(
             KubernetesCluster.IMAGE, Container.Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
@@ -282,7 +284,7 @@ final class KubernetesEngineTest extends ProgramContract {
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
   @ResourceLock(KubernetesCluster.LOCK)
-  void aGigabyteOfLogIsCountedToItsLastByteOrItsLossIsTold() throws Exception {
+  void gigabyteLogIsFullyCountedOrItsLossIsReported() throws Exception {
     Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
     assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
     long dropped = 1_000_000_000L - stdout().length();
@@ -294,7 +296,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatIsEvictedIsLostThoughItExitsWithZero() throws Exception {
+  void evictedPodIsLostDespiteExitCodeZero() throws Exception {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
     String name = pods(KEY).strip().substring("pod/".length());
@@ -317,7 +319,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void aQuotaIsToldAndWaitedFor() {
+  void reportsAndWaitsForExhaustedQuota() {
     namespace.kubectl("create", "quota", "none", "--hard=pods=0");
     namespace.await("quota/none", ".status.used.pods", "0");
     current().start(order(KEY, new Action.Script("true")));
@@ -402,7 +404,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void aPodThatHasRunAndIsGoneIsNotMadeAgainByItsAdopter() {
+  void adoptionDoesNotRecreateDeletedPodThatHasRun() {
     AttemptKey second = new AttemptKey(KEY.run(), KEY.task(), 2, 2);
     current().adopt(second, new Adoption(1, 1));
     current().start(order(second, new Action.Script("true")));
@@ -412,7 +414,7 @@ final class KubernetesEngineTest extends ProgramContract {
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
   @ResourceLock(KubernetesCluster.LOCK)
-  void aHundredPodsAtOnceEndRight() throws Exception {
+  void hundredConcurrentPodsEndCorrectly() throws Exception {
     for (int i = 1; i <= 100; i++) {
       current().start(order(key(i), writes(i + "\n", "", i)));
     }
@@ -434,7 +436,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatDoesNotFitIntoASecretIsRefusedWithTheLimit() {
+  void rejectsOversizedSecretAndNamesTheLimit() {
     assertThat(run(new Action.Script("#".repeat((1 << 20) + 1))).message())
         .startsWith("SB-CONTAINER-413")
         .contains("1048576");
@@ -463,7 +465,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
-  void itsTokenIsRenewed() throws Exception {
+  void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
   }
 }

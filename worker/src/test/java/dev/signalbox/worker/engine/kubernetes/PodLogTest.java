@@ -19,7 +19,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log that is read repeatedly gives each line once, and what a rotation has taken is noticed. */
+/**
+ * Checks that rereading a log yields each line once, and that lines lost to rotation are detected.
+ */
 class PodLogTest {
   private static final String FIRST = "2026-01-01T00:00:00Z " + "x".repeat(2 << 20) + "\n";
   private static final String NEXT = "2026-01-01T00:00:01Z next\n";
@@ -66,7 +68,7 @@ class PodLogTest {
     }
   }
 
-  /** As a kubelet answers: it drops the fraction of the time, and filters each line. */
+  /** Simulates a kubelet, which truncates the time to seconds and filters each line by it. */
   private static InputStream since(String time, List<Instant> times) {
     Instant from =
         time.isEmpty() ? Instant.MIN : Instant.parse(time).with(ChronoField.NANO_OF_SECOND, 0);
@@ -79,17 +81,17 @@ class PodLogTest {
   }
 
   @Test
-  void aLogThatGoesOnWhereItWasHasNoGap() throws Exception {
+  void contiguousLogHasNoGap() throws Exception {
     assertThat(hasGap(FIRST, FIRST + NEXT)).isFalse();
   }
 
   @Test
-  void aLogThatLacksTheLastLineThatWasReadHasOne() throws Exception {
+  void detectsGapWhenLastReadLineIsMissing() throws Exception {
     assertThat(hasGap(FIRST, NEXT)).isTrue();
   }
 
   @Test
-  void aLogWhoseTimeJumpsWhileItsReaderIsBehindHasOne() throws Exception {
+  void detectsGapWhenTimeJumpsWhileReaderLags() throws Exception {
     assertThat(hasGap(FIRST + "2026-01-01T00:00:11Z later\n")).isTrue();
   }
 }

@@ -42,7 +42,7 @@ final class ProbeEngineTest extends EngineContract {
     return file("never");
   }
 
-  /** It has no processes: what nobody asked for again is not there. */
+  /** Probes have no processes, so one is gone unless it was started again. */
   @Override
   protected boolean isGone(AttemptKey key) {
     return recorder.told(key).starts == 0;
@@ -72,11 +72,11 @@ final class ProbeEngineTest extends EngineContract {
   }
 
   @Test
-  void endsWhenTheFileIsThereAndHandsOnItsSize() throws IOException {
+  void succeedsWhenFileExistsAndOutputsItsSize() throws IOException {
     current().start(order(KEY, file("data.csv")));
     recorder.awaitBytes(KEY, 1);
     Path file = directory.resolve("data.csv");
-    // Renamed, so that no look finds it empty.
+    // Rename the file into place, so that no check finds it empty.
     Files.move(Files.writeString(directory.resolve("data.part"), "12345"), file);
     assertThat(recorder.awaitEnd(KEY))
         .isEqualTo(Outcome.exited(0).with(Map.of("path", file.toString(), "size", "5")));
@@ -86,7 +86,7 @@ final class ProbeEngineTest extends EngineContract {
   }
 
   @Test
-  void goesOnWithItsLogAfterARestart() throws IOException {
+  void continuesLogAfterRestart() throws IOException {
     current().start(order(KEY, file("late")));
     recorder.awaitBytes(KEY, 1);
     reopen();
@@ -99,7 +99,7 @@ final class ProbeEngineTest extends EngineContract {
   }
 
   @Test
-  void whatCanNeverBeSeenFailsAtOnce() {
+  void impossibleConditionFailsImmediately() {
     current().start(order(KEY, new Action.Probe("data.csv", "", "", OFTEN_MS)));
     assertThat(recorder.awaitEnd(KEY).message()).startsWith("SB-TASK-415").contains("absolute");
     current().start(order(key(2), new Action.Probe("", "https://h/a b?key=secret", "", OFTEN_MS)));
@@ -109,7 +109,7 @@ final class ProbeEngineTest extends EngineContract {
   }
 
   @Test
-  void endsWhenTheAnswerHasTheText() throws IOException {
+  void endsWhenResponseContainsText() throws IOException {
     List<Answer> answers =
         List.of(
             new Answer(503, "done"),
@@ -153,7 +153,7 @@ final class ProbeEngineTest extends EngineContract {
         .endsWith("cannot be reached: ConnectException");
   }
 
-  /** Gives the answers one after another, the last one again and again, to who is led to them. */
+  /** Serves the responses in order behind a redirect, and then repeats the last one. */
   private static HttpServer serve(List<Answer> answers) throws IOException {
     BlockingQueue<Answer> left = new LinkedBlockingQueue<>(answers);
     HttpServer server =
@@ -180,7 +180,7 @@ final class ProbeEngineTest extends EngineContract {
   }
 
   @Test
-  void thousandsWaitAndOneThatIsThereIsSeen() throws IOException {
+  void detectsMetConditionAmongThousandsOfWaits() throws IOException {
     int threads = Thread.activeCount();
     for (int i = 2; i < 5_000; i++) {
       current().start(order(key(i), new Action.Probe(directory + "/never", "", "", 60_000)));

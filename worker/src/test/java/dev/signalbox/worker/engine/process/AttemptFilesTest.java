@@ -17,9 +17,9 @@ final class AttemptFilesTest {
 
   @TempDir Path directory;
 
-  /** Can fail for a user without root's rights only. */
+  /** This test can fail only for a non-root user. */
   @Test
-  void directoriesThatATaskHasMadeReadOnlyGoToo() throws Exception {
+  void removesReadOnlyDirectories() throws Exception {
     AttemptFiles files = new AttemptFiles(directory.resolve("work"));
     Path module = Files.createDirectories(files.makeDirectory(KEY).resolve("mod/text@v1.0.0"));
     Files.createFile(module.resolve("text.go"));
@@ -35,7 +35,7 @@ final class AttemptFilesTest {
   }
 
   @Test
-  void aRepeatedOrderLeavesAWholeFileAloneAndMendsOneThatWasCut(@TempDir Path temp)
+  void repeatedOrderKeepsIntactFileAndRepairsTruncatedFile(@TempDir Path temp)
       throws Exception {
     AttemptFiles files = new AttemptFiles(temp);
     AttemptKey key = new AttemptKey(new RunId(1), "a", 1, 1);

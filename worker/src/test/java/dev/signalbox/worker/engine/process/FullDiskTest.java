@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of an attempt whose files cannot be made. */
+/** Tests attempts whose files cannot be written. */
 final class FullDiskTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(1), "task", 1, 1);
 
@@ -38,7 +38,7 @@ final class FullDiskTest {
     supervisors.close();
   }
 
-  /** An engine to which these problems happen, one after the other. */
+  /** An engine that fails with the given errors in order. */
   private final class Unlucky extends SupervisedEngine {
     private final Deque<String> problems;
 
@@ -55,7 +55,7 @@ final class FullDiskTest {
   }
 
   @Test
-  void whatFailsForAnotherReasonOnceThereIsRoomEndsWithIt() {
+  void otherErrorAfterDiskRecoversFailsAttempt() {
     TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("true")));
     String other = "SB-SQL-404: there is no password";
     new Unlucky("No space left on device", "Disk quota exceeded", other)

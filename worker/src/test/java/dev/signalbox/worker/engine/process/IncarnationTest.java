@@ -18,34 +18,34 @@ final class IncarnationTest {
     return new AttemptKey(new RunId(1), "task", 1, fence);
   }
 
-  /** A server starts, and the state has attempts up to this fence. */
+  /** Simulates a server start with assigned attempts up to this fence. */
   private Incarnation begin(long fence) throws IOException {
     Incarnation incarnation = new Incarnation(worker);
     incarnation.expect(Set.of(fence(fence)));
     return incarnation;
   }
 
-  /** As it is after a new start of the machine. */
+  /** Simulates a reboot by changing the recorded boot id. */
   private void reboot() throws IOException {
     Path file = worker.resolve("incarnation");
     Files.writeString(file, "another " + Files.readString(file));
   }
 
   @Test
-  void withoutAnotherStartOfTheMachineNothingRanUnknown() throws Exception {
+  void noAttemptIsInDoubtWithoutReboot() throws Exception {
     assertThat(begin(7).mayHaveHad(fence(7))).isFalse();
     assertThat(begin(8).mayHaveHad(fence(8))).isFalse();
   }
 
   @Test
-  void whatWasThereBeforeTheMachineWasStartedAnewMayHaveRun() throws Exception {
+  void attemptAssignedBeforeRebootMayHaveRun() throws Exception {
     begin(7);
     reboot();
     assertThat(begin(8).mayHaveHad(fence(8))).isTrue();
   }
 
   @Test
-  void whatCameAfterItHasNotRunHoweverOftenTheServerAloneIsKilled() throws Exception {
+  void attemptAssignedAfterRebootIsNotInDoubtAfterServerCrashes() throws Exception {
     begin(7);
     reboot();
     begin(8);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes end with their lease, also when there is nobody to tell. */
+/** Checks that processes end when their lease expires, even if no server is running. */
 @Timeout(60)
 @Tag("slow")
 final class LeaseTest {
@@ -70,7 +70,7 @@ final class LeaseTest {
   }
 
   @Test
-  void aProcessEndsWithItsLeaseThoughNoServerIsThere() {
+  void leaseExpiryEndsProcessWhileServerIsDown() {
     start();
     long endNs = in(1_000);
     engine.renew(endNs);
@@ -86,7 +86,7 @@ final class LeaseTest {
   }
 
   @Test
-  void aServerThatWasNotLetGoOnYetDoesNotLengthenTheLease() {
+  void serverWithoutRenewalDoesNotExtendLease() {
     start();
     engine.renew(in(1_000));
     supervisors.close();
@@ -115,7 +115,7 @@ final class LeaseTest {
   }
 
   @Test
-  void whatIsOrderedAfterTheLeaseDoesNotStart() {
+  void orderAfterLeaseExpiryDoesNotStart() {
     letALeaseExpire();
     engine.start(touching(KEY));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
@@ -214,7 +214,7 @@ final class LeaseTest {
   }
 
   @Test
-  void whatWaitsForRoomWhenTheLeaseEndsDoesNotStart() {
+  void queuedOrderDoesNotStartAfterLeaseExpiry() {
     restartSupervisorWith("sh", "-c", "ulimit -n 70; exec \"$@\"", "sh");
     start();
     AttemptKey second = new AttemptKey(new RunId(2), "task", 1, 2);

@@ -4,7 +4,7 @@ import dev.signalbox.worker.posix.Cgroups;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Without cgroups. */
+/** Tests limits that are enforced by sampling, without cgroups. */
 @Tag("slow")
 @Tag("python")
 class MonitoredLimitsTest extends ResourceLimitsContract {

@@ -78,12 +78,12 @@ final class ProcessEngineTest extends ProgramContract {
   }
 
   @Test
-  void aTaskSeesNothingOfTheSupervisorButItsOwn() throws Exception {
+  void taskIsIsolatedFromSupervisorsDescriptorsSessionAndEnvironment() throws Exception {
     run(
         "ls /proc/self/fd | wc -l; cut -d' ' -f5,6 /proc/$$/stat; echo $$; env | cut -d= -f1 |"
             + " sort");
     List<String> lines = stdout().lines().toList();
-    // 0, 1, 2 and the listed directory itself.
+    // The open descriptors are 0, 1, 2 and the listed directory itself.
     assertThat(lines.getFirst()).isEqualTo("4");
     assertThat(lines.get(1)).isEqualTo(lines.get(2) + " " + lines.get(2));
     assertThat(lines.subList(3, lines.size()))
@@ -101,13 +101,13 @@ final class ProcessEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatATaskHandsOnComesWithItsEnd() {
+  void outcomeIncludesTaskOutputs() {
     assertThat(run("echo rows=7 >>\"$SIGNALBOX_VALUES\"; printf 'q=a=b é' >>\"$SIGNALBOX_VALUES\""))
         .isEqualTo(Outcome.exited(0).with(Map.of("rows", "7", "q", "a=b é")));
   }
 
   @Test
-  void whatIsHandedOnHasALimitInBytes() {
+  void taskOutputsHaveByteLimit() {
     String longest = "{ printf a=é; head -c 16380 /dev/zero | tr '\\0' x; } >\"$SIGNALBOX_VALUES\"";
     assertThat(run(longest).values().texts().get("a")).hasSize(16_381);
     current().start(order(key(2), new Action.Script(longest.replace("16380", "16381"))));
@@ -117,14 +117,14 @@ final class ProcessEngineTest extends ProgramContract {
   @ParameterizedTest
   @ValueSource(
       strings = {"echo rows", "echo 'a b=1'", "printf 'a=\\377'", "seq -s, 5000 | sed s/^/a=/"})
-  void whatCannotBeHandedOnIsAFailure(String script) {
+  void invalidTaskOutputsFailAttempt(String script) {
     Outcome outcome = run(script + " >\"$SIGNALBOX_VALUES\"");
     assertThat(outcome.state()).isEqualTo(AttemptState.FAILED);
     assertThat(outcome.message()).startsWith("SB-TASK-411: ");
   }
 
   @Test
-  void aNameThatIsTakenIsSaidToBe() {
+  void reportsReservedOutputName() {
     assertThat(run("echo state=ready >\"$SIGNALBOX_VALUES\"").message())
         .endsWith("\"state\" is reserved for the task's state: use another name");
   }
@@ -169,14 +169,14 @@ final class ProcessEngineTest extends ProgramContract {
   }
 
   @Test
-  void aLineWithoutAnEndIsShownSoon() throws Exception {
+  void unterminatedLineIsFlushedPromptly() throws Exception {
     current().start(order(KEY, new Action.Script("printf waiting; exec sleep 1000")));
     recorder.awaitBytes(KEY, 1);
     assertThat(stdout()).isEqualTo("waiting");
   }
 
   @Test
-  void outputIsCutAtItsLimitAndSaysSo() throws Exception {
+  void truncatesOutputAtLimitWithNotice() throws Exception {
     Outcome outcome = run("head -c 300000000 /dev/zero | tr '\\0' 'y'; echo end >&2; exit 7");
     assertThat(outcome.exitCode()).isEqualTo(7);
     assertThat(Files.size(output(KEY))).isBetween(OUTPUT_BYTES_MAX, OUTPUT_BYTES_MAX + 512);
@@ -189,7 +189,7 @@ final class ProcessEngineTest extends ProgramContract {
   }
 
   @Test
-  void whatCannotBeStartedSaysWhy() {
+  void startFailuresReportTheirCause() {
     assertThat(command("no-such-program").message()).startsWith("SB-EXEC-004").contains("PATH=");
     assertThat(command("/no/such").message()).startsWith("SB-EXEC-004");
     assertThat(command("/etc/passwd").message()).startsWith("SB-EXEC-005");
@@ -208,7 +208,7 @@ final class ProcessEngineTest extends ProgramContract {
   }
 
   @Test
-  void itsTokenIsRenewed() throws Exception {
+  void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What processes read while they run. */
+/** Tests streaming stdin to running processes. */
 @Timeout(120)
 @Tag("slow")
 final class ProcessInputTest {
@@ -58,7 +58,7 @@ final class ProcessInputTest {
     return new ProcessEngine(config, supervisors, recorder);
   }
 
-  /** As a server does that dies and is started again. */
+  /** Simulates a server crash and restart. */
   private void reopen() {
     supervisors.close();
     recorder = new Recorder(() -> {});
@@ -89,7 +89,7 @@ final class ProcessInputTest {
   }
 
   @Test
-  void aProcessReadsEachByteOnceWhateverIsRepeatedAndWhoeverSends() throws Exception {
+  void deliversEachByteOnceDespiteResendsAndRestarts() throws Exception {
     byte[] bytes = new byte[3 << 20];
     new Random(7).nextBytes(bytes);
     start("cat");
@@ -100,7 +100,7 @@ final class ProcessInputTest {
         reopened = true;
         reopen();
       }
-      // Some of it was sent before.
+      // Overlap with bytes that were already sent.
       int from = Math.max(0, offset - 1_000);
       byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + 60_001));
       InputTaken taken = send(from, part, from + part.length == bytes.length).get();
@@ -113,13 +113,13 @@ final class ProcessInputTest {
   }
 
   @Test
-  void whoSendsWaitsWhileTheProcessDoesNotRead() throws Exception {
+  void senderBlocksWhileProcessDoesNotRead() throws Exception {
     Path go = directory.resolve("go");
     start("sh", "-c", "until [ -e " + go + " ]; do sleep 0.01; done; wc -c");
     byte[] part = new byte[InputPart.BYTES_MAX];
     long offset = 0;
     CompletableFuture<InputTaken> answer = send(offset, part, false);
-    // Its pipe and the supervisor have room for some, and no more.
+    // The pipe and the supervisor buffer only a limited amount.
     while (answer.thenApply(taken -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join()) {
       offset = answer.get().offset();
       assertThat(offset).isLessThan(1 << 20);
@@ -133,7 +133,7 @@ final class ProcessInputTest {
   }
 
   @Test
-  void anInputThatIsCutIsNeverTakenForAllThereWas() throws Exception {
+  void truncatedInputNeverLooksComplete() throws Exception {
     start("sh", "-c", "sort; echo complete");
     send(0, "b\na\n".getBytes(StandardCharsets.UTF_8), false).get();
     reopen();
@@ -153,7 +153,7 @@ final class ProcessInputTest {
   }
 
   @Test
-  void whoClosesItsInputIsSentNoMore() throws Exception {
+  void processThatClosesStdinGetsNoMoreInput() throws Exception {
     start("sh", "-c", "head -c 3; echo; exec <&-; exec sleep 1000");
     long offset = 0;
     InputTaken taken;

@@ -22,7 +22,7 @@ final class RenewalsTest {
   }
 
   @Test
-  void anEarlierSupervisorIsToldToEndTheAttemptsOfAnExpiredLease() {
+  void stopsAttemptsOfExpiredLeaseOnOlderSupervisor() {
     assertThat(afterALateRenewal(4)).containsExactly(EXPIRED, "lose all", ENDLESS);
     assertThat(afterALateRenewal(Message.VERSION)).containsExactly(EXPIRED, ENDLESS);
   }

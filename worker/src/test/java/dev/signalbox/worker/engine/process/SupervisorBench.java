@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
-/** Measures starts of /bin/true through the supervisor; run by hand, figures are in the record. */
+/** Measures starts of /bin/true through the supervisor. Run it manually. */
 final class SupervisorBench implements AttemptListener {
   private final Semaphore slots;
   private final long[] startedNs = new long[200_001];

@@ -31,14 +31,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What kill -9 of each part does, and what runs away. */
+/** Tests {@code kill -9} of each component, and processes that detach from their attempt. */
 @Tag("slow")
 final class SupervisorFaultTest {
   private static final AttemptKey KEY = key(1);
 
   /**
-   * Children in the group, in sessions of their own, and one that throws off every trace: the
-   * supervisor must have seen that one alive, and looks twice a second.
+   * Starts children in the process group, in new sessions, and one without any identifying trace.
+   * The supervisor, which scans twice a second, must see that one alive.
    */
   private static final String FAMILY =
       """
@@ -87,7 +87,7 @@ final class SupervisorFaultTest {
     return new AttemptOrder(key, "job", task, Map.of(), output(key));
   }
 
-  /** The sleepers of {@link #FAMILY}. */
+  /** Returns the durations of the running {@code sleep} commands of {@link #FAMILY}. */
   private List<Integer> sleepers() {
     List<Integer> found = new ArrayList<>();
     SupervisorFixture.workingIn(worker())
@@ -145,7 +145,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void whatThrowsOffEveryTraceDiesWithItsOwnAttemptBesideAnother() {
+  void untraceableProcessDiesWithItsAttemptWhileAnotherRuns() {
     ProcessEngine engine = open();
     engine.recover(Set.of());
     engine.start(script(key(2), "echo ready; exec sleep 3002"));
@@ -173,7 +173,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void whatHopsFromParentToChildIsCaught() {
+  void killsProcessThatRepeatedlyForksAndExits() {
     ProcessEngine engine = open();
     engine.recover(Set.of());
     String hop = "h() { setsid sh -c \"$1\" sh \"$1\" & }; ";
@@ -192,7 +192,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void aKilledSupervisorMeansLostAndNothingLeft() {
+  void killedSupervisorLosesAttemptAndLeavesNoProcesses() {
     ProcessEngine engine = open();
     engine.recover(Set.of());
     engine.start(script(key(2), "exit 6"));
@@ -230,7 +230,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void aSecondSupervisorRefuses() throws Exception {
+  void secondSupervisorDoesNotStart() throws Exception {
     open().recover(Set.of());
     List<String> argv = new ArrayList<>(SupervisorFixture.supervisorCommand());
     argv.add(SupervisorDirectory.own(worker()).toString());
@@ -243,7 +243,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void anIdleSupervisorGoesHomeAndItsAttemptsAreRemembered() throws Exception {
+  void idleSupervisorExitsAndItsAttemptsAreRecovered() throws Exception {
     List<String> argv = new ArrayList<>(SupervisorFixture.supervisorCommand());
     argv.addAll(List.of(SupervisorDirectory.own(worker()).toString(), "--idle-ms", "300"));
     ProcessEngine engine = open();
@@ -283,7 +283,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void limitsAreTheOperatingSystems() throws Exception {
+  void operatingSystemEnforcesLimits() throws Exception {
     ProcessEngine engine = open();
     engine.recover(Set.of());
     ResourceLimits limits = new ResourceLimits(1L << 30, 77, 99, 1 << 20, "0027");
@@ -311,7 +311,7 @@ final class SupervisorFaultTest {
         .endsWith("77\n99\n2048\na b'$x\n");
   }
 
-  /** Another version's supervisor is one in another directory. */
+  /** Makes the supervisor look like an older version by renaming its directory. */
   private void becomeOld() throws Exception {
     Files.move(SupervisorDirectory.own(worker()), worker().resolve("keeper-1"));
   }
@@ -325,7 +325,7 @@ final class SupervisorFaultTest {
   }
 
   @Test
-  void anotherVersionsSupervisorEndsWhatItHasWhileNewAttemptsStart() throws Exception {
+  void olderSupervisorFinishesItsAttemptsWhileNewOnesStart() throws Exception {
     ProcessEngine before = open();
     before.recover(Set.of());
     before.start(script(KEY, "echo one; while [ ! -e " + directory + "/go ]; do sleep 0.02; done"));

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 public final class SupervisorFixture {
   private SupervisorFixture() {}
 
-  /** The command line of a supervisor, but for its directory. */
+  /** Returns a supervisor's command line without the directory argument. */
   public static List<String> supervisorCommand() {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -33,7 +33,7 @@ public final class SupervisorFixture {
         SupervisorMain.class.getName());
   }
 
-  /** The command line of another main class, after some words. */
+  /** Returns the command line for a main class, prefixed with {@code before}. */
   public static List<String> program(Class<?> main, String... before) {
     List<String> argv = new ArrayList<>(List.of(before));
     argv.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -48,15 +48,15 @@ public final class SupervisorFixture {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** Kills the supervisors of a worker as hard as can be. */
+  /** Kills a worker's supervisors with SIGKILL. */
   public static void kill(Path worker) {
-    // Asked once: a client that is open starts the next one.
+    // List them only once, because an open client starts a replacement.
     List<ProcessHandle> killed = supervisors(worker);
     killed.forEach(ProcessHandle::destroyForcibly);
     killed.forEach(supervisor -> supervisor.onExit().join());
   }
 
-  /** By where they work: the system tells long command lines in part only. */
+  /** Finds supervisors by working directory, because long command lines are reported truncated. */
   static List<ProcessHandle> supervisors(Path worker) {
     return ProcessHandle.allProcesses()
         .filter(process -> cwd(process.pid()).startsWith(worker) && isSupervisor(process))
@@ -67,7 +67,7 @@ public final class SupervisorFixture {
     return String.valueOf(cwd(process.pid()).getFileName()).startsWith("keeper-");
   }
 
-  /** The command lines of the living processes that work below a directory, by their ids. */
+  /** Returns, by pid, the command lines of processes whose working directory is below this one. */
   public static Map<Long, String> workingIn(Path directory) {
     Map<Long, String> found = new TreeMap<>();
     ProcessHandle.allProcesses()
@@ -78,7 +78,7 @@ public final class SupervisorFixture {
     return found;
   }
 
-  /** Ends the supervisor and everything that works below its directory. */
+  /** Kills the supervisor and all processes whose working directory is below the worker's. */
   public static void clean(Path worker) {
     kill(worker);
     workingIn(worker)

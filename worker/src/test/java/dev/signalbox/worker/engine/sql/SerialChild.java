@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
-/** A child as {@link SqlEngine} expects it, whose programs are words that say what to do. */
+/** A fake SQL process for {@link SqlEngine}, whose programs are simple test commands. */
 final class SerialChild {
   private SerialChild() {}
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs travel to children, one after another to the same child, as long as that is safe. */
+/** Checks that a SQL process is reused for successive programs only when that is safe. */
 @Timeout(60)
 @Tag("slow")
 final class SqlEngineTest {
@@ -122,7 +122,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void secretsTravelInNoEnvironmentAndNoFileIsLeft() throws Exception {
+  void secretsStayOutOfEnvironmentAndNoFileRemains() throws Exception {
     assertThat(run("secret")).isEqualTo("of shop");
     assertThat(run("environment"))
         .contains("FOR_ALL")
@@ -132,7 +132,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void oneChildServesOneProgramAfterAnother() throws Exception {
+  void reusesSqlProcessForSuccessivePrograms() throws Exception {
     String pid = run("pid");
     AttemptKey failed = start("pid complain fail");
 
@@ -148,7 +148,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void programsAtOnceHaveAChildEach() throws Exception {
+  void concurrentProgramsGetSeparateProcesses() throws Exception {
     String first = run("pid");
     AttemptKey held = start("pid hang");
     recorder.awaitBytes(held, 1);
@@ -161,7 +161,9 @@ final class SqlEngineTest {
     assertThat(lives(first)).as("a child that was stopped serves no other").isFalse();
   }
 
-  /** The number of children depends on how fast they start; WaitingOrdersTest checks the limit. */
+  /**
+   * The number of SQL processes depends on how fast they start; WaitingOrdersTest checks the limit.
+   */
   @Test
   void everyProgramOfABurstRunsOnce() throws Exception {
     List<AttemptKey> burst = Stream.generate(() -> start("pid")).limit(4L * PROCESSORS).toList();
@@ -173,7 +175,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void programsThatTakeTimeHoldNobodyUp() throws Exception {
+  void slowProgramsDoNotBlockOthers() throws Exception {
     List<AttemptKey> slow = Stream.generate(() -> start("pid hang")).limit(PROCESSORS).toList();
 
     assertThat(run("pid")).isNotEmpty();
@@ -185,7 +187,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aChildThatEndsInsteadOfAnAnswerGivesItsOwnCode() throws Exception {
+  void reportsExitCodeOfSqlProcessThatDiesWithoutResponding() throws Exception {
     AttemptKey key = start("exit");
     assertThat(end(key).exitCode()).isEqualTo(7);
 
@@ -196,7 +198,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void whatAProgramHasStartedEndsWithItAndItsChildToo() throws Exception {
+  void leftoverProcessesAreKilledTogetherWithSqlProcess() throws Exception {
     String pid = run("pid spawn");
 
     assertThat(SupervisorFixture.workingIn(worker()).values())
@@ -206,7 +208,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aChildWhoseFramesAreBrokenServesNoOther() throws Exception {
+  void sqlProcessWithMalformedFramesIsNotReused() throws Exception {
     AttemptKey garbled = start("pid garble");
 
     assertThat(end(garbled).state()).isEqualTo(AttemptState.FAILED);
@@ -214,7 +216,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aChildThatSaysSomethingUnaskedIsEnded() throws Exception {
+  void endsIdleSqlProcessThatWritesOutput() throws Exception {
     String pid = run("pid mutter");
     Files.createFile(directory.resolve("mutter"));
 
@@ -224,7 +226,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aChildThatDiesBetweenTwoProgramsIsReplaced() throws Exception {
+  void replacesSqlProcessThatDiesWhileIdle() throws Exception {
     String pid = run("pid").strip();
     ProcessHandle.of(Long.parseLong(pid)).orElseThrow().destroyForcibly();
     recorder.await(() -> !lives(pid));
@@ -245,7 +247,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void onlyStatementRetriesReachTheChild() throws Exception {
+  void onlyStatementRetriesReachSqlProcess() throws Exception {
     for (boolean statement : List.of(false, true)) {
       Action sql = new Action.Sql("retries", "shop", "", false, statement);
       TaskSpec task = TaskSpec.of("load", sql).withRetry(new RetryPolicy(3, 0, 1, 0, 0));
@@ -261,7 +263,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aTaskWithLimitsOrVariablesHasAChildOfItsOwn() throws Exception {
+  void taskWithLimitsOrVariablesGetsDedicatedProcess() throws Exception {
     String pid = run("pid");
     TaskSpec plain = TaskSpec.of("load", new Action.Sql("pid environment", "shop"));
     ResourceLimits limits = new ResourceLimits(0, 0, 512, 0, "");
@@ -277,7 +279,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void aLimitOfMemoryIsTheEnginesWithinThatOfTheServer() throws Exception {
+  void taskMemoryLimitAppliesToEngineUpToServerLimit() throws Exception {
     TaskSpec plain = TaskSpec.of("load", new Action.Sql("memory", "shop"));
     // A JVM would not even start with so little address space.
     AttemptKey little = start(plain.withLimits(new ResourceLimits(64L << 20, 0, 0, 0, "")));
@@ -290,7 +292,7 @@ final class SqlEngineTest {
   }
 
   @Test
-  void childrenEndWithTheirSupervisorHoweverItEnds() throws Exception {
+  void sqlProcessesAlwaysEndWithTheirSupervisor() throws Exception {
     String idle = run("pid");
     AttemptKey held = start("pid");
     end(held);

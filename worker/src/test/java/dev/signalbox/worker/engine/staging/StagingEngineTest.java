@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What ends an attempt while no server answers for its files. */
+/** Tests how attempts end while file transfers cannot reach a server. */
 @Timeout(60)
 class StagingEngineTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(1), "t", 1, 1);

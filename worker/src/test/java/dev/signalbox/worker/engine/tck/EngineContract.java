@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What every engine promises. A place says how to open it and in which words it is ordered. Those
- * that run programs promise more: {@link ProgramContract}.
+ * Contract tests for all engines. Subclasses supply the engine and its actions. Engines that run
+ * programs must also pass {@link ProgramContract}.
  */
 public abstract class EngineContract {
   static final AttemptKey KEY = key(1);
@@ -33,13 +33,13 @@ public abstract class EngineContract {
   protected Recorder recorder = new Recorder(() -> {});
   protected @Nullable Engine engine;
 
-  /** Opens the place; what runs there from before is still there. */
+  /** Opens the engine. Attempts from an earlier instance keep running. */
   protected abstract Engine open(AttemptListener listener);
 
   /** Writes a line, then runs until it is stopped. */
   protected abstract Action hangs();
 
-  /** Moves the place on, if it does not live by itself. */
+  /** Advances the time of a fake engine. */
   protected void drive() {}
 
   protected static AttemptKey key(long run) {
@@ -73,7 +73,7 @@ public abstract class EngineContract {
     return engine;
   }
 
-  /** Throws the engine away, as a server that dies does, and makes another. */
+  /** Replaces the engine, as a server crash and restart would. */
   protected void reopen() {
     if (engine != null) {
       engine.close();
@@ -83,7 +83,7 @@ public abstract class EngineContract {
   }
 
   @Test
-  void findsAgainWhatRuns() throws Exception {
+  void recoversRunningAttempt() throws Exception {
     current().start(order(KEY, hangs()));
     recorder.awaitStart(KEY);
     recorder.awaitBytes(KEY, 1);
@@ -101,7 +101,7 @@ public abstract class EngineContract {
   }
 
   @Test
-  void endsWhatNobodyExpects() {
+  void recoveryStopsUnexpectedAttempts() {
     current().start(order(KEY, hangs()));
     recorder.awaitStart(KEY);
     reopen();
@@ -113,7 +113,7 @@ public abstract class EngineContract {
         });
   }
 
-  /** Whether nothing of the attempt lives, as far as the place can tell. */
+  /** Whether none of the attempt's processes is known to be alive. */
   protected abstract boolean isGone(AttemptKey key);
 
   @Test
@@ -126,14 +126,14 @@ public abstract class EngineContract {
   }
 
   @Test
-  void stopsWhatHasHardlyStarted() {
+  void stopsAttemptImmediatelyAfterStart() {
     current().start(order(KEY, hangs()));
     current().stop(KEY, StopReason.CANCEL, 0);
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.CANCELLED);
   }
 
   @Test
-  void aStopOfAnUnknownKeyIsAnEnd() {
+  void stoppingUnknownAttemptReportsItsEnd() {
     current().stop(KEY, StopReason.CANCEL, 1_000);
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.CANCELLED);
   }

@@ -17,18 +17,21 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What engines promise that run programs: their output and end are kept, and none runs twice. */
+/**
+ * Contract tests for engines that run programs: output and outcome are kept, and nothing runs
+ * twice.
+ */
 public abstract class ProgramContract extends EngineContract {
   /** Writes this to stdout and stderr and exits. */
   protected abstract Action writes(String out, String err, int exitCode);
 
-  /** Whether the place keeps the two streams apart. */
+  /** Whether the engine separates stdout from stderr. */
   protected boolean partsStreams() {
     return true;
   }
 
   @Test
-  void tellsStartOutputAndEnd() throws Exception {
+  void reportsStartOutputAndEnd() throws Exception {
     current().start(order(KEY, writes("out\n", "err\n", 0)));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
     assertThat(recorder.told(KEY).starts).isEqualTo(1);
@@ -51,7 +54,7 @@ public abstract class ProgramContract extends EngineContract {
   }
 
   @Test
-  void anExitCodeIsAFailure() {
+  void nonZeroExitCodeFailsAttempt() {
     current().start(order(KEY, writes("", "", 3)));
     Outcome outcome = recorder.awaitEnd(KEY);
     assertThat(outcome.state()).isEqualTo(AttemptState.FAILED);
@@ -73,7 +76,7 @@ public abstract class ProgramContract extends EngineContract {
   }
 
   @Test
-  void tellsTheEndOfWhatEndedMeanwhile() {
+  void recoveryReportsAttemptThatEndedDuringRestart() {
     current().start(order(KEY, writes("gone\n", "", 4)));
     recorder.awaitEnd(KEY);
     reopen();
@@ -84,7 +87,7 @@ public abstract class ProgramContract extends EngineContract {
   }
 
   @Test
-  void answersTheKeysItNeverHeardOf() {
+  void recoveryReturnsUnknownKeys() {
     current().start(order(KEY, writes("", "", 0)));
     recorder.awaitEnd(KEY);
     reopen();
@@ -114,7 +117,7 @@ public abstract class ProgramContract extends EngineContract {
     assertThat(output(KEY)).exists();
   }
 
-  /** For the engines that have files. The worker restarts in between. */
+  /** Checks token renewal across a worker restart, for engines that support files. */
   protected final void assertThatItsTokenIsRenewed() throws Exception {
     String provider = "projects/1/locations/global/workloadIdentityPools/p/providers/x";
     String variable = Identity.GOOGLE_TOKEN_VARIABLE;

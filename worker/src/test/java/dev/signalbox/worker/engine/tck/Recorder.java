@@ -23,20 +23,20 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what an engine tells and checks its order. */
+/** Records an engine's callbacks and checks their order. */
 public final class Recorder implements AttemptListener {
   /** The system property that asks for the long forms of tests. */
   public static final String LONG = "signalbox.test.long";
 
   private static final long WAIT_MS = Boolean.getBoolean(Recorder.LONG) ? 300_000 : 60_000;
 
-  /** What was told of an attempt. */
+  /** The recorded events of one attempt. */
   public static final class Told {
     public String waits = "";
     public int starts;
     public long bytes;
 
-    /** Without its usage, which differs from run to run. */
+    /** The outcome without its resource usage, which varies between runs. */
     public @Nullable Outcome outcome;
 
     public Usage usage = Usage.NONE;
@@ -46,9 +46,7 @@ public final class Recorder implements AttemptListener {
   private final Map<AttemptKey, Told> all = new HashMap<>();
   private final Runnable drive;
 
-  /**
-   * @param drive called while waiting; moves a place that has no life of its own
-   */
+  /** Creates a recorder that calls {@code drive} while waiting, to advance a fake engine. */
   public Recorder(Runnable drive) {
     this.drive = drive;
   }
@@ -100,7 +98,7 @@ public final class Recorder implements AttemptListener {
     await(() -> told(key).bytes >= bytes);
   }
 
-  /** Waits for the end and answers it. */
+  /** Waits for the attempt to end, and returns its outcome. */
   public Outcome awaitEnd(AttemptKey key) {
     await(() -> told(key).outcome != null);
     assertThat(told(key).mistakes).isEmpty();
@@ -111,7 +109,7 @@ public final class Recorder implements AttemptListener {
     return outcome;
   }
 
-  /** Waits until it holds; real processes and disks have no fake clock. */
+  /** Polls until the condition holds, because real processes and disks have no fake clock. */
   public void await(BooleanSupplier condition) {
     long until = System.nanoTime() + WAIT_MS * 1_000_000;
     while (!holds(condition)) {

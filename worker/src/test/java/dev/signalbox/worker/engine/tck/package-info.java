@@ -1,3 +1,3 @@
-/** The contract suite of the engine port: every kind of place passes it. */
+/** The contract tests that every engine must pass. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.worker.engine.tck;
