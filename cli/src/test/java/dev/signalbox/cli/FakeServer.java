@@ -61,10 +61,10 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   private final List<ListRequest> listed = Collections.synchronizedList(new ArrayList<>());
   private final AtomicInteger answersLost = new AtomicInteger();
   private ByteString input = ByteString.EMPTY;
-  private volatile Status refusal = Status.OK;
+  private volatile Status rejection = Status.OK;
   private volatile String dataDir = "";
   private volatile ClusterInfo cluster = ClusterInfo.getDefaultInstance();
-  private volatile Status runRefusal = Status.OK;
+  private volatile Status runRejection = Status.OK;
   private volatile boolean firstRelease;
   private volatile int pagesPerStream = Integer.MAX_VALUE;
   private volatile ServerInfo info = ServerInfo.getDefaultInstance();
@@ -120,9 +120,9 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     return this;
   }
 
-  /** Every call is refused from now on. */
-  public FakeServer refuse(Status status) {
-    refusal = status;
+  /** Every call is rejected from now on. */
+  public FakeServer reject(Status status) {
+    rejection = status;
     return this;
   }
 
@@ -172,8 +172,8 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
 
   @Override
   public void run(RunRequest request, StreamObserver<Job> answer) {
-    if (!runRefusal.isOk()) {
-      answer.onError(runRefusal.asRuntimeException());
+    if (!runRejection.isOk()) {
+      answer.onError(runRejection.asRuntimeException());
       return;
     }
     submitted.add(request);
@@ -221,9 +221,9 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
     answer(answer, pages.getLast().getJobStatus());
   }
 
-  /** Refuses submissions, and answers all other calls. */
-  public void refuseRuns(Status status) {
-    runRefusal = status;
+  /** Rejects submissions, and answers all other calls. */
+  public void rejectRuns(Status status) {
+    runRejection = status;
   }
 
   /** Like the first release, which lacks the Why call. */
@@ -329,8 +329,8 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   }
 
   private <T> void answer(StreamObserver<T> to, T value) {
-    if (!refusal.isOk()) {
-      to.onError(refusal.asRuntimeException());
+    if (!rejection.isOk()) {
+      to.onError(rejection.asRuntimeException());
       return;
     }
     to.onNext(value);

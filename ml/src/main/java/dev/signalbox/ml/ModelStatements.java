@@ -7,16 +7,16 @@ import dev.signalbox.ml.predict.Prediction;
 import dev.signalbox.ml.predict.ShowTrain;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.ml.train.Training;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
 import java.sql.SQLException;
 
 /** The entry point of this module, which the SQL process loads by name. */
-public final class ModelStatements implements Extension {
+public final class ModelStatements implements ExtendedSql {
   @Override
-  public long run(ExtendedStatement statement, Extension.Context context)
+  public long run(ExtendedStatement statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     return switch (statement) {
       case ExtendedStatement.Train train -> train(train, context);
@@ -34,13 +34,13 @@ public final class ModelStatements implements Extension {
   }
 
   @Override
-  public void checkStore(Extension.Context context) throws SQLException, IOException {
+  public void checkStore(ExtendedSql.Context context) throws SQLException, IOException {
     for (Name table : context.statement().written()) {
       new Tables(context).checkSchema(table);
     }
   }
 
-  private static long train(ExtendedStatement.Train train, Extension.Context context)
+  private static long train(ExtendedStatement.Train train, ExtendedSql.Context context)
       throws SQLException, IOException {
     ExtendedStatement.Predict assignment = train.assignment().orElse(null);
     if (assignment != null) {

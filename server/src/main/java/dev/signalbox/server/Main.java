@@ -58,8 +58,8 @@ public final class Main {
   static void startLog(ConfigResult config, List<String> notices) {
     Logging.format(config.logFormat() == LogFormat.JSON);
     notices.forEach(System.err::println);
-    if (config instanceof ConfigResult.Refused refused) {
-      refused.problems().forEach(problem -> Logging.fatal(problem.toString()));
+    if (config instanceof ConfigResult.Rejected rejected) {
+      rejected.problems().forEach(problem -> Logging.fatal(problem.toString()));
     } else if (config instanceof ConfigResult.Loaded loaded) {
       Logging.level(loaded.config().logLevel().name());
     }

@@ -269,7 +269,7 @@ public final class Server implements AutoCloseable {
 
   private void replay(SystemdService service) throws IOException {
     raft.log().start();
-    MembershipCheck.refuseLocalMember(
+    MembershipCheck.rejectLocalMember(
         context.local() && config.cluster().join().isEmpty(), cluster, dataDir);
     security.start(listeners.dispatcher());
     service.status(new StatusLine(cluster, raft.log(), () -> grpcAddress));
@@ -279,7 +279,7 @@ public final class Server implements AutoCloseable {
     // The first request must already see the raised feature level, unless a full disk delays it.
     while (raft.replica().leads()
         && raft.applier().raisesLevelAtOnce()
-        && raft.log().refusal().isEmpty()
+        && raft.log().rejection().isEmpty()
         && !end.isDone()) {
       LockSupport.parkNanos(1_000_000);
     }
@@ -311,7 +311,7 @@ public final class Server implements AutoCloseable {
       LockSupport.parkNanos(1_000_000);
     }
     if (!config.cluster().join().isEmpty() && config.listen().tls().bootstrap().isEmpty()) {
-      MembershipCheck.refuseFounder(cluster, dataDir);
+      MembershipCheck.rejectFounder(cluster, dataDir);
     }
   }
 

@@ -68,13 +68,13 @@ public final class Link implements AutoCloseable {
   }
 
   /** Calls with the usual deadline. */
-  public <T> T call(RetryPeriod patience, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
-    return call(patience, CALL_TIME, call);
+  public <T> T call(RetryPeriod retryPeriod, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
+    return call(retryPeriod, CALL_TIME, call);
   }
 
   /** Retries the call until it succeeds, fails permanently, or exceeds the retry period. */
   public <T> T call(
-      RetryPeriod patience,
+      RetryPeriod retryPeriod,
       Duration deadline,
       Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     Duration waited = Duration.ZERO;
@@ -102,7 +102,7 @@ public final class Link implements AutoCloseable {
           startedAt = nanoTime.getAsLong();
         }
         tries++;
-        Duration limit = hasAnswered() ? patience.after() : patience.beforeFirst();
+        Duration limit = hasAnswered() ? retryPeriod.after() : retryPeriod.beforeFirst();
         Duration took = Duration.ofNanos(nanoTime.getAsLong() - startedAt);
         // No call takes longer than its deadline, unless this process was stopped, as by Ctrl-Z.
         waited = waited.plus(took.compareTo(deadline) < 0 ? took : deadline);
@@ -149,7 +149,7 @@ public final class Link implements AutoCloseable {
         if (Failures.leavesOpen(e) && !sent.mayRepeat()) {
           throw Failures.changeUnknown(e, describe());
         }
-      } else if (OldServer.refusedAsInvalid(e, used)) {
+      } else if (OldServer.rejectedAsInvalid(e, used)) {
         throw OldServer.tooOld(describe(), Failures.reason(e, describe()), e);
       }
       throw e;

@@ -215,23 +215,23 @@ public final class OldServer implements ClientInterceptor {
   }
 
   /** The first release reports job files, job names and namespaces as invalid arguments. */
-  static boolean refusedAsInvalid(StatusRuntimeException failure, Channel channel) {
+  static boolean rejectedAsInvalid(StatusRuntimeException failure, Channel channel) {
     try {
       return failure.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
           && isFirstRelease(channel);
     } catch (StatusRuntimeException e) {
-      // The server is unreachable now; its refusal is still the best explanation.
+      // The server is unreachable now; its rejection is still the best explanation.
       return false;
     }
   }
 
-  /** Explains the refusal of a job that this client has validated. */
-  public static CliException explainValidJob(CliException refusal, String server) {
-    String line = refusal.line();
+  /** Explains the rejection of a job that this client has validated. */
+  public static CliException explainValidJob(CliException rejection, String server) {
+    String line = rejection.line();
     boolean unknownKey =
-        refusal.is(ErrorCode.JOB_UNKNOWN_KEY)
+        rejection.is(ErrorCode.JOB_UNKNOWN_KEY)
             || line.contains(".sql.parallel: statements run in order");
-    return unknownKey ? tooOld(server, line, refusal) : refusal;
+    return unknownKey ? tooOld(server, line, rejection) : rejection;
   }
 
   static CliException tooOld(String server, String detail, Exception cause) {

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Starts a server through bin/signalbox, in a new session so that it outlives the terminal. */
-public final class LauncherStarter implements NodeStarter {
+public final class LauncherStarter implements ServerStarter {
   private static final int LINE_CHARS_MAX = 300;
   private static final int TAIL_BYTES = 8 * 1024;
   private final String launcher;
@@ -53,7 +53,7 @@ public final class LauncherStarter implements NodeStarter {
   }
 
   @Override
-  public StartedNode start(Path dataDir) {
+  public StartedServer start(Path dataDir) {
     requireLinux();
     if (launcher.isEmpty()) {
       throw new CliException(
@@ -137,7 +137,7 @@ public final class LauncherStarter implements NodeStarter {
   }
 
   /** The started server process and its log file. */
-  public record Started(Process process, Path log) implements StartedNode {
+  public record Started(Process process, Path log) implements StartedServer {
     @Override
     public boolean isAlive() {
       return process.isAlive();

@@ -69,7 +69,7 @@ public final class JobTesting {
       JobTest test,
       Coverage coverage,
       Map<String, String> environment,
-      Function<ServerPlan, TestNode> nodes) {
+      Function<ServerPlan, JobTestServer> nodes) {
     jobs.forEach(job -> coverage.add(job.spec()));
     JobTesting testing = new JobTesting(jobs, test, coverage, environment);
     try {
@@ -79,7 +79,7 @@ public final class JobTesting {
         testing.run(nodes);
       }
     } catch (IllegalArgumentException e) {
-      testing.refused(e);
+      testing.rejected(e);
     }
     return testing.differences;
   }
@@ -166,7 +166,7 @@ public final class JobTesting {
 
   // ---- one run -------------------------------------------------------------------------------
 
-  private void run(Function<ServerPlan, TestNode> nodes) {
+  private void run(Function<ServerPlan, JobTestServer> nodes) {
     Optional<JobDefinition> job = job(test.job());
     if (job.isEmpty()) {
       return;
@@ -190,7 +190,7 @@ public final class JobTesting {
     return test.kind().equals("dataset");
   }
 
-  private void real(Function<ServerPlan, TestNode> nodes, Submission submission) {
+  private void real(Function<ServerPlan, JobTestServer> nodes, Submission submission) {
     List<JobSpec> specs = jobs.stream().map(JobDefinition::spec).toList();
     RealTasks tasks = new RealTasks(specs, submission.spec(), test.given());
     differences.addAll(tasks.problems());
@@ -207,13 +207,13 @@ public final class JobTesting {
             new Stubs(test.given()),
             TestCluster.labels(jobs),
             TestCluster.resources(jobs));
-    try (TestNode node = nodes.apply(plan)) {
+    try (JobTestServer node = nodes.apply(plan)) {
       node.prepare(idleJobs(submission.params().containsKey("tick")), values);
       runOn(node, submission);
     }
   }
 
-  private void runOn(TestNode node, Submission submission) {
+  private void runOn(JobTestServer node, Submission submission) {
     test.setup()
         .seeds()
         .forEach(
@@ -240,7 +240,7 @@ public final class JobTesting {
               try {
                 compareText(query.text(), query.rows(), node.sql(query.datasource(), query.text()));
               } catch (IllegalArgumentException e) {
-                refused(e);
+                rejected(e);
               }
             });
     if (!differences.isEmpty()) {
@@ -265,8 +265,8 @@ public final class JobTesting {
     }
   }
 
-  private void refused(IllegalArgumentException refusal) {
-    String.valueOf(refusal.getMessage()).lines().forEach(differences::add);
+  private void rejected(IllegalArgumentException rejection) {
+    String.valueOf(rejection.getMessage()).lines().forEach(differences::add);
   }
 
   private void scripted(Submission submission) {
@@ -304,7 +304,7 @@ public final class JobTesting {
     try {
       differences.addAll(datasets.differences());
     } catch (IllegalArgumentException e) {
-      refused(e);
+      rejected(e);
     }
   }
 

@@ -117,7 +117,7 @@ final class RealTasks {
     }
     if (started.add(job.name())) {
       job.tasks().stream().flatMap(Datasource::all).forEach(datasources::add);
-      job.subJobs().stream()
+      job.nestedJobs().stream()
           .flatMap(name -> Stream.ofNullable(jobs.get(name)))
           .forEach(other -> visitStarted(task, other, false));
     }

@@ -132,7 +132,7 @@ final class TestCluster {
     for (JobDefinition job : jobs) {
       apply(new QueueCommand.ConfigureQueue(job.spec().queue(), PLENTY));
 
-      TestNode.pools(job.spec())
+      JobTestServer.pools(job.spec())
           .forEach(pool -> apply(new QueueCommand.SetPool(pool, PoolUse.SLOTS_MAX)));
     }
     variables.forEach(

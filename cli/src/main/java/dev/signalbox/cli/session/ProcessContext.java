@@ -1,6 +1,6 @@
 package dev.signalbox.cli.session;
 
-import dev.signalbox.cli.local.NodeStarter;
+import dev.signalbox.cli.local.ServerStarter;
 import dev.signalbox.cli.terminal.Terminal;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ public record ProcessContext(
     Terminal terminal,
     Clock clock,
     List<String> tail,
-    NodeStarter nodes) {
+    ServerStarter nodes) {
   public ProcessContext {
     environment = Map.copyOf(environment);
     tail = List.copyOf(tail);

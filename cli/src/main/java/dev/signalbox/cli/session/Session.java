@@ -15,7 +15,7 @@ import dev.signalbox.cli.connect.OldServer;
 import dev.signalbox.cli.connect.RemoteEndpoint;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.local.AddressFile;
-import dev.signalbox.cli.local.LocalNode;
+import dev.signalbox.cli.local.LocalServer;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
@@ -77,7 +77,7 @@ public final class Session implements AutoCloseable {
       return new Session(new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
-    if (options.needsExistingCluster() && LocalNode.isUnused(dataDir)) {
+    if (options.needsExistingCluster() && LocalServer.isUnused(dataDir)) {
       // Starting a local server would create a cluster in this directory, and the intended server
       // could then not join another.
       throw new CliException(
@@ -87,7 +87,7 @@ public final class Session implements AutoCloseable {
               + dataDir
               + " yet; start it first, or use --server. For a single new server, run: signalbox auth init");
     }
-    LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
+    LocalServer node = new LocalServer(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
     return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);
   }
@@ -217,7 +217,7 @@ public final class Session implements AutoCloseable {
 
   /** Makes a call, which may be retried. */
   public <T> T call(Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
-    return link.call(patience(), call);
+    return link.call(retryPeriod(), call);
   }
 
   /**
@@ -231,7 +231,7 @@ public final class Session implements AutoCloseable {
   /** Calls a unary method of any service. The call may be repeated. */
   public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
     return link.call(
-        patience(),
+        retryPeriod(),
         JOBS_TIME,
         stub ->
             ClientCalls.blockingUnaryCall(
@@ -257,14 +257,14 @@ public final class Session implements AutoCloseable {
   public <S extends AbstractBlockingStub<S>, T> T of(
       Function<Channel, S> stubs, Function<S, T> call) {
     return link.call(
-        patience(),
+        retryPeriod(),
         JOBS_TIME,
         stub ->
             call.apply(
                 stubs.apply(stub.getChannel()).withDeadline(stub.getCallOptions().getDeadline())));
   }
 
-  public RetryPeriod patience() {
+  public RetryPeriod retryPeriod() {
     return isLocal() ? RetryPeriod.LOCAL : RetryPeriod.NONE;
   }
 

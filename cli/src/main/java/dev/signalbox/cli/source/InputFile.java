@@ -125,7 +125,7 @@ public final class InputFile {
       return ofPython(context, python.group(1), Objects.requireNonNullElse(python.group(2), ""));
     }
     Path path = path(context, given);
-    refuseMissing(path, given);
+    rejectMissing(path, given);
     Kind kind = kind(given);
     byte[] bytes = bytes(path, given, bytesMax);
     Path parent = path.getParent();
@@ -145,7 +145,7 @@ public final class InputFile {
   /** The jobs of a Python file. A module that only has tasks or helpers has none. */
   static List<InputFile> compile(ProcessContext context, String file) {
     Path path = path(context, file);
-    refuseMissing(path, file);
+    rejectMissing(path, file);
     List<InputFile> jobs = new ArrayList<>();
     for (PythonJobs.Job job : PythonJobs.compile(context, path, file)) {
       byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
@@ -386,7 +386,7 @@ public final class InputFile {
     }
   }
 
-  private static void refuseMissing(Path path, String given) {
+  private static void rejectMissing(Path path, String given) {
     if (Files.isDirectory(path)) {
       throw CliException.usage(
           ErrorCode.CLI_FILE_NOT_FOUND,

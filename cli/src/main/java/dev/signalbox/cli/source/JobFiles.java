@@ -150,15 +150,15 @@ public final class JobFiles {
     ApplyJobsRequest whole = compressed(request.build());
     try {
       return session.jobs(stub -> call.apply(stub, whole));
-    } catch (CliException refused) {
+    } catch (CliException rejected) {
       // The server's error names jobs only. Validate locally to report all problems with file and
       // line.
       List<String> problems =
-          refused.code().filter(code -> code.area().equals("JOB")).isPresent()
+          rejected.code().filter(code -> code.area().equals("JOB")).isPresent()
               ? problems(context, files)
               : List.of();
       throw problems.isEmpty()
-          ? OldServer.explainValidJob(refused, session.link().describe())
+          ? OldServer.explainValidJob(rejected, session.link().describe())
           : CliException.usage(told(problems));
     }
   }

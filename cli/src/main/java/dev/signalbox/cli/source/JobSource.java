@@ -69,7 +69,7 @@ public final class JobSource {
           ErrorCode.CLI_USAGE, "a file cannot be combined with a command after --");
     }
     if (command.isEmpty() && InputFile.isJobName(context, String.valueOf(options.file))) {
-      refuseForJobFile();
+      rejectForJobFile();
       String job = options.namespace.job(context, String.valueOf(options.file));
       override(job, request.setJob(job));
     } else if (command.isEmpty()) {
@@ -112,7 +112,7 @@ public final class JobSource {
       fromSql(file, request);
       return;
     }
-    refuseForJobFile();
+    rejectForJobFile();
     Path directory = Path.of(file.directory());
     // Also parse the file locally, to report mistakes before submitting it.
     String name = options.namespace.document(context, file.name());
@@ -187,10 +187,10 @@ public final class JobSource {
   }
 
   private void fromCommand(List<String> command, boolean input, RunRequest.Builder request) {
-    refuseForCommand(options.parallel, "--parallel");
-    refuseForCommand(options.into, "--into");
-    refuseForCommand(options.intoDatasource, "--into-datasource");
-    refuseForCommand(options.datasource, "--datasource");
+    rejectForCommand(options.parallel, "--parallel");
+    rejectForCommand(options.into, "--into");
+    rejectForCommand(options.intoDatasource, "--into-datasource");
+    rejectForCommand(options.datasource, "--datasource");
     if (command.getFirst().isEmpty()) {
       throw CliException.usage(
           ErrorCode.CLI_USAGE, "the command after -- is empty; specify a program");
@@ -291,19 +291,19 @@ public final class JobSource {
         .orElseThrow(() -> CliException.invalid(option, value, Durations.FORM));
   }
 
-  private void refuseForJobFile() {
-    refuseForJobFile(options.retries, "--retries");
-    refuseForJobFile(options.datasource, "--datasource");
-    refuseForJobFile(options.runsOn.isEmpty() ? null : options.runsOn, "--runs-on");
-    refuseForJobFile(options.parallel, "--parallel");
-    refuseForJobFile(options.image, "--image");
-    refuseForJobFile(options.into, "--into");
-    refuseForJobFile(options.intoDatasource, "--into-datasource");
-    refuseForJobFile(options.assets.isEmpty() ? null : options.assets, "--asset");
-    refuseForJobFile(options.artifacts.isEmpty() ? null : options.artifacts, "--artifact");
+  private void rejectForJobFile() {
+    rejectForJobFile(options.retries, "--retries");
+    rejectForJobFile(options.datasource, "--datasource");
+    rejectForJobFile(options.runsOn.isEmpty() ? null : options.runsOn, "--runs-on");
+    rejectForJobFile(options.parallel, "--parallel");
+    rejectForJobFile(options.image, "--image");
+    rejectForJobFile(options.into, "--into");
+    rejectForJobFile(options.intoDatasource, "--into-datasource");
+    rejectForJobFile(options.assets.isEmpty() ? null : options.assets, "--asset");
+    rejectForJobFile(options.artifacts.isEmpty() ? null : options.artifacts, "--artifact");
   }
 
-  private static void refuseForJobFile(@Nullable Object value, String option) {
+  private static void rejectForJobFile(@Nullable Object value, String option) {
     if (value != null) {
       throw CliException.usage(
           ErrorCode.CLI_OPTION_CONFLICT,
@@ -311,7 +311,7 @@ public final class JobSource {
     }
   }
 
-  private static void refuseForCommand(@Nullable Object value, String option) {
+  private static void rejectForCommand(@Nullable Object value, String option) {
     if (value != null) {
       throw CliException.usage(
           ErrorCode.CLI_OPTION_CONFLICT, option + " cannot be used with a command");

@@ -28,14 +28,14 @@ final class SourceTree {
     return commit != null && commit.isAdded(path);
   }
 
-  /** Refuses a directory in which a search would miss job files. */
+  /** Rejects a directory in which a search would miss job files. */
   void checkSearch(Path directory) throws IOException {
     if (commit != null) {
       commit.checkSearch(directory);
     }
   }
 
-  /** Refuses a path that leads out of the checkout, or into .git, which may hold credentials. */
+  /** Rejects a path that leads out of the checkout, or into .git, which may hold credentials. */
   void check(Path path) throws IOException {
     if (checkout == null) {
       return;

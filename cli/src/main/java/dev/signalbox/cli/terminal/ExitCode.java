@@ -5,7 +5,7 @@ public final class ExitCode {
   public static final int SUCCEEDED = 0;
   public static final int FAILED = 1;
 
-  /** Bad input or usage, or a request that the server refused. */
+  /** Bad input or usage, or a request that the server rejected. */
   public static final int USAGE = 2;
 
   public static final int UNREACHABLE = 3;

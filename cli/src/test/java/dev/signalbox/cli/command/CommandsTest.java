@@ -172,7 +172,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void listRefusesFiltersThatTheServerWouldIgnore() {
+  void listRejectsFiltersThatTheServerWouldIgnore() {
     var ended = sessions.run("list", "--search", "etl", "--late");
     assertThat(ended.err()).contains("SB-CLI-426", "--late, --search");
     assertThat(server.listed()).isEmpty();
@@ -238,13 +238,13 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aRefusalIsOneLineWithExitCodeTwo() {
+  void aRejectionIsOneLineWithExitCodeTwo() {
     var ended = sessions.run("status", "r404");
     assertThat(ended)
         .isEqualTo(
             new Sessions.Ended(
                 2, "", "SB-RUN-404: there is no run \"r404\"; see signalbox list\n"));
-    server.refuse(Status.INTERNAL.withDescription("boom"));
+    server.reject(Status.INTERNAL.withDescription("boom"));
     assertThat(sessions.run("list").err())
         .startsWith("SB-CLI-502: the server at 127.0.0.1:")
         .hasLineCount(1);
@@ -266,7 +266,7 @@ class CommandsTest extends ServerFixture {
     String servers = gone.address();
     gone.close();
     try (FakeServer starting = new FakeServer()) {
-      starting.refuse(Status.UNAVAILABLE.withDescription("SB-NODE-503: no leader is here"));
+      starting.reject(Status.UNAVAILABLE.withDescription("SB-NODE-503: no leader is here"));
       servers += ", " + starting.address() + "," + server.address();
       var ended = sessions.run("list", "--server", servers);
       assertThat(ended.code()).as(ended.err()).isZero();
@@ -289,7 +289,7 @@ class CommandsTest extends ServerFixture {
   @Test
   void unknownSubmissionOutcomeIsNotMaskedByALaterRejection() {
     Status full = Status.RESOURCE_EXHAUSTED.withDescription("SB-RUN-429: too many live runs");
-    server.refuse(full);
+    server.reject(full);
     try (FakeServer losing = new FakeServer()) {
       losing.loseAnswers(Integer.MAX_VALUE);
       var ended =
@@ -352,7 +352,7 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
-  void aParameterThatTheJobDoesNotHaveIsRefused() throws IOException {
+  void aParameterThatTheJobDoesNotHaveIsRejected() throws IOException {
     Files.writeString(
         directory.resolve("job.yaml"),
         "params: {day: x}\ntasks: {a: {command: [echo, '${params.day} ${params.hour}']}}\n");

@@ -84,7 +84,7 @@ class CompatibilityTest extends ServerFixture {
 
   @Test
   void anInvalidArgumentIsBlamedOnOldServersOnly() {
-    server.refuseRuns(Status.INVALID_ARGUMENT.withDescription("SB-SPEC-400: spec: it is missing"));
+    server.rejectRuns(Status.INVALID_ARGUMENT.withDescription("SB-SPEC-400: spec: it is missing"));
     assertThat(sessions.run("submit", "a.yaml").err())
         .contains("SB-SPEC-400")
         .doesNotContain("too old");
@@ -94,7 +94,7 @@ class CompatibilityTest extends ServerFixture {
 
   @Test
   void aKeyThatOnlyTheClientKnowsMeansAnOldServer() {
-    server.refuseRuns(Status.INVALID_ARGUMENT.withDescription("SB-JOB-401: unknown key \"retry\""));
+    server.rejectRuns(Status.INVALID_ARGUMENT.withDescription("SB-JOB-401: unknown key \"retry\""));
     assertTooOld("submit a.yaml");
   }
 

@@ -66,7 +66,7 @@ class DriverCommandTest extends ServerFixture {
   }
 
   @Test
-  void badInputAndTheOperatorsOwnDirectoryAreRefused() throws IOException {
+  void badInputAndTheOperatorsOwnDirectoryAreRejected() throws IOException {
     assertThat(add(2, "trinio")).contains("one of clickhouse, h2, spark, trino");
     assertThat(add(2, "..", "--jar=a:b:1=" + SHA256)).contains("for NAME");
     assertThat(add(2, "acme", "--jar=a:b:1")).contains("=SHA256");

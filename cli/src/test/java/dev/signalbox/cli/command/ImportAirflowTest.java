@@ -155,7 +155,7 @@ class ImportAirflowTest {
   }
 
   @Test
-  void aJobFileIsRefusedWhileItsSourcesAreNewer() throws IOException {
+  void aJobFileIsRejectedWhileItsSourcesAreNewer() throws IOException {
     dag("a", ONE).putArray("sources").add("../dags/a.py");
     Files.writeString(directory.resolve("dags/a.py"), "one\n");
     run(0);

@@ -279,7 +279,7 @@ class TestCommandTest {
   }
 
   @Test
-  void sqlWithoutRealTasksIsRefused() throws IOException {
+  void sqlWithoutRealTasksIsRejected() throws IOException {
     assertThat(test("tests: {a: {run: nightly, seed: x, expect: {sql: {x: y}}}}").err())
         .contains(
             "\"seed\" is only valid in tests with \"real: true\"",

@@ -142,7 +142,7 @@ class RowFormatTest {
   }
 
   @Test
-  void aValueThatArrowCannotHoldIsRefused() throws IOException {
+  void aValueThatArrowCannotHoldIsRejected() throws IOException {
     RowFormat writer = Format.ARROW.writer(new ByteArrayOutputStream(), Typing.STATIC);
     writer.head(List.of(Column.newBuilder().setName("n").setType("INTEGER").build()));
     byte[] rows = FrameCodec.packRows(List.of(List.of(number(1L << 40))));

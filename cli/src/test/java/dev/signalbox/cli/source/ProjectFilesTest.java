@@ -168,7 +168,7 @@ class ProjectFilesTest {
     retention: {runs: 0}                           | from 1 to 10000
     retention: {age: 0s}                           | more than 0
     """)
-  void invalidSettingsAreRefused(String keys, String problem) throws IOException {
+  void invalidSettingsAreRejected(String keys, String problem) throws IOException {
     Files.createSymbolicLink(path("jobs/link"), path("../outside"));
     assertThatThrownBy(() -> sent(keys)).hasMessageContaining(problem);
   }

@@ -233,7 +233,7 @@ public final class Catalog {
   }
 
   /**
-   * The tables whose rows would change if this one's were deleted. PostgreSQL and DuckDB refuse
+   * The tables whose rows would change if this one's were deleted. PostgreSQL and DuckDB reject
    * that themselves.
    */
   public List<String> cascadesTo(TableName name) throws SQLException {

@@ -120,7 +120,7 @@ public final class Session {
     return product() == Product.MYSQL && column.logicalType().id() == TypeId.FLOAT;
   }
 
-  /** Refuses a column whose values would change on their way to another table. */
+  /** Rejects a column whose values would change on their way to another table. */
   public void requireExact(Column column) {
     if (rounds(column)) {
       throw CopyErrors.invalid(

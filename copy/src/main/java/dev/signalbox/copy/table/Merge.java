@@ -107,7 +107,7 @@ final class Merge {
     String clauses =
         " left join %s t on %s where t.%s is null"
             .formatted(table, matches, session.quote(keys.getFirst()));
-    // MySQL refuses an INSERT without a required column, even one of no rows.
+    // MySQL rejects an INSERT without a required column, even one of no rows.
     boolean needless =
         session.product() == Product.MYSQL
             && session

@@ -26,7 +26,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.child.Copy;
 import dev.signalbox.sql.database.Database;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Statement;
@@ -82,7 +82,7 @@ public final class CopyTask implements Copy {
    * A failure of the target while the query ran. It is reported afterwards, so that it is not
    * blamed on the query.
    */
-  private @Nullable RefusedException failure;
+  private @Nullable RejectedException failure;
 
   public CopyTask(Copy.Context context) {
     this.context = context;
@@ -92,7 +92,7 @@ public final class CopyTask implements Copy {
   }
 
   @Override
-  public void check(Database database) throws RefusedException, InterruptedException {
+  public void check(Database database) throws RejectedException, InterruptedException {
     try {
       checkArtifact();
       // An embedded database always has transactions, and opening it may lock the source.
@@ -109,7 +109,7 @@ public final class CopyTask implements Copy {
         closeTarget();
       }
     } catch (SQLException | IOException | ExtendedException e) {
-      throw refusal(e);
+      throw rejection(e);
     }
   }
 
@@ -131,14 +131,14 @@ public final class CopyTask implements Copy {
   }
 
   private TableLoad newLoad()
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     return new TableLoad(
         target(),
         context.order(),
         chosen == null ? TargetName.resolve(target(), spec.table()) : chosen);
   }
 
-  private Session target() throws RefusedException, InterruptedException {
+  private Session target() throws RejectedException, InterruptedException {
     if (target == null) {
       target = session(context.databases().open(context.target()));
     }
@@ -171,23 +171,23 @@ public final class CopyTask implements Copy {
     } catch (QueryRows.SourceFailure e) {
       throw e.error;
     } catch (TargetFailure e) {
-      failure = e.refusal;
+      failure = e.rejection;
       database.failed();
     } catch (ExtendedException e) {
-      failure = refusal(e);
+      failure = rejection(e);
       database.failed();
     }
   }
 
-  /** Carries a refusal out of the reader of the source's result. */
+  /** Carries a rejection out of the reader of the source's result. */
   private static final class TargetFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final RefusedException refusal;
+    private final RejectedException rejection;
 
-    TargetFailure(RefusedException refusal) {
-      super(refusal);
-      this.refusal = refusal;
+    TargetFailure(RejectedException rejection) {
+      super(rejection);
+      this.rejection = rejection;
     }
   }
 
@@ -260,8 +260,8 @@ public final class CopyTask implements Copy {
       closeTarget();
       return false;
     } catch (SQLException | IOException | ExtendedException e) {
-      throw new TargetFailure(refusal(e));
-    } catch (RefusedException e) {
+      throw new TargetFailure(rejection(e));
+    } catch (RejectedException e) {
       throw new TargetFailure(e);
     } catch (InterruptedException e) {
       throw new QueryRows.SourceFailure(new SQLException("cancelled", "57014", e));
@@ -269,7 +269,7 @@ public final class CopyTask implements Copy {
   }
 
   private boolean tryWrite(RowSource all)
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     tried = true;
     TableLoad attempt = newLoad();
     load = attempt;
@@ -281,7 +281,7 @@ public final class CopyTask implements Copy {
   }
 
   private RowSource openFile()
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     checkArtifact();
     Path file = context.workdir().resolve(spec.load());
     if (!CopySpec.isLoadable(spec.load())) {
@@ -315,14 +315,14 @@ public final class CopyTask implements Copy {
     } catch (QueryRows.SourceFailure e) {
       throw e.error;
     } catch (TargetFailure e) {
-      throw e.refusal;
+      throw e.rejection;
     }
     return Objects.requireNonNull(rows);
   }
 
   @Override
   public Map<String, String> finish(Map<String, String> earlier)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     if (failure != null) {
       throw failure;
     }
@@ -343,7 +343,7 @@ public final class CopyTask implements Copy {
               "Copied " + count + (count.equals("1") ? " row" : " rows") + " into " + name() + ".");
       return outputs;
     } catch (SQLException | IOException | ExtendedException | TableFileException e) {
-      throw refusal(e);
+      throw rejection(e);
     }
   }
 
@@ -352,7 +352,7 @@ public final class CopyTask implements Copy {
    * one accepts.
    */
   private Map<String, String> loadByEitherRules(Map<String, String> outputs)
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     try {
       rows = openFile();
       return write(rows, outputs);
@@ -381,7 +381,7 @@ public final class CopyTask implements Copy {
   }
 
   private Map<String, String> write(RowSource all, Map<String, String> outputs)
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     if (!spec.artifact().isEmpty()) {
       all.complete();
       writeArtifact(all);
@@ -402,7 +402,7 @@ public final class CopyTask implements Copy {
   }
 
   private void describe(RowSource file)
-      throws SQLException, IOException, RefusedException, InterruptedException {
+      throws SQLException, IOException, RejectedException, InterruptedException {
     List<SourceColumn> columns = file.columns(Product.OTHER, spec.mode() != Mode.REPLACE);
     if (file instanceof FileRows current) {
       current.notes().forEach(context.log()::line);
@@ -424,7 +424,7 @@ public final class CopyTask implements Copy {
   }
 
   private void writeArtifact(RowSource all)
-      throws IOException, SQLException, RefusedException, InterruptedException {
+      throws IOException, SQLException, RejectedException, InterruptedException {
     Path file = context.workdir().resolve(spec.artifact());
     Path partial =
         Files.createDirectories(file.resolveSibling(""))
@@ -451,7 +451,7 @@ public final class CopyTask implements Copy {
         : spec.artifact();
   }
 
-  private RefusedException refusal(Exception error) {
+  private RejectedException rejection(Exception error) {
     String reason =
         error instanceof IOException ? error.toString() : String.valueOf(error.getMessage());
     ErrorCode code = ErrorCode.COPY_FAILED;
@@ -467,7 +467,7 @@ public final class CopyTask implements Copy {
     } else if (error instanceof SQLException sql && target != null) {
       reason = target.database().failure(sql, "").withState();
     }
-    return new RefusedException(code, "cannot copy into " + name() + ": " + reason);
+    return new RejectedException(code, "cannot copy into " + name() + ": " + reason);
   }
 
   @Override

@@ -54,7 +54,7 @@ final class Release04Files {
     return rows;
   }
 
-  /** Empty if release 0.4 refused the file. */
+  /** Empty if release 0.4 rejected the file. */
   static Optional<TypedRows> tryRead(Path file, TypedRows rows, Cancellation cancellation)
       throws IOException, SQLException {
     try {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every conversion that a copy makes. A pair that is not here is refused. The type reference is
+ * Every conversion that a copy makes. A pair that is not here is rejected. The type reference is
  * generated from this table.
  */
 final class ConversionTable {

@@ -74,7 +74,7 @@ final class NestedJson {
   }
 
   /**
-   * Refuses text that is not one JSON value.
+   * Rejects text that is not one JSON value.
    *
    * @param doubles whether the database stores numbers as integers or doubles, as MySQL does
    */

@@ -21,7 +21,7 @@ import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbEngine;
 import dev.signalbox.sql.database.DuckDbs;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Splitter;
@@ -76,7 +76,7 @@ final class Copies implements AutoCloseable {
         Map.of());
   }
 
-  private Database open(Source source) throws RefusedException, InterruptedException {
+  private Database open(Source source) throws RejectedException, InterruptedException {
     return Database.open(source, false, duckDbs, log);
   }
 
@@ -122,7 +122,7 @@ final class Copies implements AutoCloseable {
   }
 
   /**
-   * The rows, from 1, that a copy would refuse in each column after the first. One copy would
+   * The rows, from 1, that a copy would reject in each column after the first. One copy would
    * report only the first of them.
    */
   Map<Integer, Set<Integer>> unfitCells(String from, String query, String to, String table)

@@ -10,7 +10,7 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -319,11 +319,11 @@ abstract class CopyContract {
         .isInstanceOf(SQLException.class)
         .hasMessageContaining("division by zero");
     assertThatThrownBy(() -> copies.copy(source, "select (i / 30000) * 0.5" + rows, spec))
-        .isInstanceOf(RefusedException.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("row 30000, column \"n\"");
     assertThatThrownBy(
             () -> copies.copy(source, "select nullif(i / 30000, 1)::smallint" + rows, spec))
-        .isInstanceOf(RefusedException.class);
+        .isInstanceOf(RejectedException.class);
     assertThat(sql("select n from t")).containsExactly("[7]");
   }
 

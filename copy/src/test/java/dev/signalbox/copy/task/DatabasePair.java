@@ -8,7 +8,7 @@ import dev.signalbox.copy.task.Datum.Meaning;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import java.sql.SQLException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 
 /** Copies a table with a column of every type between two databases, and compares both sides. */
 final class DatabasePair {
-  private static final Pattern REFUSAL =
+  private static final Pattern REJECTION =
       Pattern.compile("row (\\d+), column \"c(\\d+)\" \\(.*?\\): \"");
 
-  /** The cells that were neither equal nor refused. */
+  /** The cells that were neither equal nor rejected. */
   final List<String> changed = new ArrayList<>();
 
   private final Copies copies;
@@ -80,16 +80,16 @@ final class DatabasePair {
         .collect(Collectors.joining(", ", "select id, ", " from work order by id"));
   }
 
-  /** Returns the values that were refused. */
+  /** Returns the values that were rejected. */
   List<Datum> copyIntoNewTable(Mode mode, List<TypeCase> known) throws Exception {
     List<List<Datum>> all = source.read("original", types);
     String table = "new_" + mode.name().toLowerCase(Locale.ROOT);
-    List<Datum> refused = new ArrayList<>();
-    for (int[] cell : copyWithoutRefusedCells(table, mode, true)) {
-      refused.add(all.get(cell[0] - 1).get(cell[1]));
+    List<Datum> rejected = new ArrayList<>();
+    for (int[] cell : copyWithoutRejectedCells(table, mode, true)) {
+      rejected.add(all.get(cell[0] - 1).get(cell[1]));
     }
     compare(table, target.declarations(table).stream().map(name -> reader(name, known)).toList());
-    return refused;
+    return rejected;
   }
 
   /** How to read a column that a copy has declared. */
@@ -123,11 +123,11 @@ final class DatabasePair {
     if (mode != Mode.APPEND) {
       target.execute("insert into t (id) values (1)");
     }
-    Set<Integer> refused = new HashSet<>(unfit.keySet());
-    copyWithoutRefusedCells("t", mode, false).forEach(cell -> refused.add(cell[1]));
+    Set<Integer> rejected = new HashSet<>(unfit.keySet());
+    copyWithoutRejectedCells("t", mode, false).forEach(cell -> rejected.add(cell[1]));
     compare("t", columns);
     if (source.database == target.database) {
-      assertThat(refused.stream().map(column -> types.get(column).declaration()))
+      assertThat(rejected.stream().map(column -> types.get(column).declaration()))
           .as("refused by its own type")
           .doesNotContain(type.declaration());
     }
@@ -144,23 +144,23 @@ final class DatabasePair {
             .toArray(String[]::new));
   }
 
-  /** Each refusal must name a row, a column and a value. Returns those cells. */
-  private List<int[]> copyWithoutRefusedCells(String table, Mode mode, boolean create)
+  /** Each rejection must name a row, a column and a value. Returns those cells. */
+  private List<int[]> copyWithoutRejectedCells(String table, Mode mode, boolean create)
       throws Exception {
-    List<int[]> refused = new ArrayList<>();
+    List<int[]> rejected = new ArrayList<>();
     CopySpec spec =
         mode == Mode.MERGE ? into(target.url, table, mode, "id") : into(target.url, table, mode);
     while (true) {
       try {
         copies.copy(source.url, query(), spec);
-        return refused;
-      } catch (RefusedException e) {
+        return rejected;
+      } catch (RejectedException e) {
         String message = String.valueOf(e.getMessage());
-        Matcher place = REFUSAL.matcher(message);
+        Matcher place = REJECTION.matcher(message);
         assertThat(place.find()).as(message).isTrue();
         int[] cell = {Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2))};
-        assertThat(refused).as(message).doesNotContain(cell);
-        refused.add(cell);
+        assertThat(rejected).as(message).doesNotContain(cell);
+        rejected.add(cell);
         // If the database itself rejected the value, it would reject most of the column, so clear
         // the remaining rows too.
         boolean column = !create && message.matches("(?s).*(is rejected|not a value of).*");

@@ -184,7 +184,7 @@ class FilesTest {
         "<c r='A2'><f>1+1</f><v></v></c>",
         "<c r='A2'><f>1+1</f></c>"
       })
-  void cellWithoutAValueIsRefused(String cell) throws Exception {
+  void cellWithoutAValueIsRejected(String cell) throws Exception {
     workbook(text("A1", "n"), cell);
     copies.format = FileFormat.NONE.withSheet("Data");
     assertThatThrownBy(() -> load("a.xlsx"))

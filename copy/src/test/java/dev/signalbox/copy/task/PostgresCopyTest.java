@@ -127,7 +127,7 @@ class PostgresCopyTest extends CopyContract {
   }
 
   @Test
-  void namesThatWouldBeCutAreRefused() {
+  void namesThatWouldBeCutAreRejected() {
     String name = "é".repeat(32);
     assertThatThrownBy(
             () -> copies.copy(Copies.MEMORY, "select 1 n", into(url, name, Mode.REPLACE)))

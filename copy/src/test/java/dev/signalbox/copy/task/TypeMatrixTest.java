@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Copies boundary and random values of every column type to every built-in database, into new
- * tables and into columns of every type. Each cell must be equal or refused.
+ * tables and into columns of every type. Each cell must be equal or rejected.
  */
 @Tag("exhaustive")
 @Timeout(1800)
@@ -43,14 +43,14 @@ class TypeMatrixTest {
   /** Each source database tests a different subset of the target's column types. */
   @ParameterizedTest
   @MethodSource("pairs")
-  void eachCellIsEqualOrRefused(TestDatabase from, TestDatabase to) throws Exception {
+  void eachCellIsEqualOrRejected(TestDatabase from, TestDatabase to) throws Exception {
     check(from, to, false);
   }
 
   @Tag("long")
   @ParameterizedTest
   @MethodSource("pairs")
-  void eachCellIsEqualOrRefusedInEveryColumnType(TestDatabase from, TestDatabase to)
+  void eachCellIsEqualOrRejectedInEveryColumnType(TestDatabase from, TestDatabase to)
       throws Exception {
     check(from, to, true);
   }

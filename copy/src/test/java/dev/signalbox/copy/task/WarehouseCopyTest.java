@@ -74,7 +74,7 @@ class WarehouseCopyTest {
 
   @ParameterizedTest
   @EnumSource
-  void aValueThatWouldChangeIsRefused(Warehouse warehouse) throws Exception {
+  void aValueThatWouldChangeIsRejected(Warehouse warehouse) throws Exception {
     Setup remote = warehouse.create(dir);
     ok(remote.run("create table t (i tinyint, r real, d date, ts timestamp)"));
     List<String> values =

@@ -39,7 +39,7 @@ public final class ValueDecisions {
     }
     long addedBytes = next.bytes() - now.map(SharedValue::bytes).orElse(0L);
     Purpose purpose = now.isPresent() ? Purpose.GROWTH : Purpose.REQUEST;
-    Optional<String> full = step.state().budget().refusal(next.name(), addedBytes, purpose);
+    Optional<String> full = step.state().budget().rejection(next.name(), addedBytes, purpose);
     if (full.isPresent()) {
       return Step.rejected(Reason.CODED, full.get());
     }

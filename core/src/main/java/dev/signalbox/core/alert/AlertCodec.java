@@ -3,7 +3,7 @@ package dev.signalbox.core.alert;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobCodec;
@@ -15,12 +15,12 @@ import java.util.Optional;
 
 /** Encodes alert channels, their pending messages, and failing jobs. */
 public final class AlertCodec {
-  private static final Extensions.Schema ALERT_FIELDS = new Extensions.Schema();
-  private static final Extensions.Field SERVER = ALERT_FIELDS.field(1, Feature.SERVER_ALERTS);
-  private static final Extensions.Field METADATA = ALERT_FIELDS.field(2, Feature.JOB_METADATA);
+  private static final TaggedFields.Schema ALERT_FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field SERVER = ALERT_FIELDS.field(1, Feature.SERVER_ALERTS);
+  private static final TaggedFields.Field METADATA = ALERT_FIELDS.field(2, Feature.JOB_METADATA);
 
-  private static final Extensions.Schema FAILURE_FIELDS = new Extensions.Schema();
-  private static final Extensions.Field GROUP = FAILURE_FIELDS.field(1, Feature.KEYED_FAILURES);
+  private static final TaggedFields.Schema FAILURE_FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field GROUP = FAILURE_FIELDS.field(1, Feature.KEYED_FAILURES);
 
   private AlertCodec() {}
 
@@ -66,7 +66,7 @@ public final class AlertCodec {
     digest.counts().forEach(out::varint);
     out.varint(digest.incidents().size());
     for (Incident each : digest.incidents()) {
-      Extensions fields = new Extensions();
+      TaggedFields fields = new TaggedFields();
       if (!each.server().isEmpty()) {
         fields.put(SERVER, value -> value.string(each.server()));
       }
@@ -92,7 +92,7 @@ public final class AlertCodec {
     }
     List<Incident> incidents = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      Extensions fields = Extensions.read(in, ALERT_FIELDS);
+      TaggedFields fields = TaggedFields.read(in, ALERT_FIELDS);
       incidents.add(
           new Incident(
               in.oneOf(AlertEvent.values()),
@@ -108,7 +108,7 @@ public final class AlertCodec {
 
   public static void write(Failing failing, ByteWriter out) {
     if (!failing.group().isEmpty() || !failing.tick().isEmpty()) {
-      new Extensions()
+      new TaggedFields()
           .put(GROUP, value -> value.string(failing.group()).string(failing.tick()))
           .write(out);
     }
@@ -128,7 +128,7 @@ public final class AlertCodec {
   }
 
   private static Failing readFailing(ByteReader in) {
-    Optional<ByteReader> more = Extensions.read(in, FAILURE_FIELDS).get(GROUP);
+    Optional<ByteReader> more = TaggedFields.read(in, FAILURE_FIELDS).get(GROUP);
     String group = more.map(ByteReader::string).orElse("");
     String tick = more.map(ByteReader::string).orElse("");
     return new Failing(

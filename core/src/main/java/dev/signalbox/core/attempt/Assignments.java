@@ -39,13 +39,13 @@ final class Assignments {
   private Assignments() {}
 
   static Decision fillSlots(Step<? extends AttemptView> step, List<WorkerId> workers) {
-    return fill(step, () -> Placement.next(step.state().lines(), workers));
+    return fill(step, () -> Placement.next(step.state().readyQueues(), workers));
   }
 
   static Decision fillSlotsExcept(Step<? extends AttemptView> step, List<WorkerId> excluded) {
     Set<WorkerId> skipped = new TreeSet<>(Comparator.comparing(WorkerId::value));
     skipped.addAll(excluded);
-    return fill(step, () -> Placement.nextExcept(step.state().lines(), skipped));
+    return fill(step, () -> Placement.nextExcept(step.state().readyQueues(), skipped));
   }
 
   private static Decision fill(
@@ -82,14 +82,14 @@ final class Assignments {
     if (state.held(run)
         || !mayStart(run, assign)
         || !Requirements.of(run, assign.task()).claims().stream()
-            .allMatch(state.lines().pools()::hasRoom)) {
+            .allMatch(state.readyQueues().pools()::hasRoom)) {
       return Step.rejected(Reason.TASK_NOT_READY, run.id() + "/" + assign.task());
     }
     Optional<WorkerSlots> worker = state.worker(assign.worker());
     if (worker.isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_WORKER, assign.worker().value());
     }
-    if (!state.lines().admits(run, assign.task(), worker.get())) {
+    if (!state.readyQueues().admits(run, assign.task(), worker.get())) {
       return Step.rejected(Reason.TASK_NOT_READY, run.id() + "/" + assign.task());
     }
     if (worker.get().free() == 0 && Requirements.of(run.taskSpec(assign.task())).slot()) {
@@ -97,7 +97,7 @@ final class Assignments {
     }
     if (run.state() == RunState.QUEUED
         && (state.queue(run.spec().queue()).filter(q -> q.free() > 0).isEmpty()
-            || state.lines().group(run.submission()).filter(RunGroup::full).isPresent())) {
+            || state.readyQueues().group(run.submission()).filter(RunGroup::full).isPresent())) {
       return Step.rejected(Reason.QUEUE_FULL, run.spec().queue());
     }
     assign(step, run, assign.task(), assign.worker());
@@ -111,7 +111,7 @@ final class Assignments {
     }
     Optional<String> full = AttemptBudget.beforeStart(state, run, task);
     if (full.isPresent()) {
-      step.rulesOf(run.id()).refuse(task, full.get());
+      step.rulesOf(run.id()).reject(task, full.get());
       return;
     }
     if (!TaskStateDecisions.read(step, run, task)) {

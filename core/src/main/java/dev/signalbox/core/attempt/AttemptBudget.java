@@ -38,8 +38,8 @@ final class AttemptBudget {
             ? Optional.empty()
             : ownerOfNewState(state, run, task)
                 .flatMap(
-                    name -> state.budget().refusal(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
-    return stores.or(() -> state.budget().refusal(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
+                    name -> state.budget().rejection(name, Outcome.VALUES_BYTES_MAX, Purpose.GROWTH));
+    return stores.or(() -> state.budget().rejection(job, RunSize.ATTEMPT_BYTES, Purpose.PROGRESS));
   }
 
   /** The job or dataset for which the task's success would store something new. */
@@ -62,7 +62,7 @@ final class AttemptBudget {
     long bytes = 2 * HeapSize.of(outcome.values().encoded()) + (end.datasets().hasUse() ? 1 : 0);
     return state
         .budget()
-        .refusal(run.spec().name(), bytes, Purpose.PROGRESS)
+        .rejection(run.spec().name(), bytes, Purpose.PROGRESS)
         .map(
             why ->
                 outcome.state() == AttemptState.SUCCEEDED

@@ -2,7 +2,7 @@ package dev.signalbox.core.attempt;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
@@ -118,8 +118,8 @@ public sealed interface AttemptCommand extends Command {
     private static final int TAG = 5;
     private static final int WITH_DATASETS = 46;
 
-    private static final Extensions.Schema FIELDS = new Extensions.Schema();
-    private static final Extensions.Field EVENTS = FIELDS.field(1, Feature.TASK_EVENTS);
+    private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+    private static final TaggedFields.Field EVENTS = FIELDS.field(1, Feature.TASK_EVENTS);
 
     public ReportEnded {
       events = List.copyOf(events);
@@ -146,7 +146,7 @@ public sealed interface AttemptCommand extends Command {
     public void write(ByteWriter out) {
       out.u8(datasets.isNone() ? TAG : WITH_DATASETS);
       if (!events.isEmpty()) {
-        new Extensions().put(EVENTS, value -> value.list(events, TaskEvent::write)).write(out);
+        new TaggedFields().put(EVENTS, value -> value.list(events, TaskEvent::write)).write(out);
       }
       RunCodec.writeOutcome(outcome, writeKey(key, out));
       out.varint(startedMs).f64(random);
@@ -156,7 +156,7 @@ public sealed interface AttemptCommand extends Command {
     }
 
     private static ReportEnded read(int tag, ByteReader in) {
-      Optional<ByteReader> events = Extensions.read(in, FIELDS).get(EVENTS);
+      Optional<ByteReader> events = TaggedFields.read(in, FIELDS).get(EVENTS);
       return new ReportEnded(
           readKey(in),
           RunCodec.readOutcome(in),

@@ -2,7 +2,7 @@ package dev.signalbox.core.auth;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
@@ -38,11 +38,11 @@ public record NamespacePolicy(
   public static final Kind<NamespacePolicy> KIND =
       new Kind<>(4, NamespacePolicy.class, NamespacePolicy::read);
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field QUOTA = FIELDS.field(1, Feature.QUOTAS);
-  private static final Extensions.Field UMASK = FIELDS.field(2, Feature.QUOTAS);
-  private static final Extensions.Field POD_TEMPLATES = FIELDS.field(3, Feature.POD_TEMPLATES);
-  private static final Extensions.Field AUDIENCES = FIELDS.field(4, Feature.IDENTITY);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field QUOTA = FIELDS.field(1, Feature.QUOTAS);
+  private static final TaggedFields.Field UMASK = FIELDS.field(2, Feature.QUOTAS);
+  private static final TaggedFields.Field POD_TEMPLATES = FIELDS.field(3, Feature.POD_TEMPLATES);
+  private static final TaggedFields.Field AUDIENCES = FIELDS.field(4, Feature.IDENTITY);
 
   /** Stands for the OS user of the server or worker. */
   public static final String SERVER = "server";
@@ -193,7 +193,7 @@ public record NamespacePolicy(
 
   @Override
   public void write(ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!quota.equals(Quota.NONE)) {
       fields.put(QUOTA, quota::write);
     }
@@ -214,7 +214,7 @@ public record NamespacePolicy(
   }
 
   public static NamespacePolicy read(ByteReader in) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     return new NamespacePolicy(
         in.string(),
         in.string(),

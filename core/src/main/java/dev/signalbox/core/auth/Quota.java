@@ -2,7 +2,7 @@ package dev.signalbox.core.auth;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Resources;
 import dev.signalbox.core.level.Feature;
 import java.util.List;
@@ -28,10 +28,10 @@ public record Quota(
     long stateBytesMax) {
   public static final Quota NONE = new Quota(0, 0, 0, List.of(), List.of());
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field RESOURCES_MAX = FIELDS.field(1, Feature.RESOURCES);
-  private static final Extensions.Field DEFAULT_RESOURCES = FIELDS.field(2, Feature.RESOURCES);
-  private static final Extensions.Field STATE_MAX = FIELDS.field(3, Feature.STATE_BUDGET);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field RESOURCES_MAX = FIELDS.field(1, Feature.RESOURCES);
+  private static final TaggedFields.Field DEFAULT_RESOURCES = FIELDS.field(2, Feature.RESOURCES);
+  private static final TaggedFields.Field STATE_MAX = FIELDS.field(3, Feature.STATE_BUDGET);
 
   public Quota {
     workers = List.copyOf(workers);
@@ -63,7 +63,7 @@ public record Quota(
 
   void write(ByteWriter out) {
     if (!resourcesMax.isEmpty() || !defaultResources.isEmpty() || stateBytesMax != 0) {
-      new Extensions()
+      new TaggedFields()
           .put(RESOURCES_MAX, resourcesMax::write)
           .put(DEFAULT_RESOURCES, defaultResources::write)
           .put(STATE_MAX, value -> value.varint(stateBytesMax))
@@ -74,7 +74,7 @@ public record Quota(
   }
 
   static Quota read(ByteReader in) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     return new Quota(
         in.count(Integer.MAX_VALUE),
         in.count(Integer.MAX_VALUE),

@@ -177,7 +177,7 @@ public final class StateBudget {
   }
 
   /** The error message with its code, unless the addition {@link #fits}. */
-  public Optional<String> refusal(String fullName, long addedBytes, Purpose purpose) {
+  public Optional<String> rejection(String fullName, long addedBytes, Purpose purpose) {
     return fits(fullName, addedBytes, purpose)
         ? Optional.empty()
         : Optional.of(
@@ -193,10 +193,10 @@ public final class StateBudget {
    * Returns the error if a new run does not fit. If it would fit once live runs end, the error code
    * marks it as retryable.
    */
-  public Optional<String> refusalOfRun(String job, long addedBytes) {
+  public Optional<String> rejectionOfRun(String job, long addedBytes) {
     long liveBytes = bytes(FullName.namespace(job), StateKind.RUNS);
     boolean temporary = fits(job, addedBytes - liveBytes, Purpose.REQUEST);
-    return refusal(job, addedBytes, Purpose.REQUEST)
+    return rejection(job, addedBytes, Purpose.REQUEST)
         .map(
             why ->
                 temporary

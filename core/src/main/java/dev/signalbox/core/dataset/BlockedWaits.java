@@ -115,7 +115,7 @@ public final class BlockedWaits {
     if (state.jobs().get(job).isEmpty()) {
       return Step.rejected(Decision.Reason.UNKNOWN_JOB, job);
     }
-    Optional<String> quota = state.lines().quotas().lacksForRun(job);
+    Optional<String> quota = state.readyQueues().quotas().lacksForRun(job);
     if (quota.isPresent()) {
       return Step.rejected(
           ErrorCode.QUOTA_REACHED, "there is no " + quota.get() + "; release the job later");

@@ -83,7 +83,7 @@ public final class DatasetDecisions {
     var producer = new DatasetUpdate.Producer(0, "", "", request.author(), id, false);
     String name = request.content().dataset();
     long bytes = DatasetSizes.of(new DatasetUpdate(request.content(), 0, 0, producer));
-    Optional<String> full = state.budget().refusal(name, bytes, StateBudget.Purpose.REQUEST);
+    Optional<String> full = state.budget().rejection(name, bytes, StateBudget.Purpose.REQUEST);
     if (full.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, full.get());
     }

@@ -2,7 +2,7 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.level.Feature;
@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  */
 public record DatasetReport(
     List<String> reads, List<Announcement> updates, List<Observation> observations) {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field OBSERVATIONS = FIELDS.field(1, Feature.CHECKS);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field OBSERVATIONS = FIELDS.field(1, Feature.CHECKS);
 
   public static final DatasetReport NONE = new DatasetReport(List.of(), List.of());
 
@@ -64,7 +64,7 @@ public record DatasetReport(
 
   public void write(ByteWriter out) {
     if (!observations.isEmpty()) {
-      new Extensions()
+      new TaggedFields()
           .put(OBSERVATIONS, value -> value.list(observations, Observation::write))
           .write(out);
     }
@@ -73,7 +73,7 @@ public record DatasetReport(
 
   public static DatasetReport read(ByteReader in) {
     List<Observation> observations =
-        Extensions.read(in, FIELDS)
+        TaggedFields.read(in, FIELDS)
             .get(OBSERVATIONS)
             .map(value -> value.list(Observation::read))
             .orElse(List.of());

@@ -42,7 +42,7 @@ public final class DatasetTriggers {
     }
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX
         || !state.hasQueue(job.spec().queue())
-        || state.lines().quotas().lacksForRun(name).isPresent()) {
+        || state.readyQueues().quotas().lacksForRun(name).isPresent()) {
       return false;
     }
     start(step, job, match.get());
@@ -162,7 +162,7 @@ public final class DatasetTriggers {
   /** Whether a job has updates to check, and room in its namespace's quota. */
   public static boolean anyDue(DatasetView state) {
     Optional<String> job = state.datasets().dueAfter("");
-    while (job.isPresent() && state.lines().quotas().lacksForRun(job.get()).isPresent()) {
+    while (job.isPresent() && state.readyQueues().quotas().lacksForRun(job.get()).isPresent()) {
       job = state.datasets().dueAfter(job.get());
     }
     return job.isPresent();

@@ -2,7 +2,7 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonString;
 import java.time.Instant;
@@ -16,8 +16,8 @@ import java.util.Map;
  * @param timeMs by the wall clock
  */
 public record DatasetUpdate(Announcement content, long number, long timeMs, Producer producer) {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field BACKFILL = FIELDS.field(1, Feature.READINESS);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field BACKFILL = FIELDS.field(1, Feature.READINESS);
   private static final int OBJECT_BYTES = 250;
   private static final int FIELD_BYTES = 130;
 
@@ -75,7 +75,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
 
   void write(ByteWriter out) {
     if (producer.backfill()) {
-      new Extensions().put(BACKFILL, _ -> {}).write(out);
+      new TaggedFields().put(BACKFILL, _ -> {}).write(out);
     }
     content.write(out);
     out.varint(number)
@@ -88,7 +88,7 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
   }
 
   static DatasetUpdate read(ByteReader in) {
-    boolean backfill = Extensions.read(in, FIELDS).get(BACKFILL).isPresent();
+    boolean backfill = TaggedFields.read(in, FIELDS).get(BACKFILL).isPresent();
     return new DatasetUpdate(
         Announcement.read(in),
         in.varint(),

@@ -66,7 +66,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
       added =
           producers.addAll(
               jobs.callers().stream()
-                  .filter(caller -> !Collections.disjoint(producers, jobs.subJobs(caller)))
+                  .filter(caller -> !Collections.disjoint(producers, jobs.nestedJobs(caller)))
                   .toList());
     }
     return producers;
@@ -92,7 +92,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
           .apply(next)
           .filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES)
           .forEach(edge -> outputs.add(edge.dataset()));
-      jobs.subJobs(next).stream().filter(seen::add).forEach(open::add);
+      jobs.nestedJobs(next).stream().filter(seen::add).forEach(open::add);
     }
     return outputs;
   }
@@ -140,7 +140,7 @@ public record Lineage(JobRegistry jobs, DatasetGraph reported) {
     Deque<String> open = new ArrayDeque<>(producers);
     while (!open.isEmpty()) {
       String producer = open.remove();
-      open.addAll(jobs.subJobs(producer));
+      open.addAll(jobs.nestedJobs(producer));
       ofJob(producer)
           .filter(edge -> edge.kind() == DatasetEdge.Kind.PRODUCES)
           .flatMap(edge -> jobsOf(edge.dataset(), DatasetEdge.Kind.ON).stream())

@@ -97,7 +97,7 @@ public final class TriggerReasons {
     return state.liveRuns() >= StateView.LIVE_RUNS_MAX
         ? "room below the cluster's limit of live runs"
         : state
-            .lines()
+            .readyQueues()
             .quotas()
             .lacksForRun(job.name())
             .orElse("room in its queue " + job.spec().queue());

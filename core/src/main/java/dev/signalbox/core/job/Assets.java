@@ -4,7 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +38,8 @@ public final class Assets {
 
   public static final Assets NONE = new Assets("", new byte[0], null);
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field ARCHIVE = FIELDS.field(1, Feature.FILES);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field ARCHIVE = FIELDS.field(1, Feature.FILES);
 
   /** The size limit plus room for file names and length prefixes. */
   private static final int UNPACKED_BYTES_MAX =
@@ -207,13 +207,13 @@ public final class Assets {
 
   public void write(ByteWriter out) {
     if (archive != null) {
-      new Extensions().put(ARCHIVE, archive::write).write(out);
+      new TaggedFields().put(ARCHIVE, archive::write).write(out);
     }
     out.string(id).bytes(packed);
   }
 
   public static Assets read(ByteReader in) {
-    Blob archive = Extensions.read(in, FIELDS).get(ARCHIVE).map(Blob::read).orElse(null);
+    Blob archive = TaggedFields.read(in, FIELDS).get(ARCHIVE).map(Blob::read).orElse(null);
     String id = in.string();
     byte[] packed = in.bytes();
     if (id.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
  * @param load a file whose rows take the place of that result; empty for none
  * @param datasource the table's data source; empty for an artifact
  * @param keys the columns by which a merge matches rows
- * @param atomic whether to refuse a target that could be left half written
+ * @param atomic whether to reject a target that could be left half written
  */
 public record CopySpec(
     String load,

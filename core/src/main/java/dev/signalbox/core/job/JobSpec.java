@@ -99,7 +99,7 @@ public record JobSpec(
   }
 
   /** The names of the jobs that its tasks run. */
-  public List<String> subJobs() {
+  public List<String> nestedJobs() {
     return tasks.stream()
         .flatMap(task -> task.action() instanceof Action.JobCall job ? Stream.of(job.name()) : null)
         .distinct()

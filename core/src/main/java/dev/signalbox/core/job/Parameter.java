@@ -2,7 +2,7 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Spans;
@@ -28,8 +28,8 @@ public record Parameter(
     String name, Type type, List<String> choices, String help, Constraints constraints) {
   public static final int CHOICES_MAX = 100;
   public static final int HELP_BYTES_MAX = 1_024;
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field CONSTRAINTS = FIELDS.field(1, Feature.EXPRESSIONS);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field CONSTRAINTS = FIELDS.field(1, Feature.EXPRESSIONS);
 
   /** All values are strings. The type determines which strings are valid. */
   public enum Type {
@@ -160,7 +160,7 @@ public record Parameter(
 
   void write(ByteWriter out) {
     if (type.compareTo(Type.DATE) > 0 || !constraints.equals(Constraints.NONE)) {
-      new Extensions().put(CONSTRAINTS, constraints::write).write(out);
+      new TaggedFields().put(CONSTRAINTS, constraints::write).write(out);
     }
     out.string(name).u8(type.ordinal()).strings(choices, choices.size()).string(help);
   }
@@ -169,7 +169,7 @@ public record Parameter(
     List<Parameter> parameters = new ArrayList<>();
     while (parameters.size() < count) {
       Constraints constraints =
-          Extensions.read(in, FIELDS)
+          TaggedFields.read(in, FIELDS)
               .get(CONSTRAINTS)
               .map(Constraints::read)
               .orElse(Constraints.NONE);

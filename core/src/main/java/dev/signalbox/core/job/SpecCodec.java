@@ -2,14 +2,14 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The binary encoding of a job spec. A task field with its default value takes one bit. This layout
- * is frozen: new fields are {@link Extensions}, for a task through {@link TaskOption}.
+ * is frozen: new fields are {@link TaggedFields}, for a task through {@link TaskOption}.
  */
 public final class SpecCodec {
   /**

@@ -2,7 +2,7 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * copied with its task, counted toward the job's size and gated by level.
  */
 public final class TaskOption<T> implements Comparable<TaskOption<?>> {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
 
   /** Each option adds itself while this class is loaded. */
   private static final List<TaskOption<?>> ALL = new ArrayList<>();
@@ -179,7 +179,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
    */
   public static final TaskOption<Boolean> PREDATES_LEVEL_5 = flag(40, Feature.JOB_RULES);
 
-  private final Extensions.Field field;
+  private final TaggedFields.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;
   private final BiConsumer<T, ByteWriter> writer;
@@ -190,7 +190,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
    * @param size roughly the bytes that a value takes in the log
    */
   private TaskOption(
-      Extensions.Field field,
+      TaggedFields.Field field,
       T fallback,
       Function<ByteReader, T> reader,
       BiConsumer<T, ByteWriter> writer,
@@ -251,7 +251,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   static void write(TaskSpec task, ByteWriter out) {
     Map<TaskOption<?>, Object> all = stored(task);
     if (!all.isEmpty()) {
-      Extensions block = new Extensions();
+      TaggedFields block = new TaggedFields();
       all.keySet().forEach(option -> option.putIn(block, all));
       block.write(out);
     }
@@ -268,7 +268,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   }
 
   static Map<TaskOption<?>, Object> read(ByteReader in) {
-    Extensions block = Extensions.read(in, FIELDS);
+    TaggedFields block = TaggedFields.read(in, FIELDS);
     Map<TaskOption<?>, Object> options = Map.of();
     for (TaskOption<?> option : block.isEmpty() ? List.<TaskOption<?>>of() : ALL) {
       options = option.readInto(options, block);
@@ -292,12 +292,12 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
     return size.applyAsLong(valueIn(options));
   }
 
-  private void putIn(Extensions block, Map<TaskOption<?>, Object> options) {
+  private void putIn(TaggedFields block, Map<TaskOption<?>, Object> options) {
     block.put(field, out -> writer.accept(valueIn(options), out));
   }
 
   private Map<TaskOption<?>, Object> readInto(
-      Map<TaskOption<?>, Object> options, Extensions block) {
+      Map<TaskOption<?>, Object> options, TaggedFields block) {
     return block.get(field).map(in -> setIn(options, reader.apply(in))).orElse(options);
   }
 

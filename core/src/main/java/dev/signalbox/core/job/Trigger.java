@@ -2,7 +2,7 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ public record Trigger(List<TriggerRule> rules, String condition) {
   /** Starts the task once all its dependencies have succeeded. */
   public static final Trigger SUCCESS = new Trigger(TriggerRule.ALL_SUCCEEDED, "");
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field MORE_RULES = FIELDS.field(1, Feature.CONTROL_FLOW);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field MORE_RULES = FIELDS.field(1, Feature.CONTROL_FLOW);
 
   public Trigger {
     rules = List.copyOf(rules);
@@ -76,7 +76,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
 
   void writeRules(ByteWriter out) {
     if (!isBasic()) {
-      new Extensions()
+      new TaggedFields()
           .put(MORE_RULES, more -> rules.stream().skip(1).forEach(rule -> more.u8(rule.ordinal())))
           .write(out);
     }
@@ -84,7 +84,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
   }
 
   static List<TriggerRule> readRules(ByteReader in) {
-    Optional<ByteReader> more = Extensions.read(in, FIELDS).get(MORE_RULES);
+    Optional<ByteReader> more = TaggedFields.read(in, FIELDS).get(MORE_RULES);
     List<TriggerRule> rules = new ArrayList<>(List.of(in.oneOf(TriggerRule.values())));
     while (more.isPresent() && more.get().remaining() > 0) {
       rules.add(more.get().oneOf(TriggerRule.values()));

@@ -66,7 +66,7 @@ public sealed interface Decision {
     TOO_MANY_QUEUES,
     /** A variable that the job references is missing; the detail is the whole message. */
     NO_VARIABLE,
-    /** The job is at its concurrency limit, and is configured to refuse further runs. */
+    /** The job is at its concurrency limit, and is configured to reject further runs. */
     JOB_FULL,
     TOO_MANY_NAMESPACES,
     /** A task cannot run on the default engine of its queue; the detail says why. */

@@ -66,7 +66,7 @@ public final class RunNotes {
           ErrorCode.NOTES_FULL, limit.get() + "; delete some with: signalbox note RUN --delete ID");
     }
     Optional<String> full =
-        budget.refusal(note.job(), adds ? note.heapBytes() : 0, StateBudget.Purpose.REQUEST);
+        budget.rejection(note.job(), adds ? note.heapBytes() : 0, StateBudget.Purpose.REQUEST);
     if (full.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, full.get());
     }

@@ -23,7 +23,7 @@ public final class LineageOutbox {
    *
    * @param first the number of the oldest event. Numbers are never reused
    * @param overflowed events that did not fit
-   * @param rejected events that the endpoint refused
+   * @param rejected events that the endpoint rejected
    * @param droppedMs when the latest of either was dropped; 0 if none was
    */
   public record View(

@@ -18,23 +18,23 @@ public final class Namespaces {
   /** A pseudo queue name for the fair share of all worker slots. */
   private static final String SLOTS = "";
 
-  private final TreeMap<String, NamespaceLine> lines = new TreeMap<>();
+  private final TreeMap<String, NamespaceLoad> lines = new TreeMap<>();
 
   /** The fair-share usage of each queue. */
   private final TreeMap<String, Shares> shares = new TreeMap<>();
 
   /** The namespaces with live runs or a custom weight, sorted by name. */
-  public Collection<NamespaceLine> all() {
+  public Collection<NamespaceLoad> all() {
     return Collections.unmodifiableCollection(lines.values());
   }
 
   public int weight(String name) {
-    NamespaceLine line = lines.get(name);
-    return line == null ? NamespaceLine.WEIGHT_DEFAULT : line.weight();
+    NamespaceLoad line = lines.get(name);
+    return line == null ? NamespaceLoad.WEIGHT_DEFAULT : line.weight();
   }
 
   public void weigh(String name, int weight) {
-    NamespaceLine line = lines.computeIfAbsent(name, NamespaceLine::new);
+    NamespaceLoad line = lines.computeIfAbsent(name, NamespaceLoad::new);
     line.weight(weight);
     dropIfUsual(line);
   }
@@ -42,12 +42,12 @@ public final class Namespaces {
   /** Adds {@code change} to the namespace's count of queued or running runs. */
   void count(Run run, int change) {
     String name = FullName.namespace(run.spec().name());
-    NamespaceLine line = lines.computeIfAbsent(name, NamespaceLine::new);
+    NamespaceLoad line = lines.computeIfAbsent(name, NamespaceLoad::new);
     line.count(run.state() == RunState.QUEUED, change);
     dropIfUsual(line);
   }
 
-  private void dropIfUsual(NamespaceLine line) {
+  private void dropIfUsual(NamespaceLoad line) {
     if (line.isUsual()) {
       lines.remove(line.name());
     }
@@ -114,14 +114,14 @@ public final class Namespaces {
     return shares.isEmpty() && weighted().isEmpty();
   }
 
-  private List<NamespaceLine> weighted() {
+  private List<NamespaceLoad> weighted() {
     return lines.values().stream()
-        .filter(line -> line.weight() != NamespaceLine.WEIGHT_DEFAULT)
+        .filter(line -> line.weight() != NamespaceLoad.WEIGHT_DEFAULT)
         .toList();
   }
 
   public void write(ByteWriter out) {
-    List<NamespaceLine> weighted = weighted();
+    List<NamespaceLoad> weighted = weighted();
     out.varint(weighted.size());
     weighted.forEach(line -> out.string(line.name()).varint(line.weight()));
     out.varint(shares.size());
@@ -134,7 +134,7 @@ public final class Namespaces {
 
   public void read(ByteReader in) {
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      weigh(in.string(), in.count(NamespaceLine.WEIGHT_MAX));
+      weigh(in.string(), in.count(NamespaceLoad.WEIGHT_MAX));
     }
     for (int count = in.count(in.remaining()); count > 0; count--) {
       Shares of = shares.computeIfAbsent(in.string(), any -> new Shares());

@@ -50,14 +50,14 @@ public final class Placement {
   private Placement() {}
 
   /** Chooses the next assignment among these workers, if any. */
-  public static Optional<Choice> next(ReadyQueues lines, List<WorkerId> workers) {
+  public static Optional<Choice> next(ReadyQueues readyQueues, List<WorkerId> workers) {
     List<WorkerSlots> able = new ArrayList<>(workers.size());
     for (WorkerId id : workers) {
-      lines.worker(id).filter(lines::takesTasks).ifPresent(able::add);
+      readyQueues.worker(id).filter(readyQueues::takesTasks).ifPresent(able::add);
     }
     boolean anyFree = able.stream().anyMatch(worker -> worker.free() > 0);
     return choose(
-        lines,
+        readyQueues,
         (demand, suitable) ->
             (demand.takesSlots() && !anyFree) ? null : best(able, demand, suitable));
   }
@@ -66,21 +66,21 @@ public final class Placement {
    * Like {@link #next}, for all workers except the excluded ones, in id order. For a task that
    * takes a slot, it reads only the workers that rank above the chosen one.
    */
-  public static Optional<Choice> nextExcept(ReadyQueues lines, Set<WorkerId> excluded) {
+  public static Optional<Choice> nextExcept(ReadyQueues readyQueues, Set<WorkerId> excluded) {
     Predicate<WorkerSlots> able =
-        worker -> !excluded.contains(worker.id()) && lines.takesTasks(worker);
+        worker -> !excluded.contains(worker.id()) && readyQueues.takesTasks(worker);
     return choose(
-        lines,
+        readyQueues,
         (demand, suitable) ->
             demand.takesSlots()
-                ? lines.ranking().first(suitable.and(able))
-                : best(lines.workers().stream().filter(able).toList(), demand, suitable));
+                ? readyQueues.ranking().first(suitable.and(able))
+                : best(readyQueues.workers().stream().filter(able).toList(), demand, suitable));
   }
 
-  private static Optional<Choice> choose(ReadyQueues lines, Workers able) {
-    Namespaces namespaces = lines.namespaces();
+  private static Optional<Choice> choose(ReadyQueues readyQueues, Workers able) {
+    Namespaces namespaces = readyQueues.namespaces();
     Candidate first = null;
-    for (Candidate each : candidates(lines, able)) {
+    for (Candidate each : candidates(readyQueues, able)) {
       Candidate atSlots =
           new Candidate(
               each.line(),
@@ -89,13 +89,13 @@ public final class Placement {
               each.claims());
       first = atSlots.before(first) ? atSlots : first;
     }
-    return first == null ? waits(lines, able) : Optional.of(first.choice());
+    return first == null ? waits(readyQueues, able) : Optional.of(first.choice());
   }
 
   /** The next run of each queue that has room, and the next task of each namespace. */
-  private static Collection<Candidate> candidates(ReadyQueues lines, Workers able) {
+  private static Collection<Candidate> candidates(ReadyQueues readyQueues, Workers able) {
     TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
-    for (Candidate one : withinPools(lines, heads(lines, able))) {
+    for (Candidate one : withinPools(readyQueues, heads(readyQueues, able))) {
       Demand.Line want = one.line().begun() ? one.line() : new Demand.Line(one.line().queue(), "");
       next.merge(want, one, (before, now) -> now.before(before) ? now : before);
     }
@@ -103,33 +103,33 @@ public final class Placement {
   }
 
   /** The head of each ready queue that could start now, ignoring competition for pools. */
-  private static List<Candidate> heads(ReadyQueues lines, Workers able) {
+  private static List<Candidate> heads(ReadyQueues readyQueues, Workers able) {
     List<Candidate> heads = new ArrayList<>(2);
     Reservations reservations = null;
-    for (Demand demand : lines.demands()) {
+    for (Demand demand : readyQueues.demands()) {
       WorkerSlots worker =
-          demand.isEmpty() || !demand.isEligible(lines.pools())
+          demand.isEmpty() || !demand.isEligible(readyQueues.pools())
               ? null
               : able.best(demand, demand::fits);
       if (worker == null) {
         continue;
       }
-      Reservations reserved = reservations == null ? new Reservations(lines) : reservations;
+      Reservations reserved = reservations == null ? new Reservations(readyQueues) : reservations;
       reservations = reserved;
       for (var waiting : demand.lines().entrySet()) {
         Demand.Line line = waiting.getKey();
-        boolean hasRoom = line.begun() ? demand.takesSlots() : lines.hasRoom(line.queue());
+        boolean hasRoom = line.begun() ? demand.takesSlots() : readyQueues.hasRoom(line.queue());
         var head = new Reservations.Head(demand, line, waiting.getValue().first());
         Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
         WorkerSlots own =
             hasRoom && reserved.holderOfLimit(head).isEmpty()
-                ? forNamespace(lines, able, head, worker, unreserved)
+                ? forNamespace(readyQueues, able, head, worker, unreserved)
                 : null;
         if (own != null) {
           heads.add(
               new Candidate(
                   line,
-                  lines.namespaces().ahead(line.queue(), line.namespace()),
+                  readyQueues.namespaces().ahead(line.queue(), line.namespace()),
                   new Choice(head.position(), own),
                   demand.claims()));
         }
@@ -140,20 +140,20 @@ public final class Placement {
 
   /** The worker for one ready queue of a demand, usually the best one for the whole demand. */
   private static @Nullable WorkerSlots forNamespace(
-      ReadyQueues lines,
+      ReadyQueues readyQueues,
       Workers able,
       Reservations.Head head,
       WorkerSlots best,
       Predicate<WorkerSlots> unreserved) {
     Demand demand = head.demand();
     Demand.Line line = head.line();
-    if (lines.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
+    if (readyQueues.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
       return null;
     }
     Predicate<WorkerSlots> suitable =
         worker ->
             demand.fits(worker)
-                && lines.mayUse(line.namespace(), demand.asked(), worker)
+                && readyQueues.mayUse(line.namespace(), demand.asked(), worker)
                 && unreserved.test(worker);
     return suitable.test(best) ? best : able.best(demand, suitable);
   }
@@ -162,8 +162,8 @@ public final class Placement {
    * Only the first task of a pool may take its slots, so that light tasks cannot starve a heavy
    * one.
    */
-  private static List<Candidate> withinPools(ReadyQueues lines, List<Candidate> heads) {
-    if (lines.pools().sizes().isEmpty()) {
+  private static List<Candidate> withinPools(ReadyQueues readyQueues, List<Candidate> heads) {
+    if (readyQueues.pools().sizes().isEmpty()) {
       return heads;
     }
     List<Candidate> allowed = new ArrayList<>();
@@ -182,15 +182,15 @@ public final class Placement {
               () -> allowed.add(one));
     }
     firsts.values().stream()
-        .filter(one -> one.claims().stream().allMatch(lines.pools()::hasRoom))
+        .filter(one -> one.claims().stream().allMatch(readyQueues.pools()::hasRoom))
         .forEach(allowed::add);
     return allowed;
   }
 
   /** The next task that takes no slot. */
-  private static Optional<Choice> waits(ReadyQueues lines, Workers able) {
+  private static Optional<Choice> waits(ReadyQueues readyQueues, Workers able) {
     Choice next = null;
-    for (Demand demand : lines.demands()) {
+    for (Demand demand : readyQueues.demands()) {
       WorkerSlots worker = demand.takesSlots() ? null : able.best(demand, demand::metBy);
       if (worker == null) {
         continue;
@@ -199,7 +199,7 @@ public final class Placement {
         QueuePosition first = waiting.getValue().first();
         if (waiting.getKey().begun() && (next == null || first.compareTo(next.position()) < 0)) {
           var head = new Reservations.Head(demand, waiting.getKey(), first);
-          WorkerSlots own = forNamespace(lines, able, head, worker, _ -> true);
+          WorkerSlots own = forNamespace(readyQueues, able, head, worker, _ -> true);
           next = own == null ? next : new Choice(first, own);
         }
       }

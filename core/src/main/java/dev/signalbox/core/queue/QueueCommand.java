@@ -150,7 +150,7 @@ public sealed interface QueueCommand extends Command {
 
     public WeighNamespace {
       Bounds.requireName("namespace", name);
-      if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
+      if (weight < 1 || weight > NamespaceLoad.WEIGHT_MAX) {
         throw new IllegalArgumentException("a namespace of weight " + weight);
       }
     }

@@ -46,7 +46,7 @@ public final class QueueDecisions {
   }
 
   static Decision configure(Step<? extends QueueView> step, String name, int concurrency) {
-    Optional<QueueLine> now = step.state().queue(name);
+    Optional<RunQueue> now = step.state().queue(name);
     if (now.filter(queue -> queue.own() || queue.concurrency() == concurrency).isEmpty()) {
       step.emit(new QueueEvent.QueueConfigured(name, concurrency, false));
     }
@@ -54,15 +54,15 @@ public final class QueueDecisions {
   }
 
   static Decision configure(Step<? extends QueueView> step, DefaultEngines engines) {
-    if (!step.state().lines().engines().equals(engines)) {
+    if (!step.state().readyQueues().engines().equals(engines)) {
       step.emit(new QueueEvent.EnginesConfigured(engines));
     }
     return step.accepted();
   }
 
   static Decision weigh(Step<? extends QueueView> step, String namespace, int weight) {
-    Namespaces namespaces = step.state().lines().namespaces();
-    if (weight != NamespaceLine.WEIGHT_DEFAULT && namespaces.all().size() >= WEIGHTS_MAX) {
+    Namespaces namespaces = step.state().readyQueues().namespaces();
+    if (weight != NamespaceLoad.WEIGHT_DEFAULT && namespaces.all().size() >= WEIGHTS_MAX) {
       return Step.rejected(Reason.TOO_MANY_NAMESPACES, Integer.toString(WEIGHTS_MAX));
     }
     if (namespaces.weight(namespace) != weight) {
@@ -73,7 +73,7 @@ public final class QueueDecisions {
 
   static Decision set(Step<? extends QueueView> step, String name, int concurrency) {
     QueueView state = step.state();
-    Optional<QueueLine> now = state.queue(name);
+    Optional<RunQueue> now = state.queue(name);
     if (concurrency == 0) {
       if (!state.hasQueue(name)) {
         return Step.rejected(Reason.UNKNOWN_QUEUE, name);
@@ -85,7 +85,7 @@ public final class QueueDecisions {
       if (!hasRoom(state, name, StateKind.QUEUES, state.queues().size(), QUEUES_MAX)) {
         return Step.rejected(Reason.TOO_MANY_QUEUES, Integer.toString(QUEUES_MAX));
       }
-      Optional<String> full = state.budget().refusal(name, ENTRY_BYTES, Purpose.REQUEST);
+      Optional<String> full = state.budget().rejection(name, ENTRY_BYTES, Purpose.REQUEST);
       if (full.isPresent()) {
         return Step.rejected(Reason.CODED, full.get());
       }
@@ -98,7 +98,7 @@ public final class QueueDecisions {
   }
 
   static Decision setPool(Step<? extends QueueView> step, QueueCommand.SetPool set) {
-    Map<String, Integer> pools = step.state().lines().pools().sizes();
+    Map<String, Integer> pools = step.state().readyQueues().pools().sizes();
     if (set.slots() < 0 && !pools.containsKey(set.name())) {
       return Step.rejected(
           ErrorCode.POOL_NOT_FOUND, "pool " + Quoting.quote(set.name()) + " does not exist");
@@ -119,7 +119,7 @@ public final class QueueDecisions {
           "the cluster has " + Pools.COUNT_MAX + " pools; delete unused ones");
     }
     Optional<String> full =
-        step.state().budget().refusal(set.name(), adds ? ENTRY_BYTES : 0, Purpose.REQUEST);
+        step.state().budget().rejection(set.name(), adds ? ENTRY_BYTES : 0, Purpose.REQUEST);
     if (full.isPresent()) {
       return Step.rejected(Reason.CODED, full.get());
     }
@@ -174,15 +174,15 @@ public final class QueueDecisions {
   }
 
   static Decision drain(Step<? extends QueueView> step, QueueCommand.DrainWorker drain) {
-    return change(step, step.state().lines().policy().withDrained(drain.worker(), drain.drained()));
+    return change(step, step.state().readyQueues().policy().withDrained(drain.worker(), drain.drained()));
   }
 
   static Decision setLease(Step<? extends QueueView> step, long leaseMs) {
-    return change(step, step.state().lines().policy().withLeaseMs(leaseMs));
+    return change(step, step.state().readyQueues().policy().withLeaseMs(leaseMs));
   }
 
   private static Decision change(Step<? extends QueueView> step, WorkerPolicy policy) {
-    if (!policy.equals(step.state().lines().policy())) {
+    if (!policy.equals(step.state().readyQueues().policy())) {
       step.emit(new QueueEvent.PolicyChanged(policy));
     }
     return step.accepted();

@@ -10,22 +10,22 @@ import java.util.Optional;
 
 /** The part of the state that this package reads. */
 public interface QueueView extends RegistryView {
-  ReadyQueues lines();
+  ReadyQueues readyQueues();
 
-  default Collection<QueueLine> queues() {
-    return lines().queues();
+  default Collection<RunQueue> queues() {
+    return readyQueues().queues();
   }
 
-  default Optional<QueueLine> queue(String name) {
-    return lines().queue(name);
+  default Optional<RunQueue> queue(String name) {
+    return readyQueues().queue(name);
   }
 
   default Collection<WorkerSlots> workers() {
-    return lines().workers();
+    return readyQueues().workers();
   }
 
   default Optional<WorkerSlots> worker(WorkerId id) {
-    return lines().worker(id);
+    return readyQueues().worker(id);
   }
 
   /** Whether the worker is registered with these slots, labels and capacity. */

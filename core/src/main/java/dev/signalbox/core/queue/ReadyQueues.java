@@ -34,7 +34,7 @@ import java.util.function.Function;
  */
 public final class ReadyQueues {
 
-  private final ConcurrentSkipListMap<String, QueueLine> queues = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<String, RunQueue> queues = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
 
   private final WorkerRanking ranking = new WorkerRanking();
@@ -69,7 +69,7 @@ public final class ReadyQueues {
         Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
   }
 
-  public Collection<QueueLine> queues() {
+  public Collection<RunQueue> queues() {
     return Collections.unmodifiableCollection(queues.values());
   }
 
@@ -77,22 +77,22 @@ public final class ReadyQueues {
   public List<QueueCounts> queueCounts() {
     return queues().stream()
         .filter(queue -> queue.concurrency() > 0)
-        .map(QueueLine::counts)
+        .map(RunQueue::counts)
         .toList();
   }
 
   /** The counts of the namespaces that have live runs or a custom weight. */
   public List<NamespaceCounts> namespaceCounts() {
-    return namespaces().all().stream().map(NamespaceLine::counts).toList();
+    return namespaces().all().stream().map(NamespaceLoad::counts).toList();
   }
 
   /** Any thread may call this, but other threads may read only the queue's concurrency. */
-  public Optional<QueueLine> queue(String name) {
+  public Optional<RunQueue> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
 
   boolean hasRoom(String name) {
-    QueueLine queue = queues.get(name);
+    RunQueue queue = queues.get(name);
     return queue != null && queue.free() > 0;
   }
 
@@ -186,10 +186,10 @@ public final class ReadyQueues {
   /**
    * Creates or updates a queue. With concurrency 0, the queue is removed once it has no live runs.
    *
-   * @param own whether a command set the concurrency; see {@link QueueLine#own}
+   * @param own whether a command set the concurrency; see {@link RunQueue#own}
    */
   public void configure(String name, int concurrency, boolean own) {
-    QueueLine queue = queues.computeIfAbsent(name, key -> new QueueLine(key, 0));
+    RunQueue queue = queues.computeIfAbsent(name, key -> new RunQueue(key, 0));
     int added = Integer.signum(concurrency) - Integer.signum(queue.concurrency());
     if (!name.equals(JobSpec.QUEUE_DEFAULT)) {
       quotas.budget().charge(name, StateKind.QUEUES, added * QueueDecisions.ENTRY_BYTES, added);
@@ -258,7 +258,7 @@ public final class ReadyQueues {
   // ---- runs ----------------------------------------------------------------------------------
 
   public void enlist(Run run) {
-    QueueLine queue = queueOf(run);
+    RunQueue queue = queueOf(run);
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
       queue.waiting(1);
@@ -279,7 +279,7 @@ public final class ReadyQueues {
   }
 
   public void delist(Run run) {
-    QueueLine queue = queueOf(run);
+    RunQueue queue = queueOf(run);
     boolean waits = run.state() == RunState.QUEUED;
     if (waits) {
       queue.waiting(-1);
@@ -380,15 +380,15 @@ public final class ReadyQueues {
     queue(run.spec().queue()).ifPresent(this::dropIfEmpty);
   }
 
-  private void dropIfEmpty(QueueLine queue) {
+  private void dropIfEmpty(RunQueue queue) {
     if (queue.concurrency() == 0 && queue.running() == 0 && queue.waiting() == 0) {
       queues.remove(queue.name());
       namespaces.forget(queue.name());
     }
   }
 
-  private QueueLine queueOf(Run run) {
-    return queues.computeIfAbsent(run.spec().queue(), name -> new QueueLine(name, 0));
+  private RunQueue queueOf(Run run) {
+    return queues.computeIfAbsent(run.spec().queue(), name -> new RunQueue(name, 0));
   }
 
   static QueuePosition position(Run run, int task) {

@@ -49,14 +49,14 @@ final class Reservations {
     }
   }
 
-  private final ReadyQueues lines;
+  private final ReadyQueues readyQueues;
   private final List<Waiter> waiters = new ArrayList<>(0);
 
-  Reservations(ReadyQueues lines) {
-    this.lines = lines;
+  Reservations(ReadyQueues readyQueues) {
+    this.readyQueues = readyQueues;
     List<Head> heads = new ArrayList<>(0);
-    for (Demand demand : lines.demands()) {
-      if (!demand.asked().resources().isEmpty() && demand.isEligible(lines.pools())) {
+    for (Demand demand : readyQueues.demands()) {
+      if (!demand.asked().resources().isEmpty() && demand.isEligible(readyQueues.pools())) {
         demand.lines().forEach((line, all) -> heads.add(new Head(demand, line, all.first())));
       }
     }
@@ -71,20 +71,20 @@ final class Reservations {
 
   /** A task reserves nothing if it could not start even with its resources. */
   private boolean add(Head head) {
-    Quotas quotas = lines.quotas();
+    Quotas quotas = readyQueues.quotas();
     Requirements asked = head.asked();
-    if (!(head.line().begun() || lines.hasRoom(head.line().queue()))
+    if (!(head.line().begun() || readyQueues.hasRoom(head.line().queue()))
         || quotas.lacksSlot(head.namespace(), asked).isPresent()
         || quotas.tooSmall(head.namespace(), asked).isPresent()) {
       return false;
     }
-    List<WorkerSlots> capable = Shortages.capable(lines, head.namespace(), head.demand());
+    List<WorkerSlots> capable = Shortages.capable(readyQueues, head.namespace(), head.demand());
     if (capable.isEmpty()) {
       return false;
     }
     boolean hasRoom =
         quotas.lacksResources(head.namespace(), asked).isEmpty()
-            && asked.claims().stream().allMatch(lines.pools()::hasRoom);
+            && asked.claims().stream().allMatch(readyQueues.pools()::hasRoom);
     int spread = (int) ((head.position().run() + head.position().task()) % capable.size());
     return waiters.add(
         new Waiter(
@@ -107,8 +107,8 @@ final class Reservations {
   }
 
   private boolean precedesAt(WorkerSlots worker, Head first, Head next) {
-    long own = lines.namespaces().aheadAt(worker.id(), first.namespace());
-    long other = lines.namespaces().aheadAt(worker.id(), next.namespace());
+    long own = readyQueues.namespaces().aheadAt(worker.id(), first.namespace());
+    long other = readyQueues.namespaces().aheadAt(worker.id(), next.namespace());
     return own != other ? own < other : first.isBefore(next);
   }
 
@@ -133,7 +133,7 @@ final class Reservations {
     return sharedPayers(first, next).stream()
         .anyMatch(
             payer ->
-                !bothFit(own, next.asked().resources(), name -> lines.quotas().free(payer, name)));
+                !bothFit(own, next.asked().resources(), name -> readyQueues.quotas().free(payer, name)));
   }
 
   private static List<String> sharedPayers(Head first, Head next) {
@@ -147,7 +147,7 @@ final class Reservations {
     return takesLastRunOf(first, next)
         || (first.isBefore(next) && takesLastClaimOf(first, next))
         || sharedPayers(first, next).stream()
-            .map(lines.quotas()::usage)
+            .map(readyQueues.quotas()::usage)
             .anyMatch(now -> now.tasks() + 1 == now.quota().tasksMax());
   }
 
@@ -155,16 +155,16 @@ final class Reservations {
     String queue = first.line().queue();
     if (first.line().begun()
         || !queue.equals(next.line().queue())
-        || lines.queue(queue).orElseThrow().free() > 1) {
+        || readyQueues.queue(queue).orElseThrow().free() > 1) {
       return false;
     }
-    long own = lines.namespaces().ahead(queue, first.namespace());
-    long other = lines.namespaces().ahead(queue, next.namespace());
+    long own = readyQueues.namespaces().ahead(queue, first.namespace());
+    long other = readyQueues.namespaces().ahead(queue, next.namespace());
     return own != other ? own < other : first.isBefore(next);
   }
 
   private boolean takesLastClaimOf(Head first, Head next) {
-    Pools pools = lines.pools();
+    Pools pools = readyQueues.pools();
     for (Claim own : first.asked().claims()) {
       for (Claim other : next.asked().claims()) {
         if (Claim.BY_LIMIT.compare(own, other) == 0

@@ -18,15 +18,15 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** Describes what workers and quotas lack for a ready task. */
-public record Shortages(ReadyQueues lines) {
+public record Shortages(ReadyQueues readyQueues) {
   private static final int OBSTACLES_SHOWN_MAX = 3;
 
   /** The workers that could take these tasks if they ran nothing, sorted by id. */
-  static List<WorkerSlots> capable(ReadyQueues lines, String namespace, Demand demand) {
-    return lines.workers().stream()
-        .filter(worker -> lines.takesTasks(worker) && demand.metBy(worker))
+  static List<WorkerSlots> capable(ReadyQueues readyQueues, String namespace, Demand demand) {
+    return readyQueues.workers().stream()
+        .filter(worker -> readyQueues.takesTasks(worker) && demand.metBy(worker))
         .filter(worker -> worker.isLargeEnough(demand.asked().onWorker()))
-        .filter(worker -> lines.mayUse(namespace, demand.asked(), worker))
+        .filter(worker -> readyQueues.mayUse(namespace, demand.asked(), worker))
         .toList();
   }
 
@@ -41,7 +41,7 @@ public record Shortages(ReadyQueues lines) {
   }
 
   public Optional<String> overQuota(Run run, int task) {
-    return lines
+    return readyQueues
         .quotas()
         .tooSmall(Quotas.namespaceOf(run), Requirements.of(run, task))
         .map("cannot start: "::concat);
@@ -69,9 +69,9 @@ public record Shortages(ReadyQueues lines) {
     // One example of each obstacle.
     Map<String, WorkerId> obstacles = new TreeMap<>();
     List<WorkerSlots> tooSmall = new ArrayList<>();
-    for (WorkerSlots worker : lines.workers()) {
-      if (lines.takesTasks(worker) && demand.metBy(worker)) {
-        var obstacle = lines.quotas().access().obstacle(namespace, asked.engine(), worker);
+    for (WorkerSlots worker : readyQueues.workers()) {
+      if (readyQueues.takesTasks(worker) && demand.metBy(worker)) {
+        var obstacle = readyQueues.quotas().access().obstacle(namespace, asked.engine(), worker);
         if (obstacle.isPresent()) {
           obstacles.putIfAbsent(obstacle.get(), worker.id());
         } else if (worker.isLargeEnough(asked.onWorker())) {
@@ -123,7 +123,7 @@ public record Shortages(ReadyQueues lines) {
     Demand demand = new Demand(Requirements.of(run, task));
     Resources needed = demand.asked().onWorker();
     List<WorkerSlots> capable =
-        needed.isEmpty() ? List.of() : capable(lines, Quotas.namespaceOf(run), demand);
+        needed.isEmpty() ? List.of() : capable(readyQueues, Quotas.namespaceOf(run), demand);
     if (capable.isEmpty() || capable.stream().anyMatch(worker -> worker.fits(needed))) {
       return Optional.empty();
     }
@@ -150,9 +150,9 @@ public record Shortages(ReadyQueues lines) {
     String namespace = Quotas.namespaceOf(run);
     var line = new Demand.Line(run.state() == RunState.QUEUED ? run.spec().queue() : "", namespace);
     var head = new Reservations.Head(demand, line, ReadyQueues.position(run, task));
-    var reservations = new Reservations(lines);
+    var reservations = new Reservations(readyQueues);
     List<Optional<Reservations.Head>> holders =
-        capable(lines, namespace, demand).stream()
+        capable(readyQueues, namespace, demand).stream()
             .filter(worker -> worker.fits(demand.asked().onWorker()))
             .map(worker -> reservations.holderOf(worker, head))
             .toList();

@@ -6,7 +6,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Pools;
-import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.Shortages;
@@ -50,7 +50,7 @@ public final class Reasons {
     this.visible = visible;
     this.state = state;
     this.run = run;
-    this.shortages = new Shortages(state.lines());
+    this.shortages = new Shortages(state.readyQueues());
   }
 
   /** The reasons name runs of other jobs only if those jobs are visible. */
@@ -90,7 +90,7 @@ public final class Reasons {
   private void queued() {
     String job = run.spec().name();
     String name = run.spec().queue();
-    Optional<QueueLine> queue = state.queue(name).filter(q -> q.concurrency() > 0);
+    Optional<RunQueue> queue = state.queue(name).filter(q -> q.concurrency() > 0);
     if (state.held(run)) {
       add("", "its job is paused; to resume it, run: signalbox job resume " + job);
     } else if (queue.isEmpty()) {
@@ -112,7 +112,7 @@ public final class Reasons {
               + " running: "
               + by);
     } else {
-      Optional<RunGroup> group = state.lines().group(run.submission()).filter(RunGroup::full);
+      Optional<RunGroup> group = state.readyQueues().group(run.submission()).filter(RunGroup::full);
       add(
           "",
           group
@@ -129,7 +129,7 @@ public final class Reasons {
   }
 
   private String full(RunGroup group) {
-    String key = state.lines().concurrencyKey(run.submission());
+    String key = state.readyQueues().concurrencyKey(run.submission());
     String runs = names(group.running().stream().map(id -> new RunId(id).toString()));
     return "waits for %s: the concurrency limit is %d for job %s%s"
         .formatted(
@@ -213,7 +213,7 @@ public final class Reasons {
   private Optional<String> limit(int task) {
     return shortages
         .overQuota(run, task)
-        .or(() -> state.lines().quotas().lacksForTask(run, task).map("waits for "::concat))
+        .or(() -> state.readyQueues().quotas().lacksForTask(run, task).map("waits for "::concat))
         .or(() -> claim(task, false))
         .or(() -> resources.computeIfAbsent(Requirements.of(run, task), _ -> resources(task)))
         .or(() -> claim(task, true));
@@ -246,7 +246,7 @@ public final class Reasons {
             && shortages.noWorker(run, task).isEmpty()
             && state.workers().stream().anyMatch(worker -> worker.free() > 0);
     return claims.stream()
-        .filter(claim -> !state.lines().pools().hasRoom(claim))
+        .filter(claim -> !state.readyQueues().pools().hasRoom(claim))
         .findFirst()
         .or(
             () ->
@@ -266,7 +266,7 @@ public final class Reasons {
   }
 
   private String pool(Claim claim) {
-    Pools pools = state.lines().pools();
+    Pools pools = state.readyQueues().pools();
     String advice = "; run: signalbox pool set " + claim.name() + " --slots N";
     if (!pools.sizes().containsKey(claim.name())) {
       return "its pool " + claim.name() + " does not exist" + advice;

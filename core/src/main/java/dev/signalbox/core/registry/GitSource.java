@@ -2,7 +2,7 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import java.util.Optional;
@@ -23,9 +23,9 @@ public record GitSource(
     String subject,
     String repository,
     String ref) {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field DETAILS = FIELDS.field(1, Feature.COMMIT_DETAILS);
-  private static final Extensions.Field REMOTE = FIELDS.field(2, Feature.IDENTITY);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field DETAILS = FIELDS.field(1, Feature.COMMIT_DETAILS);
+  private static final TaggedFields.Field REMOTE = FIELDS.field(2, Feature.IDENTITY);
 
   /** The maximum length of the commit's author and subject. */
   public static final int TEXT_CHARS_MAX = 200;
@@ -92,7 +92,7 @@ public record GitSource(
   }
 
   void write(ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!author.isEmpty() || !subject.isEmpty()) {
       fields.put(DETAILS, value -> value.string(author).string(subject));
     }
@@ -104,7 +104,7 @@ public record GitSource(
   }
 
   static GitSource read(ByteReader in) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     Optional<ByteReader> details = fields.get(DETAILS);
     Optional<ByteReader> remote = fields.get(REMOTE);
     return new GitSource(

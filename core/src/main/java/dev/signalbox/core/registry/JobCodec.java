@@ -4,7 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.SpecCodec;
@@ -38,31 +38,31 @@ public final class JobCodec {
   /** A marker in the position of the version number, meaning that assets follow. */
   private static final int ASSETS = 0;
 
-  private static final Extensions.Schema WORKER_FIELDS = new Extensions.Schema();
+  private static final TaggedFields.Schema WORKER_FIELDS = new TaggedFields.Schema();
 
   /** The worker that has the job file's directory, in a definition or a version. */
-  private static final Extensions.Field WORKER = WORKER_FIELDS.field(1, Feature.FILES);
+  private static final TaggedFields.Field WORKER = WORKER_FIELDS.field(1, Feature.FILES);
 
-  private static final Extensions.Schema DEFINITION_FIELDS = new Extensions.Schema();
-  private static final Extensions.Field METADATA = DEFINITION_FIELDS.field(1, Feature.JOB_METADATA);
-  private static final Extensions.Field CALENDAR = DEFINITION_FIELDS.field(2, Feature.CALENDARS);
+  private static final TaggedFields.Schema DEFINITION_FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field METADATA = DEFINITION_FIELDS.field(1, Feature.JOB_METADATA);
+  private static final TaggedFields.Field CALENDAR = DEFINITION_FIELDS.field(2, Feature.CALENDARS);
 
-  private static final Extensions.Field DATASETS = DEFINITION_FIELDS.field(3, Feature.DATASETS);
-  private static final Extensions.Field WEBHOOK = DEFINITION_FIELDS.field(4, Feature.WEBHOOKS);
-  private static final Extensions.Field BACKFILL_START =
+  private static final TaggedFields.Field DATASETS = DEFINITION_FIELDS.field(3, Feature.DATASETS);
+  private static final TaggedFields.Field WEBHOOK = DEFINITION_FIELDS.field(4, Feature.WEBHOOKS);
+  private static final TaggedFields.Field BACKFILL_START =
       DEFINITION_FIELDS.field(5, Feature.AIRFLOW_SCHEDULES);
 
-  private static final Extensions.Schema SOURCE_FIELDS = new Extensions.Schema();
+  private static final TaggedFields.Schema SOURCE_FIELDS = new TaggedFields.Schema();
 
   /** The {@link GitSource} of a version or a change. */
-  private static final Extensions.Field SOURCE = SOURCE_FIELDS.field(1, Feature.GIT_SYNC);
+  private static final TaggedFields.Field SOURCE = SOURCE_FIELDS.field(1, Feature.GIT_SYNC);
 
   private JobCodec() {}
 
   /** The part that a definition and a registered job encode alike. */
   private record Settings(Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
     void write(ByteWriter out) {
-      Extensions fields = new Extensions();
+      TaggedFields fields = new TaggedFields();
       if (!metadata.equals(JobMetadata.NONE)) {
         fields.put(METADATA, metadata::write);
       }
@@ -85,7 +85,7 @@ public final class JobCodec {
     }
 
     static Settings read(ByteReader in) {
-      Extensions fields = Extensions.read(in, DEFINITION_FIELDS);
+      TaggedFields fields = TaggedFields.read(in, DEFINITION_FIELDS);
       int kind = in.u8();
       JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
       Schedule plain =
@@ -160,12 +160,12 @@ public final class JobCodec {
 
   private static void writeSource(GitSource source, ByteWriter out) {
     if (!source.isNone()) {
-      new Extensions().put(SOURCE, source::write).write(out);
+      new TaggedFields().put(SOURCE, source::write).write(out);
     }
   }
 
   private static GitSource readSource(ByteReader in) {
-    return Extensions.read(in, SOURCE_FIELDS)
+    return TaggedFields.read(in, SOURCE_FIELDS)
         .get(SOURCE)
         .map(GitSource::read)
         .orElse(GitSource.NONE);
@@ -173,12 +173,12 @@ public final class JobCodec {
 
   private static void writeWorker(String worker, ByteWriter out) {
     if (!worker.isEmpty()) {
-      new Extensions().put(WORKER, value -> value.string(worker)).write(out);
+      new TaggedFields().put(WORKER, value -> value.string(worker)).write(out);
     }
   }
 
   private static String readWorker(ByteReader in) {
-    return Extensions.read(in, WORKER_FIELDS).get(WORKER).map(ByteReader::word).orElse("");
+    return TaggedFields.read(in, WORKER_FIELDS).get(WORKER).map(ByteReader::word).orElse("");
   }
 
   /** Compresses the changes as one block, because a batch can have thousands of similar jobs. */

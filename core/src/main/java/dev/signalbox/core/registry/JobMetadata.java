@@ -2,7 +2,7 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import java.util.List;
 
@@ -23,11 +23,11 @@ public record JobMetadata(
     List<String> formerNames) {
   public static final JobMetadata NONE = new JobMetadata("", "", List.of());
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field RETENTION = FIELDS.field(1, Feature.JOB_RETENTION);
-  private static final Extensions.Field PAUSED = FIELDS.field(2, Feature.INITIALLY_PAUSED);
-  private static final Extensions.Field RENAMED_FROM = FIELDS.field(3, Feature.RENAMES);
-  private static final Extensions.Field FORMER_NAMES = FIELDS.field(4, Feature.RENAMES);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field RETENTION = FIELDS.field(1, Feature.JOB_RETENTION);
+  private static final TaggedFields.Field PAUSED = FIELDS.field(2, Feature.INITIALLY_PAUSED);
+  private static final TaggedFields.Field RENAMED_FROM = FIELDS.field(3, Feature.RENAMES);
+  private static final TaggedFields.Field FORMER_NAMES = FIELDS.field(4, Feature.RENAMES);
 
   public JobMetadata(String description, String owner, List<String> tags) {
     this(description, owner, tags, JobRetention.NONE, false, "", List.of());
@@ -53,7 +53,7 @@ public record JobMetadata(
   }
 
   public void write(ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!retention.isNone()) {
       fields.put(RETENTION, retention::write);
     }
@@ -71,7 +71,7 @@ public record JobMetadata(
   }
 
   public static JobMetadata read(ByteReader in) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     JobRetention retention =
         fields.get(RETENTION).map(JobRetention::read).orElse(JobRetention.NONE);
     return new JobMetadata(

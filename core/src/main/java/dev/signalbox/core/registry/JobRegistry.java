@@ -125,7 +125,7 @@ public final class JobRegistry implements JobLookup {
   }
 
   /** The jobs that a job's tasks run. */
-  public List<String> subJobs(String job) {
+  public List<String> nestedJobs(String job) {
     return marked.runs().getOrDefault(job, List.of());
   }
 
@@ -163,7 +163,7 @@ public final class JobRegistry implements JobLookup {
   /** Returns a function that resolves the asset ids of the job and its nested jobs to contents. */
   public UnaryOperator<Assets> knownAssets(JobSpec job) {
     Map<String, Assets> known = new TreeMap<>();
-    Stream.concat(Stream.of(job.name()), job.subJobs().stream())
+    Stream.concat(Stream.of(job.name()), job.nestedJobs().stream())
         .map(this::currentName)
         .flatMap(name -> get(name).stream())
         .flatMap(kept -> kept.versions().stream())
@@ -355,8 +355,8 @@ public final class JobRegistry implements JobLookup {
       if (!others.isEmpty()) {
         needsNow.put(job.name(), others);
       }
-      if (!job.packed().subJobs().isEmpty()) {
-        runsNow.put(job.name(), job.packed().subJobs());
+      if (!job.packed().nestedJobs().isEmpty()) {
+        runsNow.put(job.name(), job.packed().nestedJobs());
       }
     }
     Map<String, String> renamed = renamedWith(jobs, gone);

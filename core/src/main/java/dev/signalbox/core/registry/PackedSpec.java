@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class PackedSpec {
   private final String name;
-  private final List<String> subJobs;
+  private final List<String> nestedJobs;
   private final RunLimits limits;
   private final List<DatasetEdge> edges;
   private final JobRules rules;
@@ -27,7 +27,7 @@ final class PackedSpec {
     ByteWriter out = new ByteWriter(128);
     SpecCodec.write(spec.withAssets(Assets.NONE), out);
     name = spec.name();
-    subJobs = spec.subJobs();
+    nestedJobs = spec.nestedJobs();
     edges = DatasetEdge.of(spec);
     limits = spec.limits().isNone() ? RunLimits.NONE : spec.limits();
     rules = spec.rules();
@@ -40,8 +40,8 @@ final class PackedSpec {
   }
 
   /** The jobs that its tasks run. */
-  List<String> subJobs() {
-    return subJobs;
+  List<String> nestedJobs() {
+    return nestedJobs;
   }
 
   List<DatasetEdge> edges() {

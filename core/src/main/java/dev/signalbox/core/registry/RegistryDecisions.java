@@ -91,7 +91,7 @@ public final class RegistryDecisions {
     for (RegisteredJob job : changed) {
       Purpose purpose = state.jobs().get(job.name()).isPresent() ? Purpose.GROWTH : Purpose.REQUEST;
       long bytes = added.getOrDefault(FullName.namespace(job.name()), 0L);
-      Optional<String> full = state.budget().refusal(job.name(), bytes, purpose);
+      Optional<String> full = state.budget().rejection(job.name(), bytes, purpose);
       if (full.isPresent()) {
         return full;
       }

@@ -224,7 +224,7 @@ public final class RetryPlanner {
 
   private Run apply(RunEvent event) {
     trial = RunEvolution.evolve(trial, event);
-    if (event instanceof RunEvent.TasksMade) {
+    if (event instanceof RunEvent.TasksExpanded) {
       groups = new TaskGroups(trial.spec());
     } else if (event instanceof RunEvent.TaskEnded ended) {
       onEnded(ended.task(), ended.state());

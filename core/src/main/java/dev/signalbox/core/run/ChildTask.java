@@ -2,7 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonArray;
@@ -42,8 +42,8 @@ public record ChildTask(
   /** Starts a line with a JSON array: a child's name, a kind of detail, and its items. */
   public static final String DETAIL = "[dbt.node] ";
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field GRAPH = FIELDS.field(1, Feature.DBT_GRAPH);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field GRAPH = FIELDS.field(1, Feature.DBT_GRAPH);
   private static final int MESSAGE_CHARS_MAX = 200;
   private static final int OBJECT_BYTES = 200;
   private static final int ITEM_BYTES = 48;
@@ -186,7 +186,7 @@ public record ChildTask(
     out.varint(children.size());
     for (ChildTask child : children) {
       if (!child.needs.isEmpty() || !child.progress.isEmpty()) {
-        new Extensions()
+        new TaggedFields()
             .put(
                 GRAPH,
                 value ->
@@ -206,7 +206,7 @@ public record ChildTask(
   public static List<ChildTask> read(ByteReader in) {
     List<ChildTask> children = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      Optional<ByteReader> graph = Extensions.read(in, FIELDS).get(GRAPH);
+      Optional<ByteReader> graph = TaggedFields.read(in, FIELDS).get(GRAPH);
       children.add(
           new ChildTask(
               in.string(),

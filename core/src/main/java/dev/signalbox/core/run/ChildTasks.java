@@ -74,7 +74,7 @@ public final class ChildTasks {
 
   /**
    * The checkpoint for the task's next attempt: the fingerprints of completed work, the children's
-   * progress, and the selection of a {@code NodeRetry}.
+   * progress, and the selection of a {@code ChildTaskRetry}.
    */
   public static List<String> done(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);

@@ -65,7 +65,7 @@ final class Expansion {
   private final RunContext context;
   private final List<TaskSpec> tasks;
   private final Set<String> names = new LinkedHashSet<>();
-  private final Map<Integer, String> refused = new TreeMap<>();
+  private final Map<Integer, String> rejected = new TreeMap<>();
 
   /** A lower bound for the size of the tasks that were added. */
   private long bytes;
@@ -78,8 +78,8 @@ final class Expansion {
   }
 
   /** Why tasks could not be expanded, by index. */
-  Map<Integer, String> refused() {
-    return refused;
+  Map<Integer, String> rejected() {
+    return rejected;
   }
 
   /** The run's job with these tasks expanded; unchanged if it would be invalid or too large. */
@@ -94,20 +94,20 @@ final class Expansion {
                 ? forItems(one, context.resolver(run, index))
                 : ofJob(one, context.resolver(run, index)));
       } catch (ExpansionFailure e) {
-        refused.put(index, code(items).message(String.valueOf(e.getMessage())));
+        rejected.put(index, code(items).message(String.valueOf(e.getMessage())));
       }
       if (isTooLarge()) {
-        return refuseAll(due, TOO_LARGE);
+        return rejectAll(due, TOO_LARGE);
       }
     }
     JobSpec job = run.spec().withTasks(tasks);
     List<Problem> problems = new SpecCheck(job, run.submission().effectiveParams()).result();
-    return problems.isEmpty() ? job : refuseAll(due, problems.getFirst().toString());
+    return problems.isEmpty() ? job : rejectAll(due, problems.getFirst().toString());
   }
 
-  private JobSpec refuseAll(List<Integer> due, String why) {
+  private JobSpec rejectAll(List<Integer> due, String why) {
     for (int index : due) {
-      refused.putIfAbsent(index, code(run.taskSpec(index).fanOut().isDue()).message(why));
+      rejected.putIfAbsent(index, code(run.taskSpec(index).fanOut().isDue()).message(why));
     }
     return run.spec();
   }

@@ -15,7 +15,7 @@ public record InputPart(long offset, byte[] data, boolean end) {
   }
 
   /** The response when the task's input is closed. */
-  public InputTaken refused() {
+  public InputTaken rejected() {
     return new InputTaken(offset, true);
   }
 }

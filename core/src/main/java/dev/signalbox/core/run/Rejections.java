@@ -69,7 +69,7 @@ public final class Rejections {
       Optional<String> found =
           run.taskSpec(task).standsForOthers()
               ? missingIn(run, task)
-              : Optional.of(run.taskSpec(task).name()).filter(_ -> isRefused(run, task));
+              : Optional.of(run.taskSpec(task).name()).filter(_ -> isRejected(run, task));
       if (found.isPresent()) {
         return found;
       }
@@ -89,7 +89,7 @@ public final class Rejections {
   }
 
   /** Whether an approval was rejected or has expired, or a failure has kept it from opening. */
-  private static boolean isRefused(Run run, int task) {
+  private static boolean isRejected(Run run, int task) {
     Task ended = run.task(task);
     return run.taskSpec(task).isApproval()
         && (ended.state().failure()

@@ -2,7 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
@@ -45,8 +45,8 @@ public final class Reuse {
     SKIPPED_ITSELF
   }
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field TERMS = FIELDS.field(1, Feature.RECOVERY);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field TERMS = FIELDS.field(1, Feature.RECOVERY);
 
   /**
    * The terms on which a result is reused.
@@ -252,7 +252,7 @@ public final class Reuse {
           Blob artifacts = result.artifacts();
           Terms terms = result.terms();
           if (terms != null) {
-            new Extensions().put(TERMS, terms::write).write(out);
+            new TaggedFields().put(TERMS, terms::write).write(out);
           }
           out.string(task).u8(result.kind().ordinal()).varint(run == null ? 0 : run.value());
           out.varint(result.endedMs())
@@ -269,7 +269,7 @@ public final class Reuse {
   static Reuse read(ByteReader in) {
     Map<String, Result> results = new TreeMap<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      Terms terms = Extensions.read(in, FIELDS).get(TERMS).map(Terms::read).orElse(null);
+      Terms terms = TaggedFields.read(in, FIELDS).get(TERMS).map(Terms::read).orElse(null);
       String task = in.string();
       Kind kind = in.oneOf(Kind.values());
       long run = in.varint();

@@ -3,7 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Assets;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The binary encoding of a run in snapshots and the history. It begins with a version byte. This
- * layout is frozen: new fields are {@link Extensions}.
+ * layout is frozen: new fields are {@link TaggedFields}.
  */
 public final class RunCodec {
   private static final int VERSION = 1;
@@ -48,33 +48,33 @@ public final class RunCodec {
   /** A flag in the cause byte: the origin ends with its scope and note. */
   private static final int HAS_NOTE = 0x20;
 
-  private static final Extensions.Schema ATTEMPT_FIELDS = new Extensions.Schema();
-  private static final Extensions.Field ARTIFACTS = ATTEMPT_FIELDS.field(1, Feature.FILES);
+  private static final TaggedFields.Schema ATTEMPT_FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field ARTIFACTS = ATTEMPT_FIELDS.field(1, Feature.FILES);
 
-  private static final Extensions.Field OUTPUT_BYTES = ATTEMPT_FIELDS.field(2, Feature.QUOTAS);
-  private static final Extensions.Field USAGE = ATTEMPT_FIELDS.field(3, Feature.RESOURCES);
-  private static final Extensions.Field GPUS = ATTEMPT_FIELDS.field(4, Feature.RESOURCES);
+  private static final TaggedFields.Field OUTPUT_BYTES = ATTEMPT_FIELDS.field(2, Feature.QUOTAS);
+  private static final TaggedFields.Field USAGE = ATTEMPT_FIELDS.field(3, Feature.RESOURCES);
+  private static final TaggedFields.Field GPUS = ATTEMPT_FIELDS.field(4, Feature.RESOURCES);
 
-  private static final Extensions.Schema ORIGIN_FIELDS = new Extensions.Schema();
+  private static final TaggedFields.Schema ORIGIN_FIELDS = new TaggedFields.Schema();
 
-  private static final Extensions.Field IMPLIED_WINDOW =
+  private static final TaggedFields.Field IMPLIED_WINDOW =
       ORIGIN_FIELDS.field(1, Feature.MANUAL_RUN_WINDOWS);
 
-  private static final Extensions.Field STARTED_BY = ORIGIN_FIELDS.field(2, Feature.AUTH);
+  private static final TaggedFields.Field STARTED_BY = ORIGIN_FIELDS.field(2, Feature.AUTH);
 
-  private static final Extensions.Field REUSE = ORIGIN_FIELDS.field(3, Feature.REUSED_RESULTS);
-  private static final Extensions.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
-  private static final Extensions.Field DETAILS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
-  private static final Extensions.Field ZONE = ORIGIN_FIELDS.field(6, Feature.TYPED_VALUES);
-  private static final Extensions.Field CARRYOVER = ORIGIN_FIELDS.field(7, Feature.RECOVERY);
+  private static final TaggedFields.Field REUSE = ORIGIN_FIELDS.field(3, Feature.REUSED_RESULTS);
+  private static final TaggedFields.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
+  private static final TaggedFields.Field DETAILS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
+  private static final TaggedFields.Field ZONE = ORIGIN_FIELDS.field(6, Feature.TYPED_VALUES);
+  private static final TaggedFields.Field CARRYOVER = ORIGIN_FIELDS.field(7, Feature.RECOVERY);
 
-  private static final Extensions.Schema TASK_FIELDS = new Extensions.Schema();
+  private static final TaggedFields.Schema TASK_FIELDS = new TaggedFields.Schema();
 
-  private static final Extensions.Field STORED = TASK_FIELDS.field(1, Feature.TASK_STATE);
+  private static final TaggedFields.Field STORED = TASK_FIELDS.field(1, Feature.TASK_STATE);
 
-  private static final Extensions.Field ABSORBS = TASK_FIELDS.field(2, Feature.CONTROL_FLOW);
-  private static final Extensions.Field CHILDREN = TASK_FIELDS.field(3, Feature.PYTHON_TASKS);
-  private static final Extensions.Field FIRST_STORED = TASK_FIELDS.field(4, Feature.RECOVERY);
+  private static final TaggedFields.Field ABSORBS = TASK_FIELDS.field(2, Feature.CONTROL_FLOW);
+  private static final TaggedFields.Field CHILDREN = TASK_FIELDS.field(3, Feature.PYTHON_TASKS);
+  private static final TaggedFields.Field FIRST_STORED = TASK_FIELDS.field(4, Feature.RECOVERY);
 
   private RunCodec() {}
 
@@ -197,8 +197,8 @@ public final class RunCodec {
     }
   }
 
-  private static Extensions extensions(Origin origin) {
-    Extensions fields = new Extensions();
+  private static TaggedFields extensions(Origin origin) {
+    TaggedFields fields = new TaggedFields();
     if (origin.impliedWindow()) {
       fields.put(IMPLIED_WINDOW, value -> {});
     }
@@ -252,7 +252,7 @@ public final class RunCodec {
   }
 
   private static Origin readOrigin(ByteReader in, int flags) {
-    Extensions fields = Extensions.read(in, ORIGIN_FIELDS);
+    TaggedFields fields = TaggedFields.read(in, ORIGIN_FIELDS);
     int version = in.count(Integer.MAX_VALUE);
     long number = in.varint();
     RunId retried = number == 0 ? null : new RunId(number);
@@ -328,7 +328,7 @@ public final class RunCodec {
   }
 
   private static void writeTaskFields(Task task, ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!task.stored().isEmpty()) {
       fields.put(STORED, value -> value.map(task.stored().encoded()));
     }
@@ -346,7 +346,7 @@ public final class RunCodec {
   }
 
   private static Task readTask(ByteReader in) {
-    Extensions fields = Extensions.read(in, TASK_FIELDS);
+    TaggedFields fields = TaggedFields.read(in, TASK_FIELDS);
     Values stored = Values.of(fields.get(STORED).map(ByteReader::map).orElse(Map.of()));
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();
@@ -375,7 +375,7 @@ public final class RunCodec {
   }
 
   private static Attempt readAttempt(ByteReader in) {
-    Extensions fields = Extensions.read(in, ATTEMPT_FIELDS);
+    TaggedFields fields = TaggedFields.read(in, ATTEMPT_FIELDS);
     int number = in.count(Integer.MAX_VALUE);
     int ordinal = in.count(Integer.MAX_VALUE);
     WorkerId worker = new WorkerId(in.string());
@@ -417,7 +417,7 @@ public final class RunCodec {
   }
 
   public static Outcome readOutcome(ByteReader in) {
-    Extensions fields = Extensions.read(in, ATTEMPT_FIELDS);
+    TaggedFields fields = TaggedFields.read(in, ATTEMPT_FIELDS);
     AttemptState state = in.oneOf(AttemptState.values());
     int exitCode = in.zigzagInt();
     int signal = in.count(Integer.MAX_VALUE);
@@ -435,7 +435,7 @@ public final class RunCodec {
 
   private static void writeAttemptFields(
       @Nullable Blob artifacts, long outputBytes, long gpus, Usage usage, ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!usage.equals(Usage.NONE)) {
       fields.put(USAGE, usage::write);
     }

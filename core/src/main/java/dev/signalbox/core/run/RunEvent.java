@@ -25,7 +25,7 @@ public sealed interface RunEvent {
   record RunEnded(RunId run, RunState state, String message, long timeMs) implements RunEvent {}
 
   /** Loops or nested jobs were expanded. The new tasks are at the end of the spec. */
-  record TasksMade(RunId run, JobSpec spec) implements RunEvent {}
+  record TasksExpanded(RunId run, JobSpec spec) implements RunEvent {}
 
   record TaskReady(RunId run, int task, long notBeforeMs, long timeMs) implements RunEvent {}
 

@@ -18,7 +18,7 @@ public final class RunEvolution {
       case RunEvent.StopRequested e -> WHOLE_RUN;
       case RunEvent.RunEnded e -> WHOLE_RUN;
       case RunEvent.RunLate e -> WHOLE_RUN;
-      case RunEvent.TasksMade e -> WHOLE_RUN;
+      case RunEvent.TasksExpanded e -> WHOLE_RUN;
       case RunEvent.TaskReady e -> e.task();
       case RunEvent.TaskDue e -> e.task();
       case RunEvent.StateRead e -> e.task();
@@ -39,7 +39,7 @@ public final class RunEvolution {
       case RunEvent.StopRequested e -> run.stopping(e.cause(), e.message());
       case RunEvent.RunLate e -> run.waiting(e.message());
       case RunEvent.RunEnded e -> run.ended(e.state(), e.message(), e.timeMs());
-      case RunEvent.TasksMade e -> run.with(e.spec());
+      case RunEvent.TasksExpanded e -> run.with(e.spec());
       case RunEvent.TaskReady e ->
           run.with(
               e.task(),

@@ -138,7 +138,7 @@ public final class RunRules {
   }
 
   /** Fails a ready task without another attempt. */
-  public void refuse(int task, String why) {
+  public void reject(int task, String why) {
     failBeforeStart(task, why);
     settle(List.of(task));
     finishIfDone();
@@ -402,19 +402,19 @@ public final class RunRules {
     JobSpec more = made.of(due);
     long addedBytes = RunSize.of(more) - RunSize.of(run.spec());
     Optional<String> full =
-        context.budget().refusal(run.spec().name(), addedBytes, StateBudget.Purpose.PROGRESS);
+        context.budget().rejection(run.spec().name(), addedBytes, StateBudget.Purpose.PROGRESS);
     if (full.isPresent()) {
       due.forEach(task -> failBeforeStart(task, full.get()));
       return due;
     }
-    if (made.refused().size() < due.size()) {
+    if (made.rejected().size() < due.size()) {
       Reuse reuse = run.submission().origin().reuse();
-      emit(new RunEvent.TasksMade(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
+      emit(new RunEvent.TasksExpanded(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
     }
-    List<Integer> ended = new ArrayList<>(made.refused().keySet());
-    made.refused().forEach(this::failBeforeStart);
+    List<Integer> ended = new ArrayList<>(made.rejected().keySet());
+    made.rejected().forEach(this::failBeforeStart);
     for (int task : due) {
-      if (!made.refused().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
+      if (!made.rejected().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
         end(
             task,
             TaskState.SUCCEEDED,

@@ -3,7 +3,7 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.schedule.Backfill.Ran;
@@ -13,20 +13,20 @@ import java.util.Map;
 
 /** Encodes backfills and backfill requests. */
 public final class BackfillCodec {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field STARTED_BY = FIELDS.field(1, Feature.AUTH);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field STARTED_BY = FIELDS.field(1, Feature.AUTH);
 
-  private static final Extensions.Field PARAMS = FIELDS.field(2, Feature.BACKFILL_PARAMS);
+  private static final TaggedFields.Field PARAMS = FIELDS.field(2, Feature.BACKFILL_PARAMS);
 
-  private static final Extensions.Field TRIGGERS = FIELDS.field(3, Feature.DATASETS);
+  private static final TaggedFields.Field TRIGGERS = FIELDS.field(3, Feature.DATASETS);
 
-  private static final Extensions.Field IGNORES_INPUTS = FIELDS.field(4, Feature.READINESS);
-  private static final Extensions.Field RULES = FIELDS.field(5, Feature.JOB_RULES);
+  private static final TaggedFields.Field IGNORES_INPUTS = FIELDS.field(4, Feature.READINESS);
+  private static final TaggedFields.Field RULES = FIELDS.field(5, Feature.JOB_RULES);
 
   private BackfillCodec() {}
 
   public static void write(BackfillOrder order, ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (!order.startedBy().isEmpty()) {
       fields.put(STARTED_BY, value -> value.string(order.startedBy()));
     }
@@ -48,7 +48,7 @@ public final class BackfillCodec {
   }
 
   public static BackfillOrder readOrder(ByteReader in) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     return new BackfillOrder(
         in.string(),
         in.string(),

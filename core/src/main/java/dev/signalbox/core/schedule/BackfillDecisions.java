@@ -89,7 +89,7 @@ public final class BackfillDecisions {
             () ->
                 state
                     .budget()
-                    .refusal(order.job(), order.bytes(), StateBudget.Purpose.REQUEST)
+                    .rejection(order.job(), order.bytes(), StateBudget.Purpose.REQUEST)
                     .map(why -> new Decision.Rejected(Reason.CODED, why)));
   }
 
@@ -249,6 +249,6 @@ public final class BackfillDecisions {
                     .triggeredRunFor(backfill.job(), tick)
                     .filter(_ -> state.level().has(Feature.READINESS))
                     .map(run -> "r" + run + ", which has the same window"))
-        .or(() -> state.lines().quotas().lacksForRun(backfill.job()));
+        .or(() -> state.readyQueues().quotas().lacksForRun(backfill.job()));
   }
 }

@@ -74,13 +74,13 @@ public final class ScheduleDecisions {
    * Describes the quota that blocks the next tick. Empty if the tick can cancel a run to make room.
    */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
-    Optional<String> lack = state.lines().quotas().lacksForRun(plan.job());
+    Optional<String> lack = state.readyQueues().quotas().lacksForRun(plan.job());
     if (lack.isEmpty() || !state.level().has(Feature.RUN_ADMISSION)) {
       return lack;
     }
     RegisteredJob job = state.jobs().get(plan.job()).orElseThrow();
     return cancelsLast(state, plan)
-        ? state.lines().quotas().lacksForReplacement(plan.job())
+        ? state.readyQueues().quotas().lacksForReplacement(plan.job())
         : JobLimits.lacksQuota(state, submission(job, plan.ticks().getFirst()));
   }
 
@@ -98,7 +98,7 @@ public final class ScheduleDecisions {
     boolean waits =
         state.plans().get(job).filter(plan -> plan.waits() && !plan.paused()).isPresent();
     return (waits && delay.waitsFor().isEmpty())
-        ? new Delay(state.lines().quotas().lacksForRun(job).orElse(""), delay.skippedMs())
+        ? new Delay(state.readyQueues().quotas().lacksForRun(job).orElse(""), delay.skippedMs())
         : delay;
   }
 
@@ -154,7 +154,7 @@ public final class ScheduleDecisions {
       return false;
     }
     Submission submission = submission(job, plan.ticks().getFirst());
-    if (JobLimits.refuses(state, submission)) {
+    if (JobLimits.rejects(state, submission)) {
       step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
       return true;
     }
@@ -186,7 +186,7 @@ public final class ScheduleDecisions {
       JobLimits.replace(step, new RunId(plan.lastRun()), "the next run of its schedule is due");
     }
     Optional<String> lack =
-        fits ? Optional.empty() : state.lines().quotas().lacksForRun(plan.job());
+        fits ? Optional.empty() : state.readyQueues().quotas().lacksForRun(plan.job());
     lack.ifPresent(quota -> markWaiting(step, plan, job, quota));
     return lack.isEmpty();
   }

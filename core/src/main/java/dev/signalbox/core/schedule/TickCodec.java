@@ -2,7 +2,7 @@ package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import java.util.ArrayList;
@@ -17,13 +17,13 @@ public final class TickCodec {
   /** A third value of the waiting flag: the tick waits, and a deadline follows. */
   private static final int WAITS_UNTIL = 2;
 
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field RESUMED = FIELDS.field(1, Feature.RESUME_TIMES);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field RESUMED = FIELDS.field(1, Feature.RESUME_TIMES);
 
   /** The window of each tick whose run has not succeeded. */
-  private static final Extensions.Field WINDOWS = FIELDS.field(2, Feature.WINDOW_DEPENDENCIES);
+  private static final TaggedFields.Field WINDOWS = FIELDS.field(2, Feature.WINDOW_DEPENDENCIES);
 
-  private static final Extensions.Field HELD = FIELDS.field(3, Feature.READINESS);
+  private static final TaggedFields.Field HELD = FIELDS.field(3, Feature.READINESS);
 
   private TickCodec() {}
 
@@ -74,7 +74,7 @@ public final class TickCodec {
 
   /** Writes the plan's fields that cannot be derived from its job. */
   public static void write(Plan plan, ByteWriter out) {
-    Extensions fields = new Extensions();
+    TaggedFields fields = new TaggedFields();
     if (plan.resumedMs() > 0) {
       fields.put(RESUMED, value -> value.varint(plan.resumedMs()));
     }
@@ -102,7 +102,7 @@ public final class TickCodec {
    * @param skips whether the format records skipped ticks
    */
   public static Plan read(ByteReader in, RegisteredJob job, boolean old, boolean skips) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     long resumedMs = fields.get(RESUMED).map(ByteReader::varint).orElse(0L);
     Optional<ByteReader> windows = fields.get(WINDOWS);
     long knownMs = in.varint();

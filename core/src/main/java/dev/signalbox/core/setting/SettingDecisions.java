@@ -41,7 +41,7 @@ public final class SettingDecisions {
       // A namespace with a full budget still needs API tokens, so that its users can clean up.
       boolean adds = !added.owner().isEmpty() && now.get(added.kind(), added.key()).isEmpty();
       Optional<String> full =
-          budget.refusal(
+          budget.rejection(
               added.owner() + "/", adds ? Settings.RECORD_BYTES : 0, StateBudget.Purpose.PROGRESS);
       if (full.isPresent()) {
         return Step.rejected(Reason.CODED, full.get());

@@ -26,12 +26,12 @@ record Charges(State state) implements StateBudget.Limits {
 
   @Override
   public long clusterBytes() {
-    return state.lines().heaps().smallestBytes();
+    return state.readyQueues().heaps().smallestBytes();
   }
 
   @Override
   public long policyBytes(String namespace) {
-    return state.lines().quotas().access().quota(namespace).stateBytesMax();
+    return state.readyQueues().quotas().access().quota(namespace).stateBytesMax();
   }
 
   @Override

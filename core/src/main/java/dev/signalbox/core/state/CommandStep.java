@@ -103,7 +103,7 @@ final class CommandStep implements Step<State> {
   public Run emit(RunEvent event) {
     events.add(new Event.OfRun(event));
     int tasksBefore =
-        event instanceof RunEvent.TasksMade
+        event instanceof RunEvent.TasksExpanded
             ? state.run(event.run()).orElseThrow().tasks().size()
             : 0;
     Run run = state.evolve(event);
@@ -153,7 +153,7 @@ final class CommandStep implements Step<State> {
   private void updateHolds(RunEvent event, Run run, int tasksBefore) {
     switch (event) {
       case RunEvent.RunSubmitted _ -> new HoldDecisions(this, run).submitted();
-      case RunEvent.TasksMade _ -> new HoldDecisions(this, run).expanded(tasksBefore);
+      case RunEvent.TasksExpanded _ -> new HoldDecisions(this, run).expanded(tasksBefore);
       case RunEvent.RunStarted _ -> new HoldDecisions(this, run).progressed();
       case RunEvent.TaskEnded end -> new HoldDecisions(this, run).taskEnded(end.task());
       case RunEvent.RunEnded _ -> new HoldDecisions(this, run).ended();
@@ -218,7 +218,7 @@ final class CommandStep implements Step<State> {
   Decision settle(Decision decision) {
     int settled = endAwaitingTasks(0);
     // A scheduled run that waits for a quota gets the freed capacity before any submission can.
-    if (!ended.isEmpty() && ended.stream().anyMatch(state.lines().quotas()::limitsRunsOf)) {
+    if (!ended.isEmpty() && ended.stream().anyMatch(state.readyQueues().quotas()::limitsRunsOf)) {
       ScheduleDecisions.passTicks(this);
     }
     wakeups.settle();
@@ -258,7 +258,7 @@ final class CommandStep implements Step<State> {
         ScheduleDecisions.withZone(state, ScheduleDecisions.withLatest(state, submission))
             .withVariables(variables);
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
-    DefaultEngines engines = state.lines().engines();
+    DefaultEngines engines = state.readyQueues().engines();
     if (engines.concern(run.spec().queue())) {
       run = run.with(engines.applyTo(run.spec(), 0));
     }
@@ -285,21 +285,21 @@ final class CommandStep implements Step<State> {
         state.run(run).orElseThrow(),
         state.clockMs(),
         context(),
-        event -> emit(event instanceof RunEvent.TasksMade made ? withEngines(made) : event));
+        event -> emit(event instanceof RunEvent.TasksExpanded made ? withEngines(made) : event));
   }
 
   /** Applies default engines to new tasks only. Others keep theirs, even if the default changed. */
-  private RunEvent withEngines(RunEvent.TasksMade made) {
+  private RunEvent withEngines(RunEvent.TasksExpanded made) {
     Run run = state.run(made.run()).orElseThrow();
     int before = run.tasks().size();
-    JobSpec placed = state.lines().engines().applyTo(made.spec(), before);
+    JobSpec placed = state.readyQueues().engines().applyTo(made.spec(), before);
     JobSpec bound =
         Bindings.apply(placed, before, run.submission().params(), state.values(), state.level());
-    return new RunEvent.TasksMade(made.run(), withDefaultResources(run.with(bound), before).spec());
+    return new RunEvent.TasksExpanded(made.run(), withDefaultResources(run.with(bound), before).spec());
   }
 
   private Run withDefaultResources(Run run, int fromTask) {
-    WorkerAccess access = state.lines().quotas().access();
+    WorkerAccess access = state.readyQueues().quotas().access();
     if (!access.hasPolicies()) {
       return run;
     }

@@ -52,7 +52,7 @@ final class LiveRuns {
   /** Updates the run after an event, or removes it if it has ended. */
   void change(Run before, Run after, RunEvent event) {
     int task = RunEvolution.taskOf(event);
-    if (event instanceof RunEvent.TasksMade) {
+    if (event instanceof RunEvent.TasksExpanded) {
       charge(after, RunSize.of(after) - RunSize.of(before), 0);
     } else if (task != RunEvolution.WHOLE_RUN) {
       charge(after, RunSize.of(after.task(task)) - RunSize.of(before.task(task)), 0);

@@ -78,7 +78,7 @@ public final class Recovery {
         ended.addAll(accepted.ended());
       }
     }
-    state.lines().configure(WorkerPolicy.NONE);
+    state.readyQueues().configure(WorkerPolicy.NONE);
     long nextRun = Math.max(state.nextRun(), recorded.run() + 1);
     state.counters(index, state.timeMs(), nextRun + SKIPPED_IDS, state.nextFence() + SKIPPED_IDS);
     return ended;

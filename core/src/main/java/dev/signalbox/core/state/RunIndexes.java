@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 final class RunIndexes {
   private final TreeSet<Timer> timers = new TreeSet<>();
   private final TreeMap<String, TreeSet<TaskRef>> waiting = new TreeMap<>();
-  private final ReadyQueues lines;
+  private final ReadyQueues readyQueues;
   private final Predicate<Run> held;
 
   /** A run that matches {@code held} has timers, but is in no ready queue. */
-  RunIndexes(ReadyQueues lines, Predicate<Run> held) {
-    this.lines = lines;
+  RunIndexes(ReadyQueues readyQueues, Predicate<Run> held) {
+    this.readyQueues = readyQueues;
     this.held = held;
   }
 
@@ -37,7 +37,7 @@ final class RunIndexes {
   NavigableSet<Long> timedRuns() {
     TreeSet<Long> runs = new TreeSet<>();
     timers.forEach(timer -> runs.add(timer.run()));
-    lines.workers().forEach(worker -> worker.held().forEach(ref -> runs.add(ref.run())));
+    readyQueues.workers().forEach(worker -> worker.held().forEach(ref -> runs.add(ref.run())));
     return runs;
   }
 
@@ -48,7 +48,7 @@ final class RunIndexes {
 
   void enlist(Run run) {
     if (!held.test(run)) {
-      lines.enlist(run);
+      readyQueues.enlist(run);
     }
     Timer.of(run, timers::add);
     indexWaits(run, true);
@@ -56,20 +56,20 @@ final class RunIndexes {
 
   void delist(Run run) {
     if (!held.test(run)) {
-      lines.delist(run);
+      readyQueues.delist(run);
     }
     Timer.of(run, timers::remove);
     indexWaits(run, false);
   }
 
   void enlist(Run run, int task) {
-    lines.enlist(run, task);
+    readyQueues.enlist(run, task);
     Timer.of(run, task).ifPresent(timers::add);
     indexWait(run, task, true);
   }
 
   void delist(Run run, int task) {
-    lines.delist(run, task);
+    readyQueues.delist(run, task);
     Timer.of(run, task).ifPresent(timers::remove);
     indexWait(run, task, false);
   }

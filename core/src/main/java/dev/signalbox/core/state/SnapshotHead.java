@@ -5,7 +5,7 @@ import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.LevelHistory;
@@ -13,7 +13,7 @@ import dev.signalbox.core.queue.Capabilities;
 import dev.signalbox.core.queue.Capacity;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueEvent;
-import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -30,36 +30,36 @@ import java.util.function.Consumer;
 
 /** The first block of a snapshot: its tagged fields, counters, queues and workers. */
 final class SnapshotHead {
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field LEVELS = FIELDS.field(1, Feature.RECORDED_LEVEL);
-  private static final Extensions.Field POLICY = FIELDS.field(2, Feature.WORKER_POLICY);
-  private static final Extensions.Field SERVERS_DOWN = FIELDS.field(3, Feature.SERVER_ALERTS);
-  private static final Extensions.Field AUTH = FIELDS.field(4, Feature.AUTH);
-  private static final Extensions.Field RESULTS = FIELDS.field(5, Feature.JOB_RESULTS);
-  private static final Extensions.Field FORWARDED = FIELDS.field(6, Feature.FORWARDED_COMMANDS);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field LEVELS = FIELDS.field(1, Feature.RECORDED_LEVEL);
+  private static final TaggedFields.Field POLICY = FIELDS.field(2, Feature.WORKER_POLICY);
+  private static final TaggedFields.Field SERVERS_DOWN = FIELDS.field(3, Feature.SERVER_ALERTS);
+  private static final TaggedFields.Field AUTH = FIELDS.field(4, Feature.AUTH);
+  private static final TaggedFields.Field RESULTS = FIELDS.field(5, Feature.JOB_RESULTS);
+  private static final TaggedFields.Field FORWARDED = FIELDS.field(6, Feature.FORWARDED_COMMANDS);
 
-  private static final Extensions.Field POOLS = FIELDS.field(7, Feature.POOLS);
-  private static final Extensions.Field TASK_STATES = FIELDS.field(8, Feature.TASK_STATE);
-  private static final Extensions.Field LINEAGE = FIELDS.field(9, Feature.OPEN_LINEAGE);
+  private static final TaggedFields.Field POOLS = FIELDS.field(7, Feature.POOLS);
+  private static final TaggedFields.Field TASK_STATES = FIELDS.field(8, Feature.TASK_STATE);
+  private static final TaggedFields.Field LINEAGE = FIELDS.field(9, Feature.OPEN_LINEAGE);
 
-  private static final Extensions.Field STORED_OUTPUT = FIELDS.field(10, Feature.QUOTAS);
-  private static final Extensions.Field CAPABILITIES =
+  private static final TaggedFields.Field STORED_OUTPUT = FIELDS.field(10, Feature.QUOTAS);
+  private static final TaggedFields.Field CAPABILITIES =
       FIELDS.field(11, Feature.WORKER_CAPABILITIES);
-  private static final Extensions.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
-  private static final Extensions.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
-  private static final Extensions.Field CAPACITIES = FIELDS.field(14, Feature.RESOURCES);
-  private static final Extensions.Field HEAPS = FIELDS.field(15, Feature.STATE_BUDGET);
-  private static final Extensions.Field SETTINGS_VERSION =
+  private static final TaggedFields.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
+  private static final TaggedFields.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
+  private static final TaggedFields.Field CAPACITIES = FIELDS.field(14, Feature.RESOURCES);
+  private static final TaggedFields.Field HEAPS = FIELDS.field(15, Feature.STATE_BUDGET);
+  private static final TaggedFields.Field SETTINGS_VERSION =
       FIELDS.field(16, Feature.SETTINGS_VERSIONS);
 
   private SnapshotHead() {}
 
   static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields = Extensions.read(in, FIELDS);
+    TaggedFields fields = TaggedFields.read(in, FIELDS);
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
-    state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
+    state.readyQueues().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
     fields
         .get(SERVERS_DOWN)
         .ifPresent(
@@ -71,30 +71,30 @@ final class SnapshotHead {
     state.setSettings(state.settings().withVersion(version));
     fields.get(RESULTS).ifPresent(state.results()::read);
     fields.get(FORWARDED).ifPresent(state.forwarded()::read);
-    fields.get(POOLS).ifPresent(state.lines().pools()::read);
+    fields.get(POOLS).ifPresent(state.readyQueues().pools()::read);
     fields.get(TASK_STATES).ifPresent(state.taskStates()::read);
     fields.get(NOTES).ifPresent(state.notes()::read);
     fields.get(ZONES).ifPresent(state.zones()::read);
     fields.get(LINEAGE).ifPresent(state.lineageOutbox()::read);
-    fields.get(STORED_OUTPUT).ifPresent(state.lines().quotas().stored()::read);
-    ReadyQueues lines = state.lines();
-    fields.get(HEAPS).ifPresent(lines.heaps()::read);
+    fields.get(STORED_OUTPUT).ifPresent(state.readyQueues().quotas().stored()::read);
+    ReadyQueues readyQueues = state.readyQueues();
+    fields.get(HEAPS).ifPresent(readyQueues.heaps()::read);
     fields
         .get(CAPABILITIES)
         .ifPresent(
-            all -> readWorkers(all, lines, id -> lines.configure(id, Capabilities.read(all))));
+            all -> readWorkers(all, readyQueues, id -> readyQueues.configure(id, Capabilities.read(all))));
     fields
         .get(CAPACITIES)
-        .ifPresent(all -> readWorkers(all, lines, id -> lines.configure(id, Capacity.read(all))));
+        .ifPresent(all -> readWorkers(all, readyQueues, id -> readyQueues.configure(id, Capacity.read(all))));
     return state;
   }
 
   /** The workers get their slots and labels from the rest of the block. */
-  private static void readWorkers(ByteReader in, ReadyQueues lines, Consumer<WorkerId> read) {
+  private static void readWorkers(ByteReader in, ReadyQueues readyQueues, Consumer<WorkerId> read) {
     try {
       while (in.remaining() > 0) {
         WorkerId worker = new WorkerId(in.string());
-        lines.register(worker, 0, List.of());
+        readyQueues.register(worker, 0, List.of());
         read.accept(worker);
       }
     } catch (IllegalArgumentException e) {
@@ -102,10 +102,10 @@ final class SnapshotHead {
     }
   }
 
-  private static Extensions extensions(State state) {
-    Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
-    if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
-      fields.put(POLICY, state.lines().policy()::write);
+  private static TaggedFields extensions(State state) {
+    TaggedFields fields = new TaggedFields().put(LEVELS, state.levels()::write);
+    if (!state.readyQueues().policy().equals(WorkerPolicy.NONE)) {
+      fields.put(POLICY, state.readyQueues().policy()::write);
     }
     List<String> down = state.alerts().serversDown();
     if (!down.isEmpty()) {
@@ -124,8 +124,8 @@ final class SnapshotHead {
     if (!state.forwarded().isEmpty()) {
       fields.put(FORWARDED, state.forwarded()::write);
     }
-    if (!state.lines().pools().sizes().isEmpty()) {
-      fields.put(POOLS, state.lines().pools()::write);
+    if (!state.readyQueues().pools().sizes().isEmpty()) {
+      fields.put(POOLS, state.readyQueues().pools()::write);
     }
     // From this level on, task states and notes can be large, so they have their own blocks.
     boolean inHead = !state.level().has(Feature.STATE_BUDGET);
@@ -135,8 +135,8 @@ final class SnapshotHead {
     if (state.lineageOutbox().wasUsed()) {
       fields.put(LINEAGE, state.lineageOutbox()::write);
     }
-    if (state.lines().quotas().stored().wasUsed()) {
-      fields.put(STORED_OUTPUT, state.lines().quotas().stored()::write);
+    if (state.readyQueues().quotas().stored().wasUsed()) {
+      fields.put(STORED_OUTPUT, state.readyQueues().quotas().stored()::write);
     }
     putWorkers(state, fields);
     if (!state.zones().isEmpty()) {
@@ -148,7 +148,7 @@ final class SnapshotHead {
     return fields;
   }
 
-  private static void putWorkers(State state, Extensions fields) {
+  private static void putWorkers(State state, TaggedFields fields) {
     List<WorkerSlots> checked =
         state.workers().stream().filter(each -> !each.capabilities().results().isEmpty()).toList();
     if (!checked.isEmpty()) {
@@ -156,8 +156,8 @@ final class SnapshotHead {
           CAPABILITIES,
           out -> checked.forEach(each -> each.capabilities().write(out.string(each.id().value()))));
     }
-    if (!state.lines().heaps().servers().isEmpty()) {
-      fields.put(HEAPS, state.lines().heaps()::write);
+    if (!state.readyQueues().heaps().servers().isEmpty()) {
+      fields.put(HEAPS, state.readyQueues().heaps()::write);
     }
     List<WorkerSlots> sized =
         state.workers().stream().filter(each -> !each.capacity().equals(Capacity.NONE)).toList();
@@ -180,9 +180,9 @@ final class SnapshotHead {
     out.varint(state.workers().size());
     state.workers().forEach(worker -> out.string(worker.id().value()).varint(worker.slots()));
     List<WorkerSlots> labelled = state.workers().stream().filter(SnapshotHead::isLabelled).toList();
-    List<String> own = state.queues().stream().filter(QueueLine::own).map(QueueLine::name).toList();
-    boolean engines = !state.lines().engines().equals(DefaultEngines.NONE);
-    boolean limits = engines || !own.isEmpty() || !state.lines().namespaces().isPlain();
+    List<String> own = state.queues().stream().filter(RunQueue::own).map(RunQueue::name).toList();
+    boolean engines = !state.readyQueues().engines().equals(DefaultEngines.NONE);
+    boolean limits = engines || !own.isEmpty() || !state.readyQueues().namespaces().isPlain();
     if (state.aheadMs() != 0 || !labelled.isEmpty() || limits) {
       out.zigzag(state.aheadMs());
     }
@@ -193,10 +193,10 @@ final class SnapshotHead {
       }
     }
     if (limits) {
-      state.lines().namespaces().write(out.strings(own, own.size()));
+      state.readyQueues().namespaces().write(out.strings(own, own.size()));
     }
     if (engines) {
-      state.lines().engines().write(out);
+      state.readyQueues().engines().write(out);
     }
     return out.toByteArray();
   }
@@ -228,10 +228,10 @@ final class SnapshotHead {
     boolean limits = in.remaining() > 0;
     Set<String> own = new TreeSet<>(limits ? in.strings() : List.of());
     if (limits) {
-      state.lines().namespaces().read(in);
+      state.readyQueues().namespaces().read(in);
     }
     if (in.remaining() > 0) {
-      state.lines().configure(DefaultEngines.read(in));
+      state.readyQueues().configure(DefaultEngines.read(in));
     }
     return queues.stream()
         .map(q -> new QueueEvent.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))

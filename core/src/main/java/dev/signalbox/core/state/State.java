@@ -73,9 +73,9 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   private final Charges charges = new Charges(this);
   private final StateBudget budget = new StateBudget(charges);
-  private final ReadyQueues lines = new ReadyQueues(this::limits, budget);
-  private final LiveRuns runs = new LiveRuns(lines.quotas(), this::level);
-  private final RunIndexes indexes = new RunIndexes(lines, this::held);
+  private final ReadyQueues readyQueues = new ReadyQueues(this::limits, budget);
+  private final LiveRuns runs = new LiveRuns(readyQueues.quotas(), this::level);
+  private final RunIndexes indexes = new RunIndexes(readyQueues, this::held);
   private final Requests requests = new Requests(budget);
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans =
@@ -109,14 +109,14 @@ public final class State implements AttemptView, LineageView, SettingView {
   /** The empty state of a log that starts at this level. */
   public State(FeatureLevel first) {
     levels = LevelHistory.startingAt(first);
-    lines.configure(JobSpec.QUEUE_DEFAULT, DEFAULT_CONCURRENCY, false);
+    readyQueues.configure(JobSpec.QUEUE_DEFAULT, DEFAULT_CONCURRENCY, false);
   }
 
   /** A state with nothing in it, not even the default queue: to be filled from a snapshot. */
   static State blank(LevelHistory levels) {
     State state = new State();
     state.levels = levels;
-    state.lines.configure(JobSpec.QUEUE_DEFAULT, 0, false);
+    state.readyQueues.configure(JobSpec.QUEUE_DEFAULT, 0, false);
     return state;
   }
 
@@ -229,13 +229,13 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   @Override
-  public ReadyQueues lines() {
-    return lines;
+  public ReadyQueues readyQueues() {
+    return readyQueues;
   }
 
   /** Whether a ready task fits on some worker, if no worker is excluded. */
   public boolean placeable() {
-    return Placement.nextExcept(lines, Set.of()).isPresent();
+    return Placement.nextExcept(readyQueues, Set.of()).isPresent();
   }
 
   /** The next deadline, on the clock of the log's timestamps. */
@@ -267,7 +267,7 @@ public final class State implements AttemptView, LineageView, SettingView {
   void evolve(Event event) {
     switch (event) {
       case Event.OfRun(RunEvent ofRun) -> evolve(ofRun);
-      case QueueEvent e -> lines.apply(e);
+      case QueueEvent e -> readyQueues.apply(e);
       case ScheduleEvent e -> evolveSchedules(e);
       case ClusterEvent.LevelRaised(FeatureLevel level) -> {
         ExistingRules.keep(this, runs, level);
@@ -332,7 +332,7 @@ public final class State implements AttemptView, LineageView, SettingView {
   void setSettings(Settings other) {
     auth = new AuthState(other);
     settings = other; // Set last, so that records are never older than the version read.
-    lines.quotas().configure(auth, level());
+    readyQueues.quotas().configure(auth, level());
   }
 
   private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
@@ -364,7 +364,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     if (event instanceof RunEvent.AttemptAssigned assigned) {
       nextFence = assigned.fence() + 1;
     }
-    lines.namespaces().happens(event, before);
+    readyQueues.namespaces().happens(event, before);
     if (task == RunEvolution.WHOLE_RUN) {
       indexes.delist(before);
     } else {
@@ -375,7 +375,7 @@ public final class State implements AttemptView, LineageView, SettingView {
       alerts = alerts.late(after, jobs, timeMs, clockMs());
     }
     if (after.state().terminal()) {
-      lines.ended(after);
+      readyQueues.ended(after);
       results.record(after, this);
       alerts = alerts.ended(after, jobs, timeMs, level());
       if (after.submission().cause() == Cause.SCHEDULE) {
@@ -435,7 +435,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     jobs = newJobs;
     levels = newLevels;
     moving.forEach(indexes::enlist);
-    moving.forEach(lines::ended);
+    moving.forEach(readyQueues::ended);
   }
 
   private RunLimits limits(Submission run) {

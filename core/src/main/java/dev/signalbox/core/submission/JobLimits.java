@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides what happens to a new run when its job is at its concurrency limit. Backfill runs always
- * wait, and do not count toward refusal or replacement, because they cover different times.
+ * wait, and do not count toward rejection or replacement, because they cover different times.
  */
 public final class JobLimits {
   /** Bounds one log entry's work. More runs can exist only from before the job had its limit. */
@@ -36,7 +36,7 @@ public final class JobLimits {
   }
 
   /** Whether the job's concurrency limit rejects the submission. */
-  public static boolean refuses(SubmissionView state, Submission next) {
+  public static boolean rejects(SubmissionView state, Submission next) {
     RunLimits limits = next.spec().limits();
     return limits.whenFull() == WhenFull.REFUSE
         && limits.ofRuns()
@@ -45,7 +45,7 @@ public final class JobLimits {
 
   /** The live runs that share the submission's limit, oldest first, without backfill runs. */
   private static Stream<Run> rivals(SubmissionView state, Submission next) {
-    return state.lines().group(next).stream()
+    return state.readyQueues().group(next).stream()
         .flatMap(group -> group.all().stream())
         .map(id -> state.run(new RunId(id)).orElseThrow())
         .filter(run -> run.submission().cause() != Cause.BACKFILL);
@@ -57,7 +57,7 @@ public final class JobLimits {
    * run ends at once when it is replaced in turn.
    */
   public static Optional<String> lacksQuota(SubmissionView state, Submission next) {
-    Quotas quotas = state.lines().quotas();
+    Quotas quotas = state.readyQueues().quotas();
     Optional<String> lack = quotas.lacksForRun(next.spec().name());
     return lack.isPresent()
             && state.level().has(Feature.RUN_ADMISSION)

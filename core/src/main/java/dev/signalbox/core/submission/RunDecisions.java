@@ -68,7 +68,7 @@ public final class RunDecisions {
     if (full.isPresent()) {
       return full.get();
     }
-    if (JobLimits.refuses(state, submission)) {
+    if (JobLimits.rejects(state, submission)) {
       return Step.rejected(Reason.JOB_FULL, submission.spec().name());
     }
     Variables variables = step.context().variablesOf(submission);
@@ -78,7 +78,7 @@ public final class RunDecisions {
     if (!Assets.areWhole(submission.spec())) {
       return Step.rejected(Reason.JOB_CHANGED, submission.spec().name());
     }
-    var unfit = Engines.problem(state.lines().engines().applyTo(submission.spec(), 0));
+    var unfit = Engines.problem(state.readyQueues().engines().applyTo(submission.spec(), 0));
     if (unfit.isPresent()) {
       return Step.rejected(Reason.WRONG_ENGINE, unfit.get().toString());
     }
@@ -97,7 +97,7 @@ public final class RunDecisions {
     }
     return state
         .budget()
-        .refusalOfRun(job, RunSize.of(submission))
+        .rejectionOfRun(job, RunSize.of(submission))
         .map(why -> Step.rejected(Reason.CODED, why))
         .or(
             () ->

@@ -132,12 +132,12 @@ public final class SeparateRuns {
             ? RunMetadata.awaitedBy(new TaskRef(run.id().value(), task), next)
             : RunMetadata.producingFor(run, task, next, level);
     if (RunDecisions.submit(step, next) instanceof Decision.Rejected rejected) {
-      return failed(refusal(call.name(), rejected));
+      return failed(rejection(call.name(), rejected));
     }
     return Outcome.exited(0).with(Map.of(RUN_OUTPUT, id.toString()));
   }
 
-  static String refusal(String job, Decision.Rejected rejected) {
+  static String rejection(String job, Decision.Rejected rejected) {
     String kind =
         rejected.reason() == Decision.Reason.CODED
             ? ""

@@ -139,7 +139,7 @@ public final class TaskEvents {
     }
     if (RunDecisions.submit(step, start.run()) instanceof Decision.Rejected rejected) {
       throw new Unsendable(
-          start.event(), SeparateRuns.refusal(start.run().spec().name(), rejected));
+          start.event(), SeparateRuns.rejection(start.run().spec().name(), rejected));
     }
     return true;
   }

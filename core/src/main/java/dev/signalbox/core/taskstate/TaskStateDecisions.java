@@ -149,7 +149,7 @@ public final class TaskStateDecisions {
   }
 
   private static Optional<Decision> inUse(TaskStateView state, StateKey key) {
-    return state.lines().pools().hasRoom(Claim.onState(key))
+    return state.readyQueues().pools().hasRoom(Claim.onState(key))
         ? Optional.empty()
         : Optional.of(
             Step.rejected(
@@ -174,7 +174,7 @@ public final class TaskStateDecisions {
         state
             .taskStates()
             .problem(next, state.level())
-            .or(() -> state.budget().refusal(set.key().job(), addedBytes, Purpose.REQUEST));
+            .or(() -> state.budget().rejection(set.key().job(), addedBytes, Purpose.REQUEST));
     if (problem.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, problem.get());
     }

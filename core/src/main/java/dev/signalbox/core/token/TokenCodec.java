@@ -3,7 +3,7 @@ package dev.signalbox.core.token;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.TaggedFields;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
@@ -32,10 +32,10 @@ public final class TokenCodec {
   private static final String PREFIX = "sb1_";
   private static final int VERSION = 1;
   private static final int MAC_BYTES = 16;
-  private static final Extensions.Schema FIELDS = new Extensions.Schema();
-  private static final Extensions.Field CREATED = FIELDS.field(1, Feature.DATED_TOKENS);
+  private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
+  private static final TaggedFields.Field CREATED = FIELDS.field(1, Feature.DATED_TOKENS);
 
-  private static final Extensions.Field DELIVERED = FIELDS.field(2, Feature.DATED_TOKENS);
+  private static final TaggedFields.Field DELIVERED = FIELDS.field(2, Feature.DATED_TOKENS);
 
   private final byte[] key;
 
@@ -70,7 +70,7 @@ public final class TokenCodec {
     ByteWriter out = new ByteWriter(64);
     Cursor cursor = token.cursor();
     if (token.createdMs() != 0) {
-      Extensions fields = new Extensions().put(CREATED, value -> value.varint(token.createdMs()));
+      TaggedFields fields = new TaggedFields().put(CREATED, value -> value.varint(token.createdMs()));
       if (!cursor.delivered().isEmpty()) {
         fields.put(DELIVERED, value -> cursor.delivered().forEach(each -> write(each, value)));
       }
@@ -145,7 +145,7 @@ public final class TokenCodec {
 
   private static Optional<Token> read(ByteReader in) {
     try {
-      Extensions fields = Extensions.read(in, FIELDS);
+      TaggedFields fields = TaggedFields.read(in, FIELDS);
       long createdMs = fields.get(CREATED).map(ByteReader::varint).orElse(0L);
       List<Cursor.Delivered> delivered =
           fields.get(DELIVERED).map(TokenCodec::readDelivered).orElse(List.of());

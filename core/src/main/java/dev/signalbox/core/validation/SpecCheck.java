@@ -346,7 +346,7 @@ public final class SpecCheck {
         () -> retry.count() + " is not 0 to " + Bounds.RETRIES_MAX);
     duration(".retry.delay", retry.delayMs());
     duration(".retry.delayMax", retry.delayMaxMs());
-    // Written so that NaN is refused too.
+    // Written so that NaN is rejected too.
     require(
         retry.multiplier() >= 1 && retry.multiplier() <= Bounds.MULTIPLIER_MAX,
         ".retry.multiplier",

@@ -76,7 +76,7 @@ class ByteReaderTest {
   }
 
   @Test
-  void anOrdinalOutOfRangeIsRefused() {
+  void anOrdinalOutOfRangeIsRejected() {
     assertThat(new ByteReader(new byte[] {1}).oneOf(Word.values())).isEqualTo(Word.NO);
     assertThatThrownBy(() -> new ByteReader(new byte[] {2}).oneOf(Word.values()))
         .isInstanceOf(MalformedException.class);

@@ -34,27 +34,27 @@ class RunGroupTest {
    * The number of candidate runs per key, which bounds the cost of choosing a run or updating a
    * key.
    */
-  private static Map<Integer, Integer> choices(ReadyQueues lines) {
+  private static Map<Integer, Integer> choices(ReadyQueues readyQueues) {
     Map<Integer, Integer> choices = new TreeMap<>();
     for (int key = 0; key < KEYS; key++) {
-      choices.put(key, lines.group(keyed(key)).orElseThrow().next().size());
+      choices.put(key, readyQueues.group(keyed(key)).orElseThrow().next().size());
     }
     return choices;
   }
 
   @Test
   void runsBlockedByTheirConcurrencyKeyAreNotScanned() {
-    ReadyQueues lines = new ReadyQueues(run -> run.spec().limits(), new StateBudget());
+    ReadyQueues readyQueues = new ReadyQueues(run -> run.spec().limits(), new StateBudget());
     for (int id = 1; id <= 10_000; id++) {
-      lines.enlist(run(id));
+      readyQueues.enlist(run(id));
     }
-    assertThat(choices(lines).values()).hasSize(KEYS).containsOnly(1);
+    assertThat(choices(readyQueues).values()).hasSize(KEYS).containsOnly(1);
     for (int id = 1; id <= KEYS; id++) {
-      lines.delist(run(id));
-      lines.enlist(run(id).started(2));
+      readyQueues.delist(run(id));
+      readyQueues.enlist(run(id).started(2));
     }
-    assertThat(choices(lines).values()).containsOnly(0);
-    lines.delist(run(7).started(2));
-    assertThat(choices(lines)).containsEntry(7, 1).containsEntry(8, 0);
+    assertThat(choices(readyQueues).values()).containsOnly(0);
+    readyQueues.delist(run(7).started(2));
+    assertThat(choices(readyQueues)).containsEntry(7, 1).containsEntry(8, 0);
   }
 }

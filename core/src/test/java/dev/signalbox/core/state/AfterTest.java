@@ -177,13 +177,13 @@ class AfterTest {
     keep(0);
     JobDefinition first = definition("first", new After(List.of("second"), 0));
     JobDefinition lost = definition("lost", new After(List.of("nobody"), 0));
-    List<JobChange> refused =
+    List<JobChange> rejected =
         List.of(
             new JobChange("first", 1, first),
             new JobChange("lost", 0, lost),
             new JobChange("first", 1, null));
-    for (JobChange change : refused) {
-      assertThat(story.refuse(new RegistryCommand.ChangeJobs(List.of(change), "ann")))
+    for (JobChange change : rejected) {
+      assertThat(story.reject(new RegistryCommand.ChangeJobs(List.of(change), "ann")))
           .isEqualTo(Reason.JOB_ORDER);
     }
     assertThat(

@@ -64,11 +64,11 @@ class AssetsTest {
   }
 
   @Test
-  void aRunWhoseFilesNoVersionHasAnyMoreIsRefused() {
+  void aRunWhoseFilesNoVersionHasAnyMoreIsRejected() {
     story.keep(job("j", files(1, 10)));
     Submission submission = run("j");
     story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 1, null)), "ann"));
-    assertThat(story.refuse(new RunCommand.SubmitRun(submission)))
+    assertThat(story.reject(new RunCommand.SubmitRun(submission)))
         .isEqualTo(Decision.Reason.JOB_CHANGED);
   }
 

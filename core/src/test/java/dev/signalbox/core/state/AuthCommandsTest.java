@@ -44,9 +44,9 @@ class AuthCommandsTest {
     story.accept(add(SERVER));
     story.accept(new ChangeSettings(List.of(SERVER), List.of(SERVER.revoke())));
 
-    assertThat(story.refuse(new ChangeSettings(List.of(SERVER), List.of(SERVER, token("a", 0)))))
+    assertThat(story.reject(new ChangeSettings(List.of(SERVER), List.of(SERVER, token("a", 0)))))
         .isEqualTo(Decision.Reason.AUTH_CHANGED);
-    assertThat(story.refuse(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
+    assertThat(story.reject(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
     assertThat(story.state.settings().all()).containsExactly(SERVER.revoke());
   }
 
@@ -108,7 +108,7 @@ class AuthCommandsTest {
                 .mapToObj(n -> token("t" + n, 0))
                 .toArray(AuthRecord[]::new)));
 
-    assertThat(story.refuse(add(token("more", 0))))
+    assertThat(story.reject(add(token("more", 0))))
         .isEqualTo(Decision.Reason.TOO_MANY_AUTH_RECORDS);
     story.accept(
         new ChangeSettings(

@@ -122,7 +122,7 @@ class BackfillsTest {
     assertThat(story.run(new RunId(2)).state()).isEqualTo(RunState.CANCELLED);
     assertThat(backfill(1).phase()).isEqualTo(Phase.CANCELLED);
     assertThat(story.state.runs()).isEmpty();
-    assertThat(story.refuse(new ScheduleCommand.ControlBackfill(1, Action.RESUME)))
+    assertThat(story.reject(new ScheduleCommand.ControlBackfill(1, Action.RESUME)))
         .isEqualTo(Reason.BACKFILL_ENDED);
   }
 
@@ -149,7 +149,7 @@ class BackfillsTest {
     begin(order("x", 1, false, 1, 2));
     begin(order("x", 1, false, 1, 2));
     assertThat(story.state.backfills().all()).hasSize(1);
-    assertThat(story.refuse(new ScheduleCommand.BeginBackfill(order("y", 1, false, 2, 3))))
+    assertThat(story.reject(new ScheduleCommand.BeginBackfill(order("y", 1, false, 2, 3))))
         .isEqualTo(Reason.BACKFILL_OVERLAPS);
     begin(order("z", 1, false, 3, 4));
     control(Action.CANCEL);
@@ -167,7 +167,7 @@ class BackfillsTest {
             Cause.MANUAL,
             "");
     story.submit(byHand);
-    assertThat(story.refuse(new ScheduleCommand.BeginBackfill(order("x", 1, false, 1, 2))))
+    assertThat(story.reject(new ScheduleCommand.BeginBackfill(order("x", 1, false, 1, 2))))
         .isEqualTo(Reason.TICK_LIVE);
   }
 

@@ -77,20 +77,20 @@ class CodecTest {
   }
 
   @Test
-  void malformedEntriesAreRefusedAsSuch() {
+  void malformedEntriesAreRejectedAsSuch() {
     RandomHistory history = new RandomHistory(11).go(100);
     List<byte[]> all = history.entries.stream().map(Entry::encode).toList();
     spoil(all, Entry::decode);
   }
 
   @Test
-  void malformedRunsAreRefusedAsSuch() {
+  void malformedRunsAreRejectedAsSuch() {
     List<byte[]> all = runs().stream().map(RunCodec::encode).limit(100).toList();
     spoil(all, RunCodec::decode);
   }
 
   @Test
-  void malformedStatesAreRefusedAsSuch() {
+  void malformedStatesAreRejectedAsSuch() {
     List<byte[]> all = new ArrayList<>();
     for (long seed = SEED; seed < SEED + 20; seed++) {
       all.add(StateBytes.of(new RandomHistory(seed).go(30).state));
@@ -101,7 +101,7 @@ class CodecTest {
   /** Corrupts bytes at random, and checks that decoding either succeeds or fails cleanly. */
   private static void spoil(List<byte[]> all, Decoder decoder) {
     Random random = new Random(Long.getLong("signalbox.seed", 42));
-    int refused = 0;
+    int rejected = 0;
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = all.get(random.nextInt(all.size())).clone();
       for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
@@ -110,12 +110,12 @@ class CodecTest {
       if (random.nextInt(4) == 0) {
         bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 8));
       }
-      refused += refused(bytes, decoder) ? 1 : 0;
+      rejected += rejected(bytes, decoder) ? 1 : 0;
     }
-    assertThat(refused).isGreaterThan(5_000);
+    assertThat(rejected).isGreaterThan(5_000);
   }
 
-  private static boolean refused(byte[] bytes, Decoder decoder) {
+  private static boolean rejected(byte[] bytes, Decoder decoder) {
     try {
       decoder.read(bytes);
       return false;

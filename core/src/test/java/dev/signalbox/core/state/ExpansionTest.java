@@ -92,7 +92,7 @@ class ExpansionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"L2", "L3"})
-  void thousandsOfLargeSubJobsFailTheRun(FeatureLevel level) {
+  void thousandsOfLargeNestedJobsFailTheRun(FeatureLevel level) {
     Story story = Story.withSlots(4, level);
     story.keep(
         Story.definition("large", TaskSpec.of("s", new Action.Script("x".repeat(2_000_000)))));

@@ -95,7 +95,7 @@ class FeatureLevelTest {
       })
   void sqlThatOnlyLooksLikeAVariableIsRejectedAtLevel2Alone(String text) {
     assertThat(new Story(FeatureLevel.L1).submit(sql(text))).isEqualTo(new RunId(1));
-    assertThat(new Story(FeatureLevel.L2).refuse(submit(sql(text))))
+    assertThat(new Story(FeatureLevel.L2).reject(submit(sql(text))))
         .isEqualTo(Decision.Reason.NO_VARIABLE);
     assertThat(new Story().submit(sql(text))).isEqualTo(new RunId(1));
   }
@@ -109,7 +109,7 @@ class FeatureLevelTest {
         "select value from signalbox_params where name = 'vars.x'"
       })
   void sqlThatReadsAMissingVariableIsRejected(String text) {
-    assertThat(new Story().refuse(submit(sql(text)))).isEqualTo(Decision.Reason.NO_VARIABLE);
+    assertThat(new Story().reject(submit(sql(text)))).isEqualTo(Decision.Reason.NO_VARIABLE);
   }
 
   @Test

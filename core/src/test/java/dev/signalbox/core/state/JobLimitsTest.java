@@ -63,7 +63,7 @@ class JobLimitsTest {
     story.submit(Story.task("a"));
     fill();
     assertThat(running()).containsExactly(1L, 2L, 5L, 6L);
-    assertThat(story.refuse(story.assignment(new RunId(3), 0))).isEqualTo(Reason.QUEUE_FULL);
+    assertThat(story.reject(story.assignment(new RunId(3), 0))).isEqualTo(Reason.QUEUE_FULL);
     end(2);
     assertThat(running()).containsExactly(1L, 3L, 5L, 6L);
   }
@@ -154,7 +154,7 @@ class JobLimitsTest {
   void rejectsRunsOverTheLimitIfConfigured() {
     JobSpec job = job(1, WhenFull.REFUSE);
     story.submit(of(job, "x"));
-    assertThat(story.refuse(new RunCommand.SubmitRun(of(job, "x")))).isEqualTo(Reason.JOB_FULL);
+    assertThat(story.reject(new RunCommand.SubmitRun(of(job, "x")))).isEqualTo(Reason.JOB_FULL);
     story.submit(of(job, "y"));
     fill();
     end(1);

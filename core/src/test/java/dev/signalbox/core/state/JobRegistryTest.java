@@ -62,7 +62,7 @@ class JobRegistryTest {
         List.of(
             new JobChange("new", 0, Story.definition("new", Story.task("a"))),
             new JobChange("job", 0, definition(2)));
-    assertThat(story.refuse(new RegistryCommand.ChangeJobs(changes, "bob")))
+    assertThat(story.reject(new RegistryCommand.ChangeJobs(changes, "bob")))
         .isEqualTo(Reason.JOB_CHANGED);
     assertThat(story.state.jobs().all()).hasSize(1);
   }

@@ -76,12 +76,12 @@ class LabelsTest {
   @Test
   void unplaceableTaskReportsWhyUntilAWorkerMatches() {
     RunId run = story.submit(task("train", "tape", "gpu"));
-    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run)))
+    assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(run)))
         .contains("task \"train\" waits for a worker with gpu, tape");
     register(GPU, 1, "gpu", "tape");
-    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run))).isEmpty();
+    assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(run))).isEmpty();
     story.accept(new AttemptCommand.LoseWorker(GPU, 0));
-    assertThat(new Shortages(story.state.lines()).noWorker(story.run(run))).isPresent();
+    assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(run))).isPresent();
     assertThat(story.state.placeable()).isFalse();
   }
 

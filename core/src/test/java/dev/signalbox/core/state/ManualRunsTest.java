@@ -65,7 +65,7 @@ class ManualRunsTest {
     assertThat(restored.run(run).orElseThrow().submission().origin().impliedWindow()).isTrue();
     assertThat(story.apply(new RunCommand.SubmitRun(manual(tick(2), true).withRequestId("once"))))
         .isEqualTo(new Decision.Existing(run));
-    assertThat(story.refuse(new RunCommand.SubmitRun(manual(FIRST, false).withRequestId("once"))))
+    assertThat(story.reject(new RunCommand.SubmitRun(manual(FIRST, false).withRequestId("once"))))
         .isEqualTo(Decision.Reason.REQUEST_CONFLICT);
   }
 
@@ -82,7 +82,7 @@ class ManualRunsTest {
 
   @ParameterizedTest
   @CsvSource({"L2,false", "L3,true"})
-  void aScheduledSubJobGetsTheWindowOfItsCaller(FeatureLevel level, boolean gets) {
+  void aScheduledNestedJobGetsTheWindowOfItsCaller(FeatureLevel level, boolean gets) {
     Story story = scheduled(level, CatchUp.NONE);
     JobSpec caller = JobSpec.of("caller", TaskSpec.of("t", new Action.NestedJob("job", Map.of())));
     RunId run = story.submit(Submission.of(caller).withParams(FIRST.params()));

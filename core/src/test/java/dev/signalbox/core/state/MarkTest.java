@@ -41,7 +41,7 @@ class MarkTest {
   @Test
   void cannotMarkAQueuedRunThatNeedsDifferentWorkers() {
     RunId other = story.submit(Story.task("a").withRunsOn("gpu"), Story.task("b", "a"));
-    assertThat(story.refuse(new RunCommand.MarkTask(other, "a", TaskState.SUCCEEDED, "by hand")))
+    assertThat(story.reject(new RunCommand.MarkTask(other, "a", TaskState.SUCCEEDED, "by hand")))
         .isEqualTo(Decision.Reason.RUN_QUEUED);
   }
 
@@ -54,9 +54,9 @@ class MarkTest {
   @Test
   void cannotMarkARunningOrEndedTask() {
     story.assign(run, 0);
-    assertThat(story.refuse(mark("a", TaskState.SKIPPED))).isEqualTo(Decision.Reason.TASK_BEGUN);
+    assertThat(story.reject(mark("a", TaskState.SKIPPED))).isEqualTo(Decision.Reason.TASK_BEGUN);
     story.ended(run, 0, AttemptState.FAILED);
-    assertThat(story.refuse(mark("x", TaskState.SKIPPED))).isEqualTo(Decision.Reason.UNKNOWN_RUN);
+    assertThat(story.reject(mark("x", TaskState.SKIPPED))).isEqualTo(Decision.Reason.UNKNOWN_RUN);
   }
 
   @Test

@@ -56,7 +56,7 @@ class QueueTest {
       submit("etl", 0);
     }
     assertThat(place()).containsExactly(1L, 2L);
-    assertThat(story.refuse(story.assignment(new RunId(3), 0))).isEqualTo(Reason.QUEUE_FULL);
+    assertThat(story.reject(story.assignment(new RunId(3), 0))).isEqualTo(Reason.QUEUE_FULL);
     story.ended(new RunId(1), 0, AttemptState.SUCCEEDED);
     assertThat(place()).containsExactly(3L);
   }
@@ -113,7 +113,7 @@ class QueueTest {
       submit(JobSpec.QUEUE_DEFAULT, 0);
     }
     assertThat(place()).hasSize(2);
-    assertThat(story.refuse(story.assignment(new RunId(3), 0))).isEqualTo(Reason.WORKER_FULL);
+    assertThat(story.reject(story.assignment(new RunId(3), 0))).isEqualTo(Reason.WORKER_FULL);
   }
 
   @Test
@@ -152,8 +152,8 @@ class QueueTest {
   }
 
   @Test
-  void anUnknownQueueIsRefusedAtSubmission() {
-    assertThat(story.refuse(new RunCommand.SubmitRun(submission("nope", 0, 1))))
+  void anUnknownQueueIsRejectedAtSubmission() {
+    assertThat(story.reject(new RunCommand.SubmitRun(submission("nope", 0, 1))))
         .isEqualTo(Reason.UNKNOWN_QUEUE);
   }
 
@@ -163,7 +163,7 @@ class QueueTest {
     RunId id = submit("etl", 0);
     story.assign(id, 0);
     story.accept(new QueueCommand.ConfigureQueue("etl", 0));
-    assertThat(story.refuse(new RunCommand.SubmitRun(submission("etl", 0, 1))))
+    assertThat(story.reject(new RunCommand.SubmitRun(submission("etl", 0, 1))))
         .isEqualTo(Reason.UNKNOWN_QUEUE);
     assertThat(story.state.queue("etl")).isPresent();
     story.ended(id, 0, AttemptState.SUCCEEDED);
@@ -198,10 +198,10 @@ class QueueTest {
 
   @Test
   void aQueueIsDeletedWhenNoRunIsInIt() {
-    assertThat(story.refuse(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.UNKNOWN_QUEUE);
+    assertThat(story.reject(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.UNKNOWN_QUEUE);
     story.accept(new QueueCommand.SetQueue("etl", 1));
     RunId run = submit("etl", 0);
-    assertThat(story.refuse(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.QUEUE_USED);
+    assertThat(story.reject(new QueueCommand.SetQueue("etl", 0))).isEqualTo(Reason.QUEUE_USED);
     story.attempt(run, 0, AttemptState.SUCCEEDED);
     story.accept(new QueueCommand.SetQueue("etl", 0));
     assertThat(story.state.queue("etl")).isEmpty();
@@ -215,7 +215,7 @@ class QueueTest {
     for (int n = 0; n < QueueDecisions.QUEUES_MAX; n++) {
       story.accept(new QueueCommand.SetQueue("q" + n, 1));
     }
-    assertThat(story.refuse(new QueueCommand.SetQueue("more", 1)))
+    assertThat(story.reject(new QueueCommand.SetQueue("more", 1)))
         .isEqualTo(Reason.TOO_MANY_QUEUES);
     story.accept(new QueueCommand.SetQueue("q9", 2));
   }

@@ -53,7 +53,7 @@ class QuotasTest {
   void aSnapshotGivesTheSameUsage() throws IOException {
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
-    assertThat(restored.lines().quotas().all()).isEqualTo(story.state.lines().quotas().all());
+    assertThat(restored.readyQueues().quotas().all()).isEqualTo(story.state.readyQueues().quotas().all());
   }
 
   private void set(NamespacePolicy policy) {
@@ -86,7 +86,7 @@ class QuotasTest {
   }
 
   private Quotas.Usage usage(String namespace) {
-    return story.state.lines().quotas().usage(namespace);
+    return story.state.readyQueues().quotas().usage(namespace);
   }
 
   private String submitted(String name) {
@@ -111,7 +111,7 @@ class QuotasTest {
     }
     assertThat(story.tasks(start(job("b/job", 1)))).isEqualTo("t0=RUNNING");
     assertThat(story.why(new RunId(2)).toString()).contains("namespace a (6 of 6 running tasks)");
-    assertThat(story.refuse(story.assignment(new RunId(1), 9)))
+    assertThat(story.reject(story.assignment(new RunId(1), 9)))
         .isEqualTo(Decision.Reason.TASK_NOT_READY);
     end(new RunId(1), 0, 0);
     assertThat(usage("a").tasks()).isEqualTo(6);

@@ -281,8 +281,8 @@ final class RandomHistory {
     if (random.nextInt(4) == 0) {
       return new AttemptCommand.FillSlots(List.of(anyWorker(), anyWorker()));
     }
-    if (!state.lines().ready().isEmpty() && random.nextBoolean()) {
-      QueuePosition place = state.lines().ready().first();
+    if (!state.readyQueues().ready().isEmpty() && random.nextBoolean()) {
+      QueuePosition place = state.readyQueues().ready().first();
       return assign(state.run(new RunId(place.run())).orElseThrow(), place.task());
     }
     RunId id = anyRun();

@@ -86,7 +86,7 @@ class ReplacingAtQuotaTest {
   }
 
   @Test
-  void aTimeThatTheConcurrencyLimitRefusesCancelsNothing() {
+  void aTimeThatTheConcurrencyLimitRejectsCancelsNothing() {
     schedule(PLAIN.withLimits(new RunLimits("", 1, WhenFull.REFUSE)), Overlap.CANCEL);
     story.pass(MINUTE);
     assertThat(isStopping(FIRST)).isFalse();

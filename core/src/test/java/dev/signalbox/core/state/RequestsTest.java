@@ -35,9 +35,9 @@ class RequestsTest {
   }
 
   @Test
-  void theSameIdWithAnotherBodyIsRefused() {
+  void theSameIdWithAnotherBodyIsRejected() {
     story.submit(one);
-    assertThat(story.refuse(other)).isEqualTo(Reason.REQUEST_CONFLICT);
+    assertThat(story.reject(other)).isEqualTo(Reason.REQUEST_CONFLICT);
   }
 
   @Test
@@ -61,7 +61,7 @@ class RequestsTest {
     assertThat(story.apply(again)).isEqualTo(new Decision.Existing(id));
     story.nowMs += 1;
     assertThat(story.accept(other).run()).isNotNull().matches(run -> !run.id().equals(id));
-    assertThat(story.refuse(again)).isEqualTo(Reason.REQUEST_CONFLICT);
+    assertThat(story.reject(again)).isEqualTo(Reason.REQUEST_CONFLICT);
   }
 
   @Test
@@ -92,13 +92,13 @@ class RequestsTest {
   }
 
   @Test
-  void aRefusedSubmissionDoesNotUseItsIdUp() {
+  void aRejectedSubmissionDoesNotUseItsIdUp() {
     Submission elsewhere =
         Submission.of(
                 new JobSpec(
                     "job", java.util.Map.of(), "later", 0, java.util.List.of(Story.task("a"))))
             .withRequestId("id");
-    assertThat(story.refuse(new RunCommand.SubmitRun(elsewhere))).isEqualTo(Reason.UNKNOWN_QUEUE);
+    assertThat(story.reject(new RunCommand.SubmitRun(elsewhere))).isEqualTo(Reason.UNKNOWN_QUEUE);
     story.accept(new QueueCommand.ConfigureQueue("later", 1));
     assertThat(story.submit(elsewhere)).isEqualTo(new RunId(1));
   }

@@ -160,7 +160,7 @@ class ResourcesTest {
 
     limit("a", "cpus=3", "cpus=1");
     end(run, Outcome.exited(0));
-    assertThat(story.state.lines().quotas().usage("a").resources()).isEqualTo(Resources.NONE);
+    assertThat(story.state.readyQueues().quotas().usage("a").resources()).isEqualTo(Resources.NONE);
   }
 
   @Test

@@ -52,7 +52,7 @@ class RunMachineTest {
             Story.task("right", "top"),
             Story.task("bottom", "left", "right"));
     assertThat(story.tasks(id)).isEqualTo("top=READY left=WAITING right=WAITING bottom=WAITING");
-    assertThat(story.refuse(story.assignment(id, 1))).isEqualTo(Reason.TASK_NOT_READY);
+    assertThat(story.reject(story.assignment(id, 1))).isEqualTo(Reason.TASK_NOT_READY);
     story.attempt(id, 0, AttemptState.SUCCEEDED);
     assertThat(story.tasks(id)).isEqualTo("top=SUCCEEDED left=READY right=READY bottom=WAITING");
     story.attempt(id, 1, AttemptState.SUCCEEDED);
@@ -132,7 +132,7 @@ class RunMachineTest {
     story.attempt(id, 0, AttemptState.FAILED);
     assertThat(story.state.nextDueMs()).hasValue(story.nowMs + 1_000);
     story.pass(999);
-    assertThat(story.refuse(story.assignment(id, 0))).isEqualTo(Reason.TASK_NOT_READY);
+    assertThat(story.reject(story.assignment(id, 0))).isEqualTo(Reason.TASK_NOT_READY);
     story.pass(1);
     assertThat(story.assign(id, 0).effects()).hasSize(1);
   }
@@ -259,20 +259,20 @@ class RunMachineTest {
     story.accept(new QueueCommand.RegisterWorker(Story.WORKER, 4));
     story.assign(id, 0);
     Run before = story.run(id);
-    assertThat(story.refuse(new AttemptCommand.ReportEnded(first, Outcome.exited(0), 0, 0)))
+    assertThat(story.reject(new AttemptCommand.ReportEnded(first, Outcome.exited(0), 0, 0)))
         .isEqualTo(Reason.STALE_FENCE);
-    assertThat(story.refuse(new AttemptCommand.ReportStarted(first, 1)))
+    assertThat(story.reject(new AttemptCommand.ReportStarted(first, 1)))
         .isEqualTo(Reason.STALE_FENCE);
     assertThat(story.run(id)).isEqualTo(before);
     assertThat(story.key(id, 0).fence()).isGreaterThan(first.fence());
   }
 
   @Test
-  void aLateReportOfAnEndedRunIsRefused() {
+  void aLateReportOfAnEndedRunIsRejected() {
     RunId id = story.submit(Story.task("a"));
     story.attempt(id, 0, AttemptState.SUCCEEDED);
     AttemptKey key = story.key(id, 0);
-    assertThat(story.refuse(new AttemptCommand.ReportEnded(key, Outcome.exited(1), 0, 0)))
+    assertThat(story.reject(new AttemptCommand.ReportEnded(key, Outcome.exited(1), 0, 0)))
         .isEqualTo(Reason.STALE_FENCE);
     assertThat(story.run(id).state()).isEqualTo(RunState.SUCCEEDED);
   }

@@ -95,11 +95,11 @@ class SharedValuesTest {
     for (int i = 0; i < SharedValues.COUNT_MAX; i++) {
       set("s" + i, "x");
     }
-    assertThat(story.refuse(new ValueCommand.ShareValue(Kind.VARIABLE, "one-more", "x", "")))
+    assertThat(story.reject(new ValueCommand.ShareValue(Kind.VARIABLE, "one-more", "x", "")))
         .isEqualTo(Decision.Reason.TOO_MANY_VALUES);
     set("s1", "another");
     story.accept(new ValueCommand.ShareValue(Kind.SECRET, "s2", null, ""));
-    assertThat(story.refuse(new ValueCommand.ShareValue(Kind.SECRET, "s2", null, "")))
+    assertThat(story.reject(new ValueCommand.ShareValue(Kind.SECRET, "s2", null, "")))
         .isEqualTo(Decision.Reason.UNKNOWN_VALUE);
     assertThat(story.state.values().all(Kind.SECRET))
         .hasSize(SharedValues.COUNT_MAX - 1)

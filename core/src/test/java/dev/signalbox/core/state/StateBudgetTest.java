@@ -122,7 +122,7 @@ class StateBudgetTest {
   void everyPartOfTheStateIsChargedOrHasAFixedBound() {
     List<String> charged =
         List.of(
-            "lines",
+            "readyQueues",
             "runs",
             "requests",
             "datasets",

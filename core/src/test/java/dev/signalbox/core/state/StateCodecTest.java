@@ -7,7 +7,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.WorkerSlots;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,9 +19,9 @@ class StateCodecTest {
   /** Describes the derived indexes, which a restored state must rebuild from its runs. */
   private static String indexes(State state) {
     StringBuilder text = new StringBuilder();
-    text.append(state.lines().ready()).append(state.liveRuns()).append(state.nextDueMs());
+    text.append(state.readyQueues().ready()).append(state.liveRuns()).append(state.nextDueMs());
     text.append(StateBudgetTest.accounts(state));
-    for (QueueLine queue : state.queues()) {
+    for (RunQueue queue : state.queues()) {
       text.append('\n').append(queue.name()).append(' ').append(queue.concurrency());
       text.append(' ').append(queue.running()).append(queue.waiting());
     }
@@ -130,7 +130,7 @@ class StateCodecTest {
   }
 
   @Test
-  void aLaterVersionIsRefused() {
+  void aLaterVersionIsRejected() {
     byte[] bytes = StateBytes.of(new State());
     bytes[3] = 11;
     assertThatThrownBy(() -> StateBytes.read(bytes))

@@ -134,7 +134,7 @@ final class StateText {
       case RunEvent.StopRequested e -> "StopRequested(" + e.cause() + ")";
       case RunEvent.RunLate e -> "RunLate(" + e.message() + ")";
       case RunEvent.RunEnded e -> "RunEnded(" + e.state() + said(e.message()) + ")";
-      case RunEvent.TasksMade e -> "TasksMade(" + e.spec().tasks().size() + ")";
+      case RunEvent.TasksExpanded e -> "TasksMade(" + e.spec().tasks().size() + ")";
       case RunEvent.TaskReady e -> "TaskReady(" + e.task() + after(e.notBeforeMs()) + ")";
       case RunEvent.ChildrenChanged e -> "ChildrenChanged(" + e.task() + ")";
       case RunEvent.StateRead e -> "StateRead(" + e.task() + ")";

@@ -97,7 +97,7 @@ final class Story {
   }
 
   /** The reason for which the command is rejected. */
-  Decision.Reason refuse(Command command) {
+  Decision.Reason reject(Command command) {
     Decision decision = apply(command);
     if (decision instanceof Decision.Rejected rejected) {
       return rejected.reason();

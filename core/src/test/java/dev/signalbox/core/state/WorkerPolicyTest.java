@@ -36,7 +36,7 @@ class WorkerPolicyTest {
     story.accept(FILL);
     assertThat(story.run(before).state()).isEqualTo(RunState.SUCCEEDED);
     assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
-    assertThat(new Shortages(story.state.lines()).noWorker(story.run(after))).isPresent();
+    assertThat(new Shortages(story.state.readyQueues()).noWorker(story.run(after))).isPresent();
     assertThat(StateBytes.read(StateBytes.of(story.state)).placeable()).isFalse();
 
     story.accept(new QueueCommand.DrainWorker(WORKER, false));
@@ -87,7 +87,7 @@ class WorkerPolicyTest {
         .matches(run -> run.id().equals(running) && run.state() == RunState.FAILED);
     assertThat(state.runs()).containsOnlyKeys(queued.value());
     assertThat(state.workers()).isEmpty();
-    assertThat(state.lines().policy()).isEqualTo(WorkerPolicy.NONE);
+    assertThat(state.readyQueues().policy()).isEqualTo(WorkerPolicy.NONE);
     assertThat(state.nextRun()).isEqualTo(queued.value() + 1 + Recovery.SKIPPED_IDS);
   }
 }

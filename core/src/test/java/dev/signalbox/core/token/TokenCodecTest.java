@@ -25,7 +25,7 @@ final class TokenCodecTest {
   }
 
   @Test
-  void everyFlippedBitIsRefused() {
+  void everyFlippedBitIsRejected() {
     String text = codec.encode(anyToken(new Random(2), 3));
     byte[] chars = text.getBytes(StandardCharsets.US_ASCII);
     for (int bit = 0; bit < chars.length * 8; bit++) {
@@ -49,7 +49,7 @@ final class TokenCodecTest {
   }
 
   @Test
-  void everySingleCharacterReplacedIsRefused() {
+  void everySingleCharacterReplacedIsRejected() {
     String text = codec.encode(anyToken(new Random(3), 1));
     String alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     for (int at = 0; at < text.length(); at++) {
@@ -64,7 +64,7 @@ final class TokenCodecTest {
   }
 
   @Test
-  void aTokenOfAnotherClusterIsRefused() {
+  void aTokenOfAnotherClusterIsRejected() {
     byte[] other = KEY.clone();
     other[31] ^= 1;
     String text = new TokenCodec(other).encode(Token.start(new RunId(1), 1));
@@ -72,7 +72,7 @@ final class TokenCodecTest {
   }
 
   @Test
-  void noiseIsRefused() {
+  void noiseIsRejected() {
     Random random = new Random(Long.getLong("signalbox.seed", 4));
     for (int i = 0; i < 5_000; i++) {
       byte[] noise = new byte[random.nextInt(200)];

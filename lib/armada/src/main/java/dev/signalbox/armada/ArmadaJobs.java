@@ -38,29 +38,29 @@ public final class ArmadaJobs implements AutoCloseable {
 
   private final Connections connections;
   private final EventStreams streams;
-  private final StateKeeper keeper;
+  private final CacheStorage storage;
   private final JobSets sets;
   private final FollowCalls follow;
   private final JobQueries queries;
   private final JobSetList list;
   private final ArmadaMethods methods;
 
-  ArmadaJobs(ArmadaConfig config, Path file, Subscription.Patience patience, Peers peers)
+  ArmadaJobs(ArmadaConfig config, Path file, Subscription.Timeouts timeouts, Peers peers)
       throws IOException {
     quiet.setLevel(Level.SEVERE);
     InstantSource clock = InstantSource.system();
     ChannelCredentials security = security(config);
     connections = new Connections(() -> channel(config.target(), security));
     Credentials credentials = Credentials.of(config.login());
-    JobCache cache = new JobCache(patience, config.jobs());
+    JobCache cache = new JobCache(timeouts, config.jobs());
     EventStreams.Source source = new EventStreams.Source(connections, credentials, peers);
     streams = new EventStreams(cache, source, config.streams(), clock);
-    keeper = new StateKeeper(file, cache, config.retention().toMillis(), streams::close, clock);
-    keeper.loaded().thenRun(streams::begin);
-    sets = new JobSets(cache, streams, keeper, patience, clock);
+    storage = new CacheStorage(file, cache, config.retention().toMillis(), streams::close, clock);
+    storage.loaded().thenRun(streams::begin);
+    sets = new JobSets(cache, streams, storage, timeouts, clock);
     JobFinder finder = new JobFinder(connections, credentials, sets::ask);
     queries = new JobQueries(sets);
-    list = new JobSetList(cache, streams, keeper, sets, peers);
+    list = new JobSetList(cache, streams, storage, sets, peers);
     follow = new FollowCalls(sets, list::forgetHere);
     methods =
         new ArmadaMethods(
@@ -74,7 +74,7 @@ public final class ArmadaJobs implements AutoCloseable {
    * @throws IOException if the file or the certificates cannot be used
    */
   public static ArmadaJobs open(ArmadaConfig config, Path file, Peers peers) throws IOException {
-    return new ArmadaJobs(config, file, Subscription.Patience.DEFAULT, peers);
+    return new ArmadaJobs(config, file, Subscription.Timeouts.DEFAULT, peers);
   }
 
   static ChannelCredentials security(ArmadaConfig config) throws IOException {
@@ -172,7 +172,7 @@ public final class ArmadaJobs implements AutoCloseable {
   @Override
   public void close() throws IOException {
     streams.close();
-    keeper.close();
+    storage.close();
     connections.close();
   }
 }

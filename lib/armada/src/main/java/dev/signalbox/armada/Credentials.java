@@ -67,7 +67,7 @@ final class Credentials extends CallCredentials {
   /** Runs the command again when its token may be old. */
   static final class TokenCommand {
     private static final long GOOD_FOR_NS = TimeUnit.MINUTES.toNanos(1);
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final List<String> command;
     private String token = "";
@@ -90,7 +90,7 @@ final class Credentials extends CallCredentials {
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
       try {
         process.getOutputStream().close();
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
           throw new IOException("armada.token-command timed out");
         }
         String printed =

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The cached job sets, with an index from job id to job set. */
 final class JobCache {
-  private final Subscription.Patience patience;
+  private final Subscription.Timeouts timeouts;
   private final int jobsMax;
   private final AtomicLong versions = new AtomicLong();
   private final Map<JobSet.Key, JobSet> sets = new ConcurrentHashMap<>();
@@ -21,8 +21,8 @@ final class JobCache {
   private final Map<JobId, JobSet> homes = new ConcurrentHashMap<>();
 
   /** New job sets are rejected while the cache holds {@code jobsMax} jobs. */
-  JobCache(Subscription.Patience patience, int jobsMax) {
-    this.patience = patience;
+  JobCache(Subscription.Timeouts timeouts, int jobsMax) {
+    this.timeouts = timeouts;
     this.jobsMax = jobsMax;
   }
 
@@ -34,7 +34,7 @@ final class JobCache {
     }
     return Optional.of(
         sets.computeIfAbsent(
-            key, each -> new JobSet(each, new Subscription(patience, 0), versions, nowMs)));
+            key, each -> new JobSet(each, new Subscription(timeouts, 0), versions, nowMs)));
   }
 
   Optional<JobSet> find(JobSet.Key key) {
@@ -80,7 +80,7 @@ final class JobCache {
 
   /** Restores a saved job set. Its jobs are restored afterwards. */
   JobSet restore(JobSet.Key key, String cursor, long quietSinceMs, long knownMs) {
-    JobSet set = new JobSet(key, new Subscription(patience, knownMs), versions, quietSinceMs);
+    JobSet set = new JobSet(key, new Subscription(timeouts, knownMs), versions, quietSinceMs);
     set.restore(cursor, quietSinceMs);
     sets.put(key, set);
     return set;

@@ -22,7 +22,7 @@ final class JobFinder implements Consumer<List<String>> {
   /** Armada's limit per request. */
   static final int JOBS_MAX = 500;
 
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private final Channel armada;
   private final CallOptions options;
@@ -49,7 +49,7 @@ final class JobFinder implements Consumer<List<String>> {
   /** Asks Armada about at most {@link #JOBS_MAX} jobs, and waits for the answer. */
   Map<String, JobDetails> details(List<String> jobs) {
     JobDetailsRequest request = JobDetailsRequest.newBuilder().addAllJobIds(jobs).build();
-    CallOptions limited = options.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    CallOptions limited = options.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     return ClientCalls.blockingUnaryCall(
             armada, JobsGrpc.getGetJobDetailsMethod(), limited, request)
         .getJobDetailsMap();

@@ -23,14 +23,14 @@ final class JobSetList {
 
   private final JobCache cache;
   private final EventStreams streams;
-  private final StateKeeper keeper;
+  private final CacheStorage storage;
   private final JobSets sets;
   private final Peers peers;
 
-  JobSetList(JobCache cache, EventStreams streams, StateKeeper keeper, JobSets sets, Peers peers) {
+  JobSetList(JobCache cache, EventStreams streams, CacheStorage storage, JobSets sets, Peers peers) {
     this.cache = cache;
     this.streams = streams;
-    this.keeper = keeper;
+    this.storage = storage;
     this.sets = sets;
     this.peers = peers;
   }
@@ -109,7 +109,7 @@ final class JobSetList {
   /** Evicts the job set on this server only. Returns whether it was cached. */
   boolean forgetHere(JobSet.Key key) {
     Optional<JobSet> known = cache.find(key);
-    known.ifPresent(keeper::forget);
+    known.ifPresent(storage::forget);
     return known.isPresent();
   }
 }

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 final class JobSets {
   private final JobCache cache;
   private final EventStreams streams;
-  private final StateKeeper keeper;
-  private final Subscription.Patience patience;
+  private final CacheStorage storage;
+  private final Subscription.Timeouts timeouts;
   private final InstantSource clock;
   private final LongAdder answered = new LongAdder();
   private final LongAdder passedOn = new LongAdder();
@@ -22,19 +22,19 @@ final class JobSets {
   JobSets(
       JobCache cache,
       EventStreams streams,
-      StateKeeper keeper,
-      Subscription.Patience patience,
+      CacheStorage storage,
+      Subscription.Timeouts timeouts,
       InstantSource clock) {
     this.cache = cache;
     this.streams = streams;
-    this.keeper = keeper;
-    this.patience = patience;
+    this.storage = storage;
+    this.timeouts = timeouts;
     this.clock = clock;
   }
 
   /** Completes when the saved states have been loaded. */
   CompletionStage<Void> loaded() {
-    return keeper.loaded();
+    return storage.loaded();
   }
 
   /** Gets or creates a job set, and subscribes to it. Empty if the cache is full. */
@@ -63,7 +63,7 @@ final class JobSets {
     CompletableFuture<Void> read = set.read();
     return read.isDone()
         ? read
-        : read.copy().completeOnTimeout(null, patience.holdMs(), TimeUnit.MILLISECONDS);
+        : read.copy().completeOnTimeout(null, timeouts.holdMs(), TimeUnit.MILLISECONDS);
   }
 
   /** Releases all queries that wait for a catch-up. */

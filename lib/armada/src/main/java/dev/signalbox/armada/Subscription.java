@@ -30,9 +30,9 @@ final class Subscription {
    * @param freshMs how long the cache stays fresh after its stream breaks; Armada's own view can
    * lag too
    */
-  record Patience(
+  record Timeouts(
       long idleMs, long silenceMs, long retryMinMs, long retryMaxMs, long holdMs, long freshMs) {
-    static final Patience DEFAULT = new Patience(10 * 60_000, 60_000, 250, 30_000, 10_000, 5_000);
+    static final Timeouts DEFAULT = new Timeouts(10 * 60_000, 60_000, 250, 30_000, 10_000, 5_000);
   }
 
   /**
@@ -46,7 +46,7 @@ final class Subscription {
   private static final String READING = "the job set's events are still being read";
   private static final String SILENT = "Armada is not responding";
 
-  private final Patience patience;
+  private final Timeouts timeouts;
   private volatile long askedMs;
   private volatile long knownMs;
   private volatile Optional<Stale> stale;
@@ -63,9 +63,9 @@ final class Subscription {
   private int failures;
 
   /** {@code knownMs} is when the job set was last known to be current, or 0 if it is new. */
-  Subscription(Patience patience, long knownMs) {
-    this.patience = patience;
-    this.askedMs = -patience.idleMs;
+  Subscription(Timeouts timeouts, long knownMs) {
+    this.timeouts = timeouts;
+    this.askedMs = -timeouts.idleMs;
     this.knownMs = knownMs;
     this.stale = Optional.of(new Stale(knownMs, knownMs, NOT_ASKED));
   }
@@ -79,7 +79,7 @@ final class Subscription {
 
   /** Whether the job set was queried recently. */
   boolean wanted(long nowMs) {
-    return nowMs - askedMs < patience.idleMs;
+    return nowMs - askedMs < timeouts.idleMs;
   }
 
   /** Empty while the stream is healthy and caught up. */
@@ -95,7 +95,7 @@ final class Subscription {
   /** Whether the cache is recent enough to answer in place of Armada. */
   boolean fresh(long nowMs) {
     // Use abs, so that setting the clock back does not make old data fresh.
-    return stale.isEmpty() || Math.abs(nowMs - stale.get().brokenMs) < patience.freshMs;
+    return stale.isEmpty() || Math.abs(nowMs - stale.get().brokenMs) < timeouts.freshMs;
   }
 
   /** The next action for the stream. */
@@ -104,15 +104,15 @@ final class Subscription {
     if (askedMs > nowMs) {
       askedMs = nowMs;
     }
-    dueMs = Math.min(dueMs, nowMs + 2 * patience.silenceMs);
-    retryMs = Math.min(retryMs, nowMs + patience.retryMaxMs);
+    dueMs = Math.min(dueMs, nowMs + 2 * timeouts.silenceMs);
+    retryMs = Math.min(retryMs, nowMs + timeouts.retryMaxMs);
     if (!open) {
       return wanted(nowMs) && nowMs >= retryMs ? Step.OPEN : Step.NOTHING;
     }
     if (!wanted(nowMs)) {
       return Step.PARK;
     }
-    if (reading && stale.isEmpty() && nowMs - openedMs >= patience.freshMs) {
+    if (reading && stale.isEmpty() && nowMs - openedMs >= timeouts.freshMs) {
       outdated(openedMs, SILENT);
     }
     return nowMs < dueMs ? Step.NOTHING : reading ? Step.GIVE_UP : Step.OPEN;
@@ -123,7 +123,7 @@ final class Subscription {
     open = true;
     reading = true;
     openedMs = nowMs;
-    dueMs = nowMs + patience.silenceMs;
+    dueMs = nowMs + timeouts.silenceMs;
     if (failures == 0) {
       because(READING);
     }
@@ -133,13 +133,13 @@ final class Subscription {
   synchronized void caughtUp(long asOfMs, long nowMs, double chance) {
     reading = false;
     knownMs = Math.min(nowMs, Math.max(knownMs, asOfMs));
-    dueMs = nowMs + (long) (patience.silenceMs * (1 + chance));
+    dueMs = nowMs + (long) (timeouts.silenceMs * (1 + chance));
     stale = Optional.empty();
   }
 
   /** Records that a message arrived. */
   synchronized void heard(long nowMs) {
-    dueMs = Math.max(dueMs, nowMs + patience.silenceMs);
+    dueMs = Math.max(dueMs, nowMs + timeouts.silenceMs);
     if (reading) {
       because(READING);
     } else {
@@ -164,9 +164,9 @@ final class Subscription {
   synchronized void failed(long nowMs, String why, double chance) {
     open = false;
     // A long-lived stream resets the backoff.
-    failures = nowMs - openedMs > patience.retryMaxMs ? 1 : failures + 1;
+    failures = nowMs - openedMs > timeouts.retryMaxMs ? 1 : failures + 1;
     retryMs =
-        nowMs + Backoff.delayMs(patience.retryMinMs, patience.retryMaxMs, failures - 1, chance);
+        nowMs + Backoff.delayMs(timeouts.retryMinMs, timeouts.retryMaxMs, failures - 1, chance);
     outdated(nowMs, why);
   }
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Gets bearer tokens with the OpenID Connect client credentials flow. */
 final class TokenService {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ANSWER_CHARS_SHOWN = 200;
 
   /** A token is renewed this long before it expires. */
@@ -35,7 +35,7 @@ final class TokenService {
 
   TokenService(Login.Client client) {
     this.client = client;
-    this.http = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+    this.http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   }
 
   synchronized String token() throws IOException, InterruptedException {
@@ -54,7 +54,7 @@ final class TokenService {
     String both = encoded(client.id()) + ":" + encoded(client.secret());
     HttpRequest request =
         HttpRequest.newBuilder(client.service())
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .header("Content-Type", "application/x-www-form-urlencoded")
             .header(
                 "Authorization",
@@ -90,7 +90,7 @@ final class TokenService {
     CompletableFuture<HttpResponse<String>> answer =
         http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
     try {
-      return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       answer.cancel(true);
       throw new IOException("armada.token-url is not responding: " + e.getMessage(), e);

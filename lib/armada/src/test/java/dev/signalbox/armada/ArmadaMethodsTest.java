@@ -82,7 +82,7 @@ final class ArmadaMethodsTest {
   void submittedJobIsCachedBeforeAnyQuery() throws Exception {
     fixture.end();
     // A slow machine may take its time to open the stream.
-    fixture.begin(new Subscription.Patience(600_000, 60_000, 20, 200, 60_000, 60_000));
+    fixture.begin(new Subscription.Timeouts(600_000, 60_000, 20, 200, 60_000, 60_000));
     String job = submit();
     // This query returns once the job set has caught up.
     assertThat(fixture.state(Q, SET, job)).isEqualTo(State.SUBMITTED);
@@ -209,17 +209,17 @@ final class ArmadaMethodsTest {
   @Test
   void serverCallsUseTheConfiguredLogin() throws Exception {
     fixture.end();
-    fixture.begin(Fixture.PATIENCE, new ArmadaConfig.Login.Basic("me", "secret"));
+    fixture.begin(Fixture.TIMEOUTS, new ArmadaConfig.Login.Basic("me", "secret"));
     fixture.state(Q, SET, "a");
     assertThat(fixture.armada.authorizations().getLast()).isEqualTo("Basic bWU6c2VjcmV0");
     fixture.end();
     fixture.begin(
-        Fixture.PATIENCE, new ArmadaConfig.Login.Token(List.of("/bin/sh", "-c", "echo abc")));
+        Fixture.TIMEOUTS, new ArmadaConfig.Login.Token(List.of("/bin/sh", "-c", "echo abc")));
     fixture.state(Q, SET, "a");
     assertThat(fixture.armada.authorizations().getLast()).isEqualTo("Bearer abc");
     fixture.end();
     fixture.begin(
-        Fixture.PATIENCE, new ArmadaConfig.Login.Token(List.of("/bin/sh", "-c", "exit 7")));
+        Fixture.TIMEOUTS, new ArmadaConfig.Login.Token(List.of("/bin/sh", "-c", "exit 7")));
     assertThat(fixture.ask(Q, SET, "a").getError())
         .contains("armada.token-command returned no token; its exit code was 7");
   }

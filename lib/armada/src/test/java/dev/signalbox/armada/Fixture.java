@@ -71,10 +71,10 @@ final class Fixture implements AutoCloseable {
       };
 
   /** Short retry delays and long timeouts. */
-  static final Subscription.Patience PATIENCE =
-      new Subscription.Patience(600_000, 60_000, 20, 200, 60_000, 200);
+  static final Subscription.Timeouts TIMEOUTS =
+      new Subscription.Timeouts(600_000, 60_000, 20, 200, 60_000, 200);
 
-  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(20);
 
   final ScriptedArmada armada;
   private final Path file;
@@ -115,23 +115,23 @@ final class Fixture implements AutoCloseable {
 
   /** Starts or restarts the cache. */
   void begin() throws IOException {
-    begin(PATIENCE);
+    begin(TIMEOUTS);
   }
 
-  void begin(Subscription.Patience patience) throws IOException {
-    begin(patience, new ArmadaConfig.Login.None());
+  void begin(Subscription.Timeouts timeouts) throws IOException {
+    begin(timeouts, new ArmadaConfig.Login.None());
   }
 
-  void begin(Subscription.Patience patience, ArmadaConfig.Login login) throws IOException {
-    begin(patience, login, Duration.ofHours(1));
+  void begin(Subscription.Timeouts timeouts, ArmadaConfig.Login login) throws IOException {
+    begin(timeouts, login, Duration.ofHours(1));
   }
 
-  void begin(Subscription.Patience patience, ArmadaConfig.Login login, Duration retention)
+  void begin(Subscription.Timeouts timeouts, ArmadaConfig.Login login, Duration retention)
       throws IOException {
     ArmadaConfig config =
         new ArmadaConfig(
             armada.address(), false, Optional.empty(), login, retention, 1_000, 1_000_000);
-    ArmadaJobs begun = new ArmadaJobs(config, file, patience, peers);
+    ArmadaJobs begun = new ArmadaJobs(config, file, timeouts, peers);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
@@ -185,7 +185,7 @@ final class Fixture implements AutoCloseable {
 
   /** Waits for the condition, and fails after a timeout. */
   static void until(BooleanSupplier so) {
-    long endNs = System.nanoTime() + PATIENCE_NS;
+    long endNs = System.nanoTime() + TIMEOUT_NS;
     while (!so.getAsBoolean()) {
       if (System.nanoTime() > endNs) {
         throw new AssertionError("it has not come to be so");

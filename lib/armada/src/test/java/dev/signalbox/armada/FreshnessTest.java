@@ -70,10 +70,10 @@ final class FreshnessTest {
   }
 
   @Test
-  void refusedStreamsDoNotMakeAnAnswerFresh() {
+  void rejectedStreamsDoNotMakeAnAnswerFresh() {
     runs();
     Fixture.until(() -> fixture.state(Q, SET, job) == State.RUNNING);
-    fixture.armada.refuse(Status.PERMISSION_DENIED.withDescription("may not watch"));
+    fixture.armada.reject(Status.PERMISSION_DENIED.withDescription("may not watch"));
     succeeds();
     Fixture.until(() -> fixture.ask(Q, SET, job).getError().contains("may not watch"));
     String old = fixture.ask(Q, SET, job).getError();
@@ -92,7 +92,7 @@ final class FreshnessTest {
   void aJobSetThatIsAskedAboutIsNotDropped() throws Exception {
     Duration retention = Duration.ofMillis(200);
     fixture.end();
-    fixture.begin(Fixture.PATIENCE, new ArmadaConfig.Login.None(), retention);
+    fixture.begin(Fixture.TIMEOUTS, new ArmadaConfig.Login.None(), retention);
     runs();
     succeeds();
     Instant end = Instant.now().plus(retention.multipliedBy(5));
@@ -148,7 +148,7 @@ final class FreshnessTest {
   @Test
   void queryReportsACatchUpTimeout() throws Exception {
     fixture.end();
-    fixture.begin(new Subscription.Patience(600_000, 60_000, 20, 200, 100, 200));
+    fixture.begin(new Subscription.Timeouts(600_000, 60_000, 20, 200, 100, 200));
     String ended = fixture.armada.jobs().newId();
     fixture.armada.say(Q, SET, Events.succeeded(ended));
     runs();
@@ -172,7 +172,7 @@ final class FreshnessTest {
   @Tag("slow")
   void unresponsiveStreamIsDatedByItsLastMessage() throws Exception {
     fixture.end();
-    fixture.begin(new Subscription.Patience(600_000, 300, 20, 200, 100, 200));
+    fixture.begin(new Subscription.Timeouts(600_000, 300, 20, 200, 100, 200));
     runs();
     Fixture.until(() -> fixture.state(Q, SET, job) == State.RUNNING);
     fixture.armada.hold();

@@ -13,7 +13,7 @@ final class JobSetTest {
   private final JobSet set =
       new JobSet(
           new JobSet.Key("etl", "nightly"),
-          new Subscription(Fixture.PATIENCE, 0),
+          new Subscription(Fixture.TIMEOUTS, 0),
           new AtomicLong(),
           0);
 

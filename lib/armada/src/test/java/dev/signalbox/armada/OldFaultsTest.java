@@ -49,7 +49,7 @@ final class OldFaultsTest {
   @Test
   void aJobThatRunsForLongIsNotPurged() {
     long retention = 3_600_000;
-    Subscription subscription = new Subscription(Fixture.PATIENCE, 0);
+    Subscription subscription = new Subscription(Fixture.TIMEOUTS, 0);
     JobSet set = new JobSet(new JobSet.Key(Q, SET), subscription, new AtomicLong(), 0);
     set.submitted(JobId.of("a"), 0, 0);
     set.submitted(JobId.of("b"), 0, 0);
@@ -185,7 +185,7 @@ final class OldFaultsTest {
   @Test
   void aSilentStreamIsFoundAndRenewed() throws Exception {
     fixture.end();
-    fixture.begin(new Subscription.Patience(600_000, 100, 20, 200, 60_000, 200));
+    fixture.begin(new Subscription.Timeouts(600_000, 100, 20, 200, 60_000, 200));
     fixture.armada.say(Q, SET, Events.running("a"));
     await(State.RUNNING, "a");
     fixture.armada.fallSilent();
@@ -230,7 +230,7 @@ final class OldFaultsTest {
   @Tag("slow")
   void aParkedStreamKeepsItsCursor() throws Exception {
     fixture.end();
-    fixture.begin(new Subscription.Patience(500, 60_000, 20, 200, 60_000, 200));
+    fixture.begin(new Subscription.Timeouts(500, 60_000, 20, 200, 60_000, 200));
     fixture.armada.say(Q, SET, Events.running("a"));
     // Keep querying, or the stream could close as idle while this thread is paused.
     Fixture.until(
@@ -246,7 +246,7 @@ final class OldFaultsTest {
   @Tag("slow")
   void closingAnIdleStreamReleasesWaitingQueries() throws Exception {
     fixture.end();
-    fixture.begin(new Subscription.Patience(100, 600_000, 20, 200, 600_000, 200));
+    fixture.begin(new Subscription.Timeouts(100, 600_000, 20, 200, 600_000, 200));
     fixture.armada.hold();
     try (ExecutorService caller = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<State> answer = caller.submit(() -> fixture.state(Q, SET, "a"));

@@ -3,7 +3,7 @@ package dev.signalbox.armada;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.armada.EventStreamMessage;
-import dev.signalbox.armada.Subscription.Patience;
+import dev.signalbox.armada.Subscription.Timeouts;
 import dev.signalbox.armada.Subscription.Stale;
 import dev.signalbox.armada.Subscription.Step;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,9 +13,9 @@ final class SubscriptionTest {
   private static final long IDLE = 600_000;
   private static final long SILENCE = 60_000;
   private static final long FRESH = 5_000;
-  private static final Patience PATIENCE = new Patience(IDLE, SILENCE, 250, 30_000, 10_000, FRESH);
+  private static final Timeouts TIMEOUTS = new Timeouts(IDLE, SILENCE, 250, 30_000, 10_000, FRESH);
 
-  private final Subscription subscription = new Subscription(PATIENCE, 0);
+  private final Subscription subscription = new Subscription(TIMEOUTS, 0);
 
   private void open(long nowMs) {
     subscription.asked(nowMs);
@@ -108,7 +108,7 @@ final class SubscriptionTest {
   private static void breakAfterEvent(JobSet set, String eventId, long nowMs) {
     set.subscription().asked(nowMs);
     set.subscription().opened(nowMs);
-    new JobCache(PATIENCE, 10)
+    new JobCache(TIMEOUTS, 10)
         .heard(set, EventStreamMessage.newBuilder().setId(eventId).build(), nowMs);
     set.subscription().heard(nowMs);
     set.subscription().failed(nowMs, "cut", 1);

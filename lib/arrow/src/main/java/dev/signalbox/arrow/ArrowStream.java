@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Writes a result as an Arrow IPC stream: the schema at once, then record batches, and the end. The
  * types come from the columns' types alone, so all streams of a result have the same schema. A
- * value is written exactly or refused, never approximated. Not safe for several threads.
+ * value is written exactly or rejected, never approximated. Not safe for several threads.
  */
 public final class ArrowStream implements AutoCloseable {
   /** The media type of such a stream. */

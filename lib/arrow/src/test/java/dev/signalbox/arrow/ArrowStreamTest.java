@@ -167,7 +167,7 @@ final class ArrowStreamTest {
   }
 
   @Test
-  void rowOfAnotherWidthIsRefused() throws Exception {
+  void rowOfAnotherWidthIsRejected() throws Exception {
     try (ArrowStream stream =
         new ArrowStream(OutputStream.nullOutputStream(), ONE, ArrowStream.Typing.STATIC)) {
       assertThatThrownBy(() -> stream.row(row()))

@@ -217,7 +217,7 @@ final class TypesTest {
 
   @ParameterizedTest
   @MethodSource("unfit")
-  void valueThatDoesNotFitIsRefused(String type, Value value) throws Exception {
+  void valueThatDoesNotFitIsRejected(String type, Value value) throws Exception {
     try (ArrowStream stream =
         new ArrowStream(
             OutputStream.nullOutputStream(),

@@ -176,7 +176,7 @@ class ChecksTest {
   }
 
   @Test
-  void aRetryThatWouldLoseAWithheldUpdateIsRefused() {
+  void aRetryThatWouldLoseAWithheldUpdateIsRejected() {
     driver.register(JOB);
     load(3, 1, 0);
     JobSpec unchecked =

@@ -71,7 +71,7 @@ class JobFileFuzzTest {
   @Test
   void everyBrokenFileGivesAClearAnswer() {
     Random random = new Random(SEED);
-    int refused = 0;
+    int rejected = 0;
     for (int i = 0; i < 500; i++) {
       byte[] broken = broken(random);
       String about = "SEED=" + SEED + " file " + i;
@@ -79,7 +79,7 @@ class JobFileFuzzTest {
       switch (JobFile.parse(broken, defaults)) {
         case Good good -> assertThat(good.spec().tasks()).as(about).isNotEmpty();
         case Bad bad -> {
-          refused++;
+          rejected++;
           assertThat(bad.problems()).as(about).isNotEmpty().hasSizeLessThanOrEqualTo(51);
           assertThat(bad.problems())
               .as(about)
@@ -93,7 +93,7 @@ class JobFileFuzzTest {
       }
     }
     // Mutations in comments or values can be harmless, but most must be rejected.
-    assertThat(refused).isGreaterThan(350);
+    assertThat(rejected).isGreaterThan(350);
   }
 
   private static byte[] broken(Random random) {

@@ -481,7 +481,7 @@ public class JobFileTest {
   }
 
   @Test
-  void bombsAreRefusedCheaply() {
+  void bombsAreRejectedCheaply() {
     assertThat(bad("a: " + "[".repeat(100_000))).singleElement().asString().contains("SB-JOB-4");
     assertThat(bad("x".repeat(JobFile.BYTES_MAX + 1))).singleElement().asString().contains("413");
     StringBuilder many = new StringBuilder();

@@ -46,7 +46,7 @@ class NamespaceTest {
             "nightly");
     assertThat(good.spec().name()).isEqualTo("team-a/nightly");
     assertThat(good.spec().queue()).isEqualTo("team-a/etl");
-    assertThat(good.spec().subJobs()).containsExactly("team-a/load", "load", "team-b/load");
+    assertThat(good.spec().nestedJobs()).containsExactly("team-a/load", "load", "team-b/load");
     assertThat(good.schedule().after().jobs())
         .containsExactly("team-a/orders", "rates", "team-b/prices");
     assertThat(good.spec().tasks()).extracting(TaskSpec::name).contains("one", "two", "three");
@@ -73,7 +73,7 @@ class NamespaceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"team-a/x", "team-a/", "default/x"})
-  void aFileOfAnotherNamespaceIsRefused(String sent) {
+  void aFileOfAnotherNamespaceIsRejected(String sent) {
     Bad bad = (Bad) parse("{name: z, script: y,\nnamespace: team-b}", sent);
     assertThat(bad.problems())
         .singleElement()

@@ -86,7 +86,7 @@ class TaskEventsTest {
   }
 
   @Test
-  void afterARefusalTheNextPollStartsOnlyTheRest() {
+  void afterARejectionTheNextPollStartsOnlyTheRest() {
     register("on: found, concurrency: {at-most: 1, when-full: refuse}");
     assertThat(poll("found", "1", "2").message()).contains("job load was refused");
     assertThat(stored()).isEmpty();

@@ -67,7 +67,7 @@ class WindowKeysTest {
   }
 
   @Test
-  void aWindowWithoutAScheduleIsRefused() {
+  void aWindowWithoutAScheduleIsRejected() {
     Bad bad = (Bad) JobFileTest.parse("script: x\nwindow: 1d");
     assertThat(bad.problems().getFirst().message())
         .isEqualTo("\"window\" requires a \"schedule\"; add one");

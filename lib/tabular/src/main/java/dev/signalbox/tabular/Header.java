@@ -33,7 +33,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
     DATE
   }
 
-  /** Finds the header among the first records, and refuses a file in which it is uncertain. */
+  /** Finds the header among the first records, and rejects a file in which it is uncertain. */
   static Header find(List<Line> sample, FileFormat format, boolean spreadsheet) {
     List<Line> lines = sample.stream().filter(line -> line.width() > 0).toList();
     int first = spreadsheet ? firstColumn(lines) : 0;
@@ -66,7 +66,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
           format.withSkip((int) lines.getFirst().number() - 1));
     }
     if (!given) {
-      refuseSecondHeader(header, rows, format);
+      rejectSecondHeader(header, rows, format);
     }
     List<String> names =
         Stream.of(header.texts()).limit(header.width()).skip(first).map(String::strip).toList();
@@ -82,7 +82,7 @@ record Header(List<String> names, long line, int first, int titles, boolean gues
    * Rejects a file whose next line looks more like the header. A title line can have as many fields
    * as the header below it.
    */
-  private static void refuseSecondHeader(Line header, List<Line> rows, FileFormat format) {
+  private static void rejectSecondHeader(Line header, List<Line> rows, FileFormat format) {
     if (rows.size() > 2
         && !isConfirmed(header, rows)
         && confirmations(rows.getFirst(), rows.subList(1, rows.size())) > 1) {

@@ -18,7 +18,7 @@ import dev.signalbox.ml.tree.Booster;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Picture;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;
 import dev.signalbox.sql.extended.Explainer;
@@ -38,13 +38,13 @@ public final class Explain {
       List.of("label_col", "explain.sample_rows", "explain.repeats");
 
   private final ExtendedStatement.Explain statement;
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Attributes attributes;
   private final Model model;
   private final Sources sources;
   private final Random random;
 
-  private Explain(ExtendedStatement.Explain statement, Extension.Context context, Model model) {
+  private Explain(ExtendedStatement.Explain statement, ExtendedSql.Context context, Model model) {
     this.statement = statement;
     this.context = context;
     this.attributes = Attributes.of(statement);
@@ -53,7 +53,7 @@ public final class Explain {
     this.random = new Random(attributes.integer("seed"));
   }
 
-  public static long run(ExtendedStatement.Explain statement, Extension.Context context)
+  public static long run(ExtendedStatement.Explain statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     return new Explain(statement, context, Models.load(context, statement.model())).run();
   }

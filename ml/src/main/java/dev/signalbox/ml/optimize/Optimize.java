@@ -8,7 +8,7 @@ import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -25,11 +25,11 @@ import java.util.Map;
 /** TO MAXIMIZE and TO MINIMIZE: writes each row's key columns and its value at the optimum. */
 public final class Optimize {
   private final ExtendedStatement.Optimize statement;
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Attributes attributes;
   private final Optimization declared;
 
-  private Optimize(ExtendedStatement.Optimize statement, Extension.Context context) {
+  private Optimize(ExtendedStatement.Optimize statement, ExtendedSql.Context context) {
     this.statement = statement;
     this.context = context;
     attributes = Attributes.of(statement);
@@ -37,7 +37,7 @@ public final class Optimize {
   }
 
   /** Returns the number of rows written. */
-  public static long run(ExtendedStatement.Optimize statement, Extension.Context context)
+  public static long run(ExtendedStatement.Optimize statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     Optimize optimize = new Optimize(statement, context);
     Tables tables = new Tables(context);

@@ -9,7 +9,7 @@ import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.table.Destination;
 import dev.signalbox.ml.table.TableColumn;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;

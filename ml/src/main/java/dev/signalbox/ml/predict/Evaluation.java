@@ -16,7 +16,7 @@ import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.table.Destination;
 import dev.signalbox.ml.table.TableColumn;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -35,12 +35,12 @@ public final class Evaluation {
   private static final String BASELINE = "validation.baseline";
   private static final String CONFUSION = "validation.confusion_matrix";
 
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Model model;
   private final Attributes attributes;
   private final Scorecard scorecard;
 
-  private Evaluation(Extension.Context context, Model model, Attributes attributes) {
+  private Evaluation(ExtendedSql.Context context, Model model, Attributes attributes) {
     this.context = context;
     this.model = model;
     this.attributes = attributes;
@@ -53,7 +53,7 @@ public final class Evaluation {
   }
 
   /** Returns the number of rows written. */
-  public static long run(ExtendedStatement.Evaluate statement, Extension.Context context)
+  public static long run(ExtendedStatement.Evaluate statement, ExtendedSql.Context context)
       throws SQLException, IOException {
 
     Model model = Models.load(context, statement.model());

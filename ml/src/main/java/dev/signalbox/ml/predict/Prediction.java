@@ -15,7 +15,7 @@ import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -27,14 +27,14 @@ import java.util.stream.IntStream;
 
 /** TO PREDICT: writes or returns the selected rows with a prediction for each. */
 public final class Prediction {
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Model model;
   private final Scoring scoring;
   private final Predictor predictor;
   private final boolean probabilities;
 
   private Prediction(
-      Extension.Context context, Model model, Predictor predictor, boolean probabilities) {
+      ExtendedSql.Context context, Model model, Predictor predictor, boolean probabilities) {
     this.context = context;
     this.model = model;
     this.scoring =
@@ -52,7 +52,7 @@ public final class Prediction {
   }
 
   /** Returns the number of rows written. */
-  public static long run(ExtendedStatement.Predict statement, Extension.Context context)
+  public static long run(ExtendedStatement.Predict statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     Tables tables = new Tables(context);
     Model model = Models.load(context, statement.model());

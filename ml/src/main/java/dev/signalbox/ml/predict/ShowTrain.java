@@ -5,7 +5,7 @@ import dev.signalbox.ml.store.Models.Version;
 import dev.signalbox.ml.table.ListRows;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -21,7 +21,7 @@ public final class ShowTrain {
 
   private ShowTrain() {}
 
-  public static long run(ExtendedStatement.ShowTrain statement, Extension.Context context)
+  public static long run(ExtendedStatement.ShowTrain statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     ShowTrain table = new ShowTrain();
     List<Version> versions;

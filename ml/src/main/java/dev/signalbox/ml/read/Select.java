@@ -1,7 +1,7 @@
 package dev.signalbox.ml.read;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;

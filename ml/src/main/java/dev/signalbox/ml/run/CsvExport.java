@@ -3,7 +3,7 @@ package dev.signalbox.ml.run;
 import dev.signalbox.copy.file.CsvWriter;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
@@ -16,7 +16,7 @@ final class CsvExport {
   private CsvExport() {}
 
   /** Returns the number of rows. Fails first if an INTO table cannot be written. */
-  static long write(ExtendedStatement.Run statement, Path file, Extension.Context context)
+  static long write(ExtendedStatement.Run statement, Path file, ExtendedSql.Context context)
       throws SQLException, IOException {
     Tables tables = new Tables(context);
     for (Name table : statement.tables()) {

@@ -1,6 +1,6 @@
 package dev.signalbox.ml.run;
 
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.child.TableFiles;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
@@ -11,14 +11,14 @@ import java.util.List;
 /** The entry point of this package, which the SQL process loads by name. */
 public final class CsvFiles implements TableFiles {
   @Override
-  public long exportRows(ExtendedStatement.Run statement, Path file, Extension.Context context)
+  public long exportRows(ExtendedStatement.Run statement, Path file, ExtendedSql.Context context)
       throws SQLException, IOException {
     return CsvExport.write(statement, file, context);
   }
 
   @Override
   public long importTables(
-      ExtendedStatement.Run statement, List<Path> files, Extension.Context context)
+      ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException {
     return CsvImport.load(statement, files, context);
   }

@@ -13,7 +13,7 @@ import dev.signalbox.rows.column.ValueText;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -32,7 +32,7 @@ final class CsvImport {
   private CsvImport() {}
 
   /** Replaces all INTO tables in one transaction, and returns their number of rows. */
-  static long load(ExtendedStatement.Run statement, List<Path> files, Extension.Context context)
+  static long load(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException {
     Tables tables = new Tables(context);
     long count = 0;

@@ -8,7 +8,7 @@ import dev.signalbox.ml.table.StagingTable;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -53,7 +53,7 @@ public final class ModelStore {
 
   private final Tables tables;
 
-  public ModelStore(Extension.Context context) {
+  public ModelStore(ExtendedSql.Context context) {
     this.tables = new Tables(context);
   }
 

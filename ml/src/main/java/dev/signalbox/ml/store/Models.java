@@ -10,7 +10,7 @@ import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.store.ModelStore.Parts;
 import dev.signalbox.ml.table.StagingTable;
 import dev.signalbox.ml.table.Tables;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -51,7 +51,7 @@ public final class Models {
   private Models() {}
 
   /** Adds a version, and drops those beyond the model's limit. */
-  public static void save(Extension.Context context, Name name, Model model)
+  public static void save(ExtendedSql.Context context, Name name, Model model)
       throws SQLException, IOException {
     OptionalInt asked = ((ExtendedStatement.Train) context.statement()).keptVersions();
     long saved =
@@ -97,7 +97,7 @@ public final class Models {
     context.log().line("This is version " + saved + " of " + name.text() + ".");
   }
 
-  private static void warnOfOtherClass(Extension.Context context, Model model, JsonNode previous) {
+  private static void warnOfOtherClass(ExtendedSql.Context context, Model model, JsonNode previous) {
     int positive = model.scoring().positive();
     if (model.label().classes().size() == 2
         && !model.isClustering()
@@ -114,7 +114,7 @@ public final class Models {
    * Loads the previous versions. Damage only discards them, because retraining is how users repair
    * a model.
    */
-  private static Parts previous(Extension.Context context, Name name, StagingTable staging)
+  private static Parts previous(ExtendedSql.Context context, Name name, StagingTable staging)
       throws SQLException, IOException {
     if (new Tables(context).columns(staging.target()).isEmpty()) {
       return NO_PARTS;
@@ -142,7 +142,7 @@ public final class Models {
   }
 
   /** Throws an {@link ExtendedException} if the table is missing, damaged or not a model. */
-  public static Model load(Extension.Context context, Name name) throws SQLException, IOException {
+  public static Model load(ExtendedSql.Context context, Name name) throws SQLException, IOException {
     Version version = version(context, name);
     if (version.number() > 1) {
       context
@@ -158,7 +158,7 @@ public final class Models {
   }
 
   /** The latest version, or the one that a name such as {@code churn@3} chooses. */
-  public static Version version(Extension.Context context, Name name)
+  public static Version version(ExtendedSql.Context context, Name name)
       throws SQLException, IOException {
     List<String> wanted = new ArrayList<>(List.of(VERSION, METADATA, PARAMETERS, FEATURES));
     Name model = withoutVersion(name).orElse(null);
@@ -181,7 +181,7 @@ public final class Models {
   }
 
   /** All versions, oldest first. Their models lack the parameters. */
-  public static List<Version> list(Extension.Context context, Name name)
+  public static List<Version> list(ExtendedSql.Context context, Name name)
       throws SQLException, IOException {
     Name model =
         new Tables(context).find(name).isPresent() ? name : withoutVersion(name).orElse(name);

@@ -5,7 +5,7 @@ import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -86,7 +86,7 @@ public final class ComputedColumns {
     }
   }
 
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
 
   private final Session session;
   private final List<TableColumn> added;
@@ -96,7 +96,7 @@ public final class ComputedColumns {
   private Predicate<String> copied = _ -> true;
 
   private ComputedColumns(
-      Extension.Context context, List<TableColumn> added, StagingTable staging) {
+      ExtendedSql.Context context, List<TableColumn> added, StagingTable staging) {
     this.context = context;
     this.session = staging.session();
     this.added = added;
@@ -119,7 +119,7 @@ public final class ComputedColumns {
       List<TableColumn> added,
       Computation computation)
       throws SQLException, IOException {
-    Extension.Context context = tables.context();
+    ExtendedSql.Context context = tables.context();
     if (name == null || context.storesElsewhere() || tables.session().product() == Product.OTHER) {
       try (SpooledColumns rows = new SpooledColumns(context, added)) {
         return name == null

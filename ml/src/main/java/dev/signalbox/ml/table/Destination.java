@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Where the small result of a statement goes: the table after INTO, or else the program's output.
  */
 public final class Destination {
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final @Nullable Name table;
 
   /** Fails if the table cannot be written, so create it before long work. */
-  public Destination(Extension.Context context, @Nullable Name table)
+  public Destination(ExtendedSql.Context context, @Nullable Name table)
       throws SQLException, IOException {
     this.context = context;
     this.table = table;

@@ -7,7 +7,7 @@ import dev.signalbox.copy.db.TableName;
 import dev.signalbox.copy.db.TargetColumn;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.rows.output.TypeId;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -29,13 +29,13 @@ final class ReplacementGuard {
   private static final Set<TypeId> CSV_TYPES =
       Set.of(TypeId.BOOLEAN, TypeId.BIGINT, TypeId.DOUBLE, TypeId.VARCHAR);
 
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Session session;
   private final Catalog catalog;
   private final Name name;
   private final TableName target;
 
-  ReplacementGuard(Extension.Context context, Session session, Name name, TableName target) {
+  ReplacementGuard(ExtendedSql.Context context, Session session, Name name, TableName target) {
     this.context = context;
     this.session = session;
     this.catalog = new Catalog(session);
@@ -73,7 +73,7 @@ final class ReplacementGuard {
     }
     if (!context.storesElsewhere()
         && isReadBy(context.statement().select(), null, new HashSet<>())) {
-      throw refusal("is read by the statement's own query");
+      throw rejection("is read by the statement's own query");
     }
     if (!mayBeUnmarkedResult() && !isMarked()) {
       throw notAResult();
@@ -221,10 +221,10 @@ final class ReplacementGuard {
   }
 
   private ExtendedException notAResult() {
-    return refusal("exists, and is not the result of an extended statement");
+    return rejection("exists, and is not the result of an extended statement");
   }
 
-  private ExtendedException refusal(String reason) {
+  private ExtendedException rejection(String reason) {
     return Catalog.badTarget(
         name,
         reason

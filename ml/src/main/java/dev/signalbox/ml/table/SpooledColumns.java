@@ -7,7 +7,7 @@ import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.rows.output.Value;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.database.Rows;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ final class SpooledColumns implements ComputedColumns.Selected, AutoCloseable {
   private static final TableColumn NUMBER =
       new TableColumn(ComputedColumns.ROW, TableColumn.Type.BIGINT);
 
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private final Session source;
   private final List<TableColumn> added;
   private final TypedRows selected;
@@ -36,7 +36,7 @@ final class SpooledColumns implements ComputedColumns.Selected, AutoCloseable {
   private List<Column> columns = List.of();
   private Predicate<String> copied = _ -> true;
 
-  SpooledColumns(Extension.Context context, List<TableColumn> added) throws IOException {
+  SpooledColumns(ExtendedSql.Context context, List<TableColumn> added) throws IOException {
     this.context = context;
     this.source = new Session(context.database(), context.log(), context.cancellation());
     this.added = added;

@@ -5,7 +5,7 @@ import dev.signalbox.copy.db.Replacement;
 import dev.signalbox.copy.db.Session;
 import dev.signalbox.copy.db.Session.Product;
 import dev.signalbox.copy.db.TableName;
-import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.ExtendedSql;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -38,10 +38,10 @@ public final class Tables {
 
   private final Session session;
   private final Catalog catalog;
-  private final Extension.Context context;
+  private final ExtendedSql.Context context;
   private String training = "";
 
-  public Tables(Extension.Context context) {
+  public Tables(ExtendedSql.Context context) {
     this.context = context;
     this.session = new Session(context.store(), context.log(), context.cancellation());
     this.catalog = new Catalog(session);
@@ -55,7 +55,7 @@ public final class Tables {
     training = trainStatement;
   }
 
-  Extension.Context context() {
+  ExtendedSql.Context context() {
     return context;
   }
 

@@ -16,7 +16,7 @@ import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.read.Spool;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;
 import dev.signalbox.sql.extended.ExtendedException;

@@ -6,7 +6,7 @@ import dev.signalbox.ml.learn.Scoring;
 import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.model.Scorecard;
 import dev.signalbox.ml.read.Select;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;
 import java.sql.SQLException;

@@ -18,7 +18,7 @@ import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.train.MemoryBudget.Need;
 import dev.signalbox.ml.tree.NativeLibrary;
 import dev.signalbox.rows.output.Frame.Column;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.database.ReadOnlyException;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;

@@ -6,7 +6,7 @@ import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.tree.Booster;
 import dev.signalbox.ml.tree.TreeData;
-import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.ExtendedSql.Context;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Estimator;
 import dev.signalbox.sql.extended.TreeAttributes;
@@ -198,7 +198,7 @@ final class TreeTrainer implements Trainer {
       Progress progress)
       throws SQLException {
     int rounds = progress.rounds();
-    int patience = validate == null ? 0 : attributes.integer(EARLY_STOPPING, 0);
+    int earlyStoppingRounds = validate == null ? 0 : attributes.integer(EARLY_STOPPING, 0);
     int before = booster.rounds();
     Map<String, Double> best = Map.of();
     byte[] bestModel = {};
@@ -206,16 +206,16 @@ final class TreeTrainer implements Trainer {
     for (int round = 1; round <= rounds; round++) {
       Select.checkCancelled(context.cancellation());
       booster.update(before + round - 1, train);
-      if (patience == 0 && !progress.isDue(round)) {
+      if (earlyStoppingRounds == 0 && !progress.isDue(round)) {
         continue;
       }
       Map<String, Double> metrics = evaluate(booster, train, validate);
       progress.report(round, metrics);
-      if (patience == 0 || best.isEmpty() || improves(metrics, best)) {
+      if (earlyStoppingRounds == 0 || best.isEmpty() || improves(metrics, best)) {
         best = metrics;
         bestRound = round;
-        bestModel = patience > 0 || round == rounds ? booster.toBytes() : bestModel;
-      } else if (round - bestRound >= patience) {
+        bestModel = earlyStoppingRounds > 0 || round == rounds ? booster.toBytes() : bestModel;
+      } else if (round - bestRound >= earlyStoppingRounds) {
         break;
       }
     }

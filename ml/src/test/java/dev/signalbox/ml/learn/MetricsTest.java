@@ -32,7 +32,7 @@ class MetricsTest {
   }
 
   @Test
-  void aMetricOfAnotherKindOfModelIsRefused() {
+  void aMetricOfAnotherKindOfModelIsRejected() {
     assertThatThrownBy(() -> new Metrics(List.of("AUC"), 1))
         .hasMessageContainingAll("SB-MODEL-430", "a regression", "r2_score");
     assertThatThrownBy(() -> new Metrics(List.of("TruePositives"), 3))

@@ -170,16 +170,16 @@ abstract class ModelTablesContract {
   }
 
   @Test
-  void theProgramsTransactionIncludesTheResultOrRefusesIt() {
+  void theProgramsTransactionIncludesTheResultOrRejectsIt() {
     sql.run(
         "select 1 as x TO PREDICT undone.size" + USING, "begin", "insert into digits values (77)");
     String error = sql.error("select 99 as x TO PREDICT undone.size" + USING);
     List<String> inside = sql.rows("select x from undone");
     sql.run("rollback");
 
-    boolean refuses = database() == TestDatabase.MARIADB;
-    assertThat(error).matches(refuses ? "SB-MODEL-425.*" : "");
-    assertThat(inside).containsExactly(refuses ? "1" : "99");
+    boolean rejects = database() == TestDatabase.MARIADB;
+    assertThat(error).matches(rejects ? "SB-MODEL-425.*" : "");
+    assertThat(inside).containsExactly(rejects ? "1" : "99");
     assertThat(sql.rows("select x from undone")).containsExactly("1");
     assertThat(sql.rows("select * from digits where d = 77")).isEmpty();
   }

@@ -232,7 +232,7 @@ class ValidationTest {
           payments | validation.seed = 1, validation.select = "from payments" | cannot be combined
           payments, (select 1 as t) | validation.time_column = t | cannot split these rows
           """)
-  void aWrongAttributeIsRefused(String table, String attributes, String message) {
+  void aWrongAttributeIsRejected(String table, String attributes, String message) {
     assertThat(
             sql.error(
                 "from "
@@ -274,7 +274,7 @@ class ValidationTest {
   }
 
   @Test
-  void aRefusedTableOfClustersLeavesNoModel() {
+  void aRejectedTableOfClustersLeavesNoModel() {
     assertThat(
             sql.error(
                 "select x from payments TO TRAIN KMeans WITH idx_table_name = incomes INTO centers"))

@@ -69,7 +69,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
 
   private ClusterInfo withWorkers(ClusterInfo servers) {
     return ClusterDescription.with(
-        servers, replica.workerStatuses(ATTEMPTS_SHOWN_MAX), replica.state().lines());
+        servers, replica.workerStatuses(ATTEMPTS_SHOWN_MAX), replica.state().readyQueues());
   }
 
   private List<String> warnings(Group.Members members) {

@@ -42,7 +42,7 @@ public final class ClusterDescription {
           .ifPresent(each -> tell(member, each, last));
       Conditions.Condition condition = conditions.of(member.getId());
       member
-          .setRefusal(condition.refusal())
+          .setRefusal(condition.rejection())
           .setLacksRuns(condition.lacksRuns())
           .setUiUrl(condition.uiUrl());
     }
@@ -93,7 +93,7 @@ public final class ClusterDescription {
   }
 
   /** Adds the workers to a description of the servers. */
-  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues lines) {
+  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues readyQueues) {
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {
       ClusterInfo.Worker.Builder each =
@@ -101,9 +101,9 @@ public final class ClusterDescription {
               .setId(worker.id().value())
               .setSlots(worker.slots())
               .addAllLabels(worker.labels())
-              .setDrained(lines.policy().isDrained(worker.id()))
+              .setDrained(readyQueues.policy().isDrained(worker.id()))
               .setRunning(worker.running());
-      lines
+      readyQueues
           .worker(worker.id())
           .ifPresent(
               known ->
@@ -112,7 +112,7 @@ public final class ClusterDescription {
                           ResourceMessages.usage(known.used(), known.capacity().resources()))
                       .setEnforcement(known.capacity().enforcement())
                       .addAllProblems(known.capabilities().problems())
-                      .addAllReservedFor(lines.quotas().access().reservedFor(known)));
+                      .addAllReservedFor(readyQueues.quotas().access().reservedFor(known)));
       worker.attempts().forEach(attempt -> each.addAttempts(attempt.toString()));
       worker.silentNs().ifPresent(silent -> each.setSilent(Durations.fromNanos(silent)));
     }

@@ -119,7 +119,7 @@ public final class ClusterWatch {
 
   private void forgetRemoved(Group.Members members) {
     State state = replica.state();
-    for (String id : state.lines().heaps().servers()) {
+    for (String id : state.readyQueues().heaps().servers()) {
       if (members.find(id).isEmpty() && state.worker(new WorkerId(id)).isEmpty()) {
         var _ = replica.commands().report(new QueueCommand.ForgetServer(new WorkerId(id)));
       }

@@ -20,13 +20,13 @@ final class Conditions {
 
   /**
    * A member's latest health report.
-   * @param refusal why it rejects new writes; empty if it accepts them
+   * @param rejection why it rejects new writes; empty if it accepts them
    * @param lacksRuns whether it has yet to fetch runs that ended before it joined
    * @param settings empty from a worker, or from a release that does not report them
    * @param toldNs the monotonic time of the report
    */
   record Condition(
-      String refusal,
+      String rejection,
       boolean lacksRuns,
       boolean stopping,
       Map<String, String> settings,
@@ -79,7 +79,7 @@ final class Conditions {
   Optional<Member> successor(Members members, Predicate<String> eligible, List<Progress> progress) {
     return members.voters().stream()
         .filter(member -> eligible.test(member.id()) && !of(member.id()).stopping())
-        .filter(member -> told.containsKey(member.id()) && of(member.id()).refusal().isEmpty())
+        .filter(member -> told.containsKey(member.id()) && of(member.id()).rejection().isEmpty())
         .filter(member -> !ClusterDescription.silent(member.id(), progress))
         .max(Comparator.comparingLong(member -> index(member, progress)));
   }

@@ -59,7 +59,7 @@ public final class HandOver {
     if (replica.policy().drained().contains(self)) {
       return Optional.of("drained");
     }
-    return membership.hasMoved() ? Optional.of("new address") : replica.commands().refusalHere();
+    return membership.hasMoved() ? Optional.of("new address") : replica.commands().rejectionHere();
   }
 
   private Optional<Member> successor(String wanted) {

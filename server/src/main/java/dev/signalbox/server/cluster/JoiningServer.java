@@ -43,7 +43,7 @@ public final class JoiningServer {
   private static final int ID_CHARS = 5;
   private static final long ASK_MS_MAX = 5_000;
   private static final long PAUSE_NS = 300_000_000;
-  private static final long PATIENCE_NS = 60_000_000_000L;
+  private static final long TIMEOUT_NS = 60_000_000_000L;
 
   private final List<String> members;
   private final Optional<Credential> token;
@@ -132,7 +132,7 @@ public final class JoiningServer {
   private <T> Optional<T> firstOf(
       Predicate<Map<String, StatusRuntimeException>> giveUp, Function<Channel, T> question)
       throws IOException {
-    long deadlineNs = System.nanoTime() + PATIENCE_NS;
+    long deadlineNs = System.nanoTime() + TIMEOUT_NS;
     String failures = "";
     do {
       Map<String, StatusRuntimeException> answers = new HashMap<>();

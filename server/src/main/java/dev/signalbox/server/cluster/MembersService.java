@@ -113,18 +113,18 @@ public final class MembersService implements AutoCloseable {
   }
 
   private RemoveResponse remove(RemoveRequest request) throws Exception {
-    String refusal = refusal(() -> cluster.membership().removeHere(request.getId()));
-    return RemoveResponse.newBuilder().setRefusal(refusal).build();
+    String rejection = rejection(() -> cluster.membership().removeHere(request.getId()));
+    return RemoveResponse.newBuilder().setRefusal(rejection).build();
   }
 
   private RaiseLevelResponse raiseLevel() throws Exception {
-    String refusal = refusal(cluster.upgrades()::finalizeHere);
-    return RaiseLevelResponse.newBuilder().setRefusal(refusal).build();
+    String rejection = rejection(cluster.upgrades()::finalizeHere);
+    return RaiseLevelResponse.newBuilder().setRefusal(rejection).build();
   }
 
   private TransferLeaderResponse transferLeader(TransferLeaderRequest request) throws Exception {
-    String refusal = refusal(() -> cluster.handOver().transfer(request.getId()));
-    return TransferLeaderResponse.newBuilder().setRefusal(refusal).build();
+    String rejection = rejection(() -> cluster.handOver().transfer(request.getId()));
+    return TransferLeaderResponse.newBuilder().setRefusal(rejection).build();
   }
 
   private interface Change {
@@ -132,7 +132,7 @@ public final class MembersService implements AutoCloseable {
   }
 
   /** Applies a change. Returns the coded error message, or an empty string on success. */
-  private static String refusal(Change change) throws IOException, InterruptedException {
+  private static String rejection(Change change) throws IOException, InterruptedException {
     try {
       change.apply();
       return "";

@@ -62,7 +62,7 @@ public final class MembershipCheck {
    * Rejects starting a cluster member on demand, because it would listen on a random port that
    * clients do not know.
    */
-  public static void refuseLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)
+  public static void rejectLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)
       throws IOException {
     if (onDemand && !cluster.alone()) {
       throw new CodedIOException(
@@ -77,7 +77,7 @@ public final class MembershipCheck {
    * Rejects joining with a data directory that founded its own cluster, because its data would be
    * lost.
    */
-  public static void refuseFounder(Cluster cluster, DataDir dataDir) throws IOException {
+  public static void rejectFounder(Cluster cluster, DataDir dataDir) throws IOException {
     if (dataDir.founded()
         && cluster.alone()
         && !Files.exists(dataDir.root().resolve(DataDir.FOUNDED_WITH_JOIN))) {

@@ -127,7 +127,7 @@ public final class Upgrades {
     if (replica.level().isBelow(FeatureLevel.CURRENT)
         && replica.leads()
         && replica.alone()
-        && replica.commands().refusalHere().isEmpty()
+        && replica.commands().rejectionHere().isEmpty()
         && plan(recentNs).blockers().isEmpty()) {
       try {
         finalizeHere();
@@ -180,7 +180,7 @@ public final class Upgrades {
           .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw ApiErrors.runAgain(
-          replica.commands().refusalHere().orElse("a quorum did not confirm the change"));
+          replica.commands().rejectionHere().orElse("a quorum did not confirm the change"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ApiErrors.runAgain("this server is stopping");

@@ -104,7 +104,7 @@ public final class WorkerLeaseCalls {
         .setBuild(build)
         .addAllLabels(worker.labels())
         .setCapacity(ByteString.copyFrom(worker.capacity().toBytes()))
-        .setRefusal(replica.commands().refusalHere().orElse(""))
+        .setRefusal(replica.commands().rejectionHere().orElse(""))
         .setStopping(stopping)
         .setLacksRuns(!replica.history().isComplete());
   }

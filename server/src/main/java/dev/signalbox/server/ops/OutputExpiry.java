@@ -59,7 +59,7 @@ final class OutputExpiry {
   }
 
   private <T> T read(Function<StoredOutput, T> view) {
-    return replica.read(state -> view.apply(state.lines().quotas().stored()));
+    return replica.read(state -> view.apply(state.readyQueues().quotas().stored()));
   }
 
   /**

@@ -6,8 +6,8 @@ import dev.signalbox.server.platform.ServerContext;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.runtime.Ticker;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.NodeClock;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.log.DiskGate;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.MemberCalls;
@@ -65,15 +65,15 @@ public final class Raft {
   public static StateApplier.Ports ports(
       ServerConfig config, Archive archive, QueueCommand.RegisterWorker worker, WorkerPort port) {
     var limits =
-        new NodeSettings.Limits(
+        new ReplicaSettings.Limits(
             config.limits().liveRuns(),
             config.limits().jobs(),
             Runtime.getRuntime().maxMemory() / HEAP_PER_LIVE_BYTE);
     var settings =
-        new NodeSettings(
+        new ReplicaSettings(
             worker, limits, config.cluster().lease(), config.queues(), config.engines().defaults());
     var clock =
-        new NodeClock(
+        new ServerClocks(
             new LeaderClock(InstantSource.system(), System::nanoTime),
             System::nanoTime,
             BootClock::nanos);

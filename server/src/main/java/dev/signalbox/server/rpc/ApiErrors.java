@@ -201,10 +201,10 @@ public final class ApiErrors {
               "the limit of %s request ids in 24 h is reached; submit without an id, or retry later"
                   .formatted(rejected.detail()));
       case UNKNOWN_JOB -> noSuchJob(rejected.detail(), "");
-      case JOB_CHANGED, TOO_MANY_JOBS, JOB_ORDER -> refusedJobs(rejected);
+      case JOB_CHANGED, TOO_MANY_JOBS, JOB_ORDER -> rejectedJobs(rejected);
       case UNKNOWN_BACKFILL -> noSuchBackfill(rejected.detail());
       case BACKFILL_ENDED, BACKFILL_OVERLAPS, TICK_LIVE, TOO_MANY_BACKFILLS ->
-          refusedBackfill(rejected);
+          rejectedBackfill(rejected);
       case UNKNOWN_VALUE, TOO_MANY_VALUES -> ofValue(SharedValue.Kind.SECRET, rejected);
       case CODED -> ServiceException.of(rejected.detail());
       case WRONG_ENGINE -> new ServiceException(ErrorCode.SPEC_INVALID, rejected.detail());
@@ -252,7 +252,7 @@ public final class ApiErrors {
   }
 
   /** A rejected change of registered jobs. */
-  private static ServiceException refusedJobs(Decision.Rejected rejected) {
+  private static ServiceException rejectedJobs(Decision.Rejected rejected) {
     String what = rejected.detail();
     return switch (rejected.reason()) {
       case JOB_CHANGED ->
@@ -269,7 +269,7 @@ public final class ApiErrors {
     };
   }
 
-  private static ServiceException refusedBackfill(Decision.Rejected rejected) {
+  private static ServiceException rejectedBackfill(Decision.Rejected rejected) {
     String what = rejected.detail();
     String why =
         switch (rejected.reason()) {

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * the bucket's listing, so it also finds what an outage or a crash has left.
  *
  * <p>A pass stops with {@link References.UnprovenException} if a server cannot tell. If the bucket
- * refuses a deletion, the pass fails only after it has tried the others.
+ * rejects a deletion, the pass fails only after it has tried the others.
  */
 final class ArchiveRetention {
   private final OwnDirectory directory;
   private final References own;
   private final References others;
-  private volatile @Nullable BucketException refusal;
+  private volatile @Nullable BucketException rejection;
 
   ArchiveRetention(OwnDirectory directory, References own, References others) {
     this.directory = directory;
@@ -52,7 +52,7 @@ final class ArchiveRetention {
               ? directory.page(ObjectKeys.OUTPUTS, page.getLast())
               : List.of();
     }
-    reportRefusal();
+    reportRejection();
   }
 
   /** Only objects that were uploaded before the time are considered. */
@@ -75,7 +75,7 @@ final class ArchiveRetention {
       }
     }
     delete(List.copyOf(latest.values()), superseded);
-    reportRefusal();
+    reportRejection();
   }
 
   /**
@@ -96,14 +96,14 @@ final class ArchiveRetention {
     } catch (BucketException e) {
       // An outage ends the pass.
       directory.requireExists();
-      refusal = new BucketException(key + ": " + e.getMessage(), e);
+      rejection = new BucketException(key + ": " + e.getMessage(), e);
     }
   }
 
-  private void reportRefusal() throws BucketException {
-    BucketException refused = refusal;
-    if (refused != null) {
-      throw refused;
+  private void reportRejection() throws BucketException {
+    BucketException rejected = rejection;
+    if (rejected != null) {
+      throw rejected;
     }
   }
 }

@@ -122,10 +122,10 @@ public final class Listeners implements AutoCloseable {
         taken = e;
       }
     }
-    throw refused(address, option, taken.getCause() == null ? taken : taken.getCause());
+    throw rejected(address, option, taken.getCause() == null ? taken : taken.getCause());
   }
 
-  private static CompletionException refused(Address address, String option, Throwable cause) {
+  private static CompletionException rejected(Address address, String option, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
     // Netty's native transport prefixes the message with the name of the system call.
     String why = message.substring(message.lastIndexOf(": ") + 1).strip();
@@ -152,7 +152,7 @@ public final class Listeners implements AutoCloseable {
     try {
       grpc.join();
     } catch (CompletionException e) {
-      throw e.getCause() instanceof IOException refused ? refused : new IOException(e.getCause());
+      throw e.getCause() instanceof IOException rejected ? rejected : new IOException(e.getCause());
     }
   }
 

@@ -40,9 +40,9 @@ public final class Containers {
   }
 
   /** Adds the engines of a separate worker process. */
-  void addTo(Worker worker, Supervisors keepers) throws IOException {
+  void addTo(Worker worker, Supervisors supervisors) throws IOException {
     String cluster = cluster(dataDir.workerKey().getBytes(StandardCharsets.US_ASCII));
-    addDocker(worker, keepers, cluster, SqlContainers.NONE);
+    addDocker(worker, supervisors, cluster, SqlContainers.NONE);
     if (config.worker().kubernetes().isPresent()) {
       KubernetesEngine.Config engine = kubernetes(SqlContainers.NONE, run -> false);
       Pods pods = new Pods(engine.place(), cluster);
@@ -55,11 +55,11 @@ public final class Containers {
   }
 
   /** Adds the engines of a server's own worker, which also runs SQL and Argo workflows. */
-  Suspensions addTo(Worker worker, Supervisors keepers, WorkflowRuns runs) throws IOException {
+  Suspensions addTo(Worker worker, Supervisors supervisors, WorkflowRuns runs) throws IOException {
     SqlContainers sql =
         new SqlContainers(config.sql().memory().value(), config.sql().outputMax().value());
 
-    addDocker(worker, keepers, cluster(dataDir.key()), sql);
+    addDocker(worker, supervisors, cluster(dataDir.key()), sql);
     if (config.worker().kubernetes().isEmpty()) {
       return Suspensions.NONE;
     }
@@ -77,7 +77,7 @@ public final class Containers {
         .orElse(Suspensions.NONE);
   }
 
-  private void addDocker(Worker worker, Supervisors keepers, String cluster, SqlContainers sql)
+  private void addDocker(Worker worker, Supervisors supervisors, String cluster, SqlContainers sql)
       throws IOException {
     if (config.worker().docker().isPresent()) {
       DockerEngine.Config engine =
@@ -90,7 +90,7 @@ public final class Containers {
       worker.with(
           List.of(EngineKinds.CONTAINER),
           staging.around(
-              EngineKinds.CONTAINER, listener -> new DockerEngine(engine, keepers, listener)));
+              EngineKinds.CONTAINER, listener -> new DockerEngine(engine, supervisors, listener)));
     }
   }
 

@@ -32,7 +32,7 @@ public final class OwnCapabilities {
     if (worker == null) {
       return;
     }
-    checks.want(state.lines().quotas().access().wanted(worker));
+    checks.want(state.readyQueues().quotas().access().wanted(worker));
     Capabilities found = checks.poll();
     if (!found.equals(worker.capabilities()) && reporting.compareAndSet(false, true)) {
       Uncaught.watch(

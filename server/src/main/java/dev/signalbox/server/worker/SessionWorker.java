@@ -37,13 +37,13 @@ public final class SessionWorker implements AutoCloseable {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("signalbox-orders").daemon().factory());
   private final Ticker later = new Ticker("signalbox-later");
-  private final Supervisors keepers;
+  private final Supervisors supervisors;
   private final Worker worker;
 
   public SessionWorker(ServerConfig config, DataDir dataDir, ServerSession session)
       throws IOException {
     Path directory = dataDir.dir("worker");
-    keepers = LocalWorker.supervisors(directory);
+    supervisors = LocalWorker.supervisors(directory);
     SupervisedEngine.Config places =
         new SupervisedEngine.Config(
             directory,
@@ -64,14 +64,14 @@ public final class SessionWorker implements AutoCloseable {
             .with(session::credentials, directory.resolve(LocalWorker.CREDENTIALS))
             .with(
                 List.of("command", "script"),
-                staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
+                staging.around("process", listener -> new ProcessEngine(places, supervisors, listener)))
             .with(List.of(Action.Wait.KIND), ProbeEngine::new);
-    new Containers(config, dataDir, staging).addTo(worker, keepers);
-    keepers.begin();
+    new Containers(config, dataDir, staging).addTo(worker, supervisors);
+    supervisors.begin();
   }
 
   public Supervisors supervisors() {
-    return keepers;
+    return supervisors;
   }
 
   public WorkerPort port() {
@@ -91,6 +91,6 @@ public final class SessionWorker implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     worker.close();
-    keepers.close();
+    supervisors.close();
   }
 }

@@ -175,10 +175,10 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
               .join()
               .getId();
     } catch (ServiceException | CompletionException e) {
-      ServiceException refusal = ApiErrors.from(e);
-      return switch (refusal.status()) {
-        case UNAVAILABLE, OUTCOME_UNKNOWN, DISK_FULL -> throw new IllegalStateException(refusal);
-        default -> run + " was not retried: " + refusal.getMessage();
+      ServiceException rejection = ApiErrors.from(e);
+      return switch (rejection.status()) {
+        case UNAVAILABLE, OUTCOME_UNKNOWN, DISK_FULL -> throw new IllegalStateException(rejection);
+        default -> run + " was not retried: " + rejection.getMessage();
       };
     }
   }

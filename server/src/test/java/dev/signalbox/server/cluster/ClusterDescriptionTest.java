@@ -139,10 +139,10 @@ class ClusterDescriptionTest {
         .startsWith("The setting lease is 1m on m2, but 5s on the leader m1.");
   }
 
-  private static RenewRequest renewal(String member, String refusal, boolean lacksRuns) {
+  private static RenewRequest renewal(String member, String rejection, boolean lacksRuns) {
     return RenewRequest.newBuilder()
         .setWorker(member)
-        .setRefusal(refusal)
+        .setRefusal(rejection)
         .setLacksRuns(lacksRuns)
         .build();
   }

@@ -90,7 +90,7 @@ public final class FakeReplica
   public final List<InputPart> inputs = new CopyOnWriteArrayList<>();
   public final AtomicInteger reads = new AtomicInteger();
   public final AtomicInteger fetches = new AtomicInteger();
-  public volatile @Nullable String refusal;
+  public volatile @Nullable String rejection;
   public volatile @Nullable RuntimeException submitFailure;
   public volatile boolean stale;
   public volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
@@ -409,8 +409,8 @@ public final class FakeReplica
   }
 
   @Override
-  public Optional<String> refusal() {
-    return Optional.ofNullable(refusal);
+  public Optional<String> rejection() {
+    return Optional.ofNullable(rejection);
   }
 
   // ---- OutputSource --------------------------------------------------------------------------

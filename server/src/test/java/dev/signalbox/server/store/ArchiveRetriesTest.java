@@ -21,7 +21,7 @@ class ArchiveRetriesTest {
   private long nowSeconds;
   private final ArchiveRetries retries =
       new ArchiveRetries(1_000, () -> TimeUnit.SECONDS.toNanos(nowSeconds));
-  private final Set<String> refused = new HashSet<>(Set.of("a", "b"));
+  private final Set<String> rejected = new HashSet<>(Set.of("a", "b"));
   private final List<String> tried = new ArrayList<>();
 
   @BeforeEach
@@ -37,7 +37,7 @@ class ArchiveRetriesTest {
           directory,
           () -> {
             tried.add(name);
-            if (refused.contains(name)) {
+            if (rejected.contains(name)) {
               throw new BucketException("refused", null);
             }
           });
@@ -53,7 +53,7 @@ class ArchiveRetriesTest {
     }
     assertThat(tried).filteredOn("good"::equals).hasSize(100);
     assertThat(tried).filteredOn("a"::equals).hasSizeBetween(7, 9);
-    refused.clear();
+    rejected.clear();
     nowSeconds += 64;
     round("a");
     assertThat(retries.problem()).isEmpty();

@@ -2,7 +2,7 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.RunStage;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Workdir;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class ChainStage {
 
   /** Reads the stage, if there is one, and changes to the program's working directory. */
   static Optional<ChainStage> enter(Map<String, String> env, Workdir workdir)
-      throws RefusedException {
+      throws RejectedException {
     Optional<RunStage> stage = RunStage.in(env);
     if (stage.isEmpty()) {
       return Optional.empty();
@@ -46,11 +46,11 @@ final class ChainStage {
    *
    * @param runs the numbers of the program's TO RUN statements
    */
-  OrderRunner.Range range(List<Integer> runs) throws RefusedException {
+  OrderRunner.Range range(List<Integer> runs) throws RejectedException {
     int before = stage.runs();
     boolean exchanges = stage.kind() != RunStage.Kind.SQL;
     if (before + (exchanges ? 1 : 0) > runs.size()) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_INVALID_INPUT, RunStage.VARIABLE + " does not fit the program.");
     }
     if (exchanges) {
@@ -76,7 +76,7 @@ final class ChainStage {
     return outputs;
   }
 
-  long run(ExtendedStatement.Run statement, Extension.Context context)
+  long run(ExtendedStatement.Run statement, ExtendedSql.Context context)
       throws SQLException, IOException {
     Path input = files.resolve(env.getOrDefault(RunStage.INPUT_VARIABLE, ""));
     if (stage.kind() == RunStage.Kind.EXPORT) {

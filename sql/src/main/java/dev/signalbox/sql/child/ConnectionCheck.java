@@ -6,7 +6,7 @@ import dev.signalbox.rows.sql.SqlHandover;
 import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbs;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
 import java.io.DataInputStream;
@@ -65,14 +65,14 @@ final class ConnectionCheck {
       log.secrets().replace(source.secrets());
       Database.open(source, true, new DuckDbs(), log).close();
       return "";
-    } catch (RefusedException
+    } catch (RejectedException
         | SQLException
         | RuntimeException
         | LinkageError
         | ServiceConfigurationError e) {
       // An operator's driver may throw anything.
       String message =
-          e instanceof RefusedException ? String.valueOf(e.getMessage()) : e.toString();
+          e instanceof RejectedException ? String.valueOf(e.getMessage()) : e.toString();
       return log.secrets().blot(message).replaceAll("\\s+", " ");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

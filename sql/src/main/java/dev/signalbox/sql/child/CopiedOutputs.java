@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopiedOutputs implements Rows {
   private final Rows rows;
-  private final HandedOn handedOn;
+  private final SqlOutputs taskOutputs;
   private final List<OutputColumn> outputs;
   private final List<Integer> copied;
   private @Nullable List<Value> first;
   private List<Value> current = List.of();
 
-  private CopiedOutputs(Rows rows, HandedOn handedOn, List<OutputColumn> outputs) {
+  private CopiedOutputs(Rows rows, SqlOutputs taskOutputs, List<OutputColumn> outputs) {
     this.rows = rows;
-    this.handedOn = handedOn;
+    this.taskOutputs = taskOutputs;
     this.outputs = outputs;
     this.copied =
         IntStream.range(0, rows.columns().size())
@@ -32,9 +32,9 @@ final class CopiedOutputs implements Rows {
             .toList();
   }
 
-  static Rows remove(Rows rows, HandedOn handedOn, String statement) {
-    List<OutputColumn> outputs = handedOn.columns(rows.columns(), statement);
-    return outputs.isEmpty() ? rows : new CopiedOutputs(rows, handedOn, outputs);
+  static Rows remove(Rows rows, SqlOutputs taskOutputs, String statement) {
+    List<OutputColumn> outputs = taskOutputs.columns(rows.columns(), statement);
+    return outputs.isEmpty() ? rows : new CopiedOutputs(rows, taskOutputs, outputs);
   }
 
   @Override
@@ -52,12 +52,12 @@ final class CopiedOutputs implements Rows {
     if (before == null) {
       first = current;
       outputs.forEach(output -> output.add(current));
-      handedOn.put(outputs);
+      taskOutputs.put(outputs);
       return true;
     }
     for (OutputColumn output : outputs) {
       if (!current.get(output.index()).equals(before.get(output.index()))) {
-        throw LimitExceeded.ofHandedOn(
+        throw LimitExceeded.ofTaskOutput(
             output.name(),
             "differs between the copied rows. Give it one value, as max(id) OVER () does");
       }

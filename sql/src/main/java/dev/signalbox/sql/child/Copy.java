@@ -4,7 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
@@ -20,7 +20,7 @@ public interface Copy extends AutoCloseable {
   /** Opens a database. Only one DuckDB database may be open at a time. */
   @FunctionalInterface
   interface Opener {
-    Database open(Source source) throws RefusedException, InterruptedException;
+    Database open(Source source) throws RejectedException, InterruptedException;
   }
 
   /**
@@ -40,8 +40,8 @@ public interface Copy extends AutoCloseable {
       StderrLog log,
       Cancellation cancellation) {}
 
-  /** Refuses an unsuitable target, after the setup and before any statement runs. */
-  void check(Database database) throws RefusedException, InterruptedException;
+  /** Rejects an unsuitable target, after the setup and before any statement runs. */
+  void check(Database database) throws RejectedException, InterruptedException;
 
   /**
    * Runs the program's last statement, and may start to write its rows.
@@ -57,20 +57,20 @@ public interface Copy extends AutoCloseable {
    * @return the task outputs with the row count; those of an earlier attempt, if that has committed
    */
   Map<String, String> finish(Map<String, String> outputs)
-      throws RefusedException, InterruptedException;
+      throws RejectedException, InterruptedException;
 
   /** Discards what is not committed. */
   @Override
   void close() throws SQLException, IOException;
 
-  static Copy load(Context context) throws RefusedException {
+  static Copy load(Context context) throws RejectedException {
     try {
       return Class.forName("dev.signalbox.copy.task.CopyTask")
           .asSubclass(Copy.class)
           .getConstructor(Context.class)
           .newInstance(context);
     } catch (ReflectiveOperationException | LinkageError e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
           "this installation cannot copy rows, because it lacks the copy module. Install a complete package or image.");
     }

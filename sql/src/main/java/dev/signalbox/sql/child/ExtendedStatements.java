@@ -5,7 +5,7 @@ import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DropIn;
 import dev.signalbox.sql.database.Failure;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.extended.Attributes;
 import dev.signalbox.sql.extended.Checker;
@@ -36,7 +36,7 @@ final class ExtendedStatements {
   /** Keyed by the offset of the statement's body, because a session renumbers its statements. */
   private final Map<Integer, ExtendedStatement> parsed = new HashMap<>();
 
-  private @Nullable Extension extension;
+  private @Nullable ExtendedSql extension;
 
   private @Nullable ChainStage stage;
   private ModelLocation location = ModelLocation.OWN;
@@ -49,17 +49,17 @@ final class ExtendedStatements {
   /**
    * Parses and checks all extended statements.
    *
-   * @throws RefusedException at the first problem, or if this installation cannot run them
+   * @throws RejectedException at the first problem, or if this installation cannot run them
    */
   static ExtendedStatements check(String text, List<Statement> statements, Dialect dialect)
-      throws RefusedException {
+      throws RejectedException {
     return check(text, statements, dialect, null);
   }
 
   /** Parses and checks all extended statements. TO RUN is allowed only if a stage is given. */
   static ExtendedStatements check(
       String text, List<Statement> statements, Dialect dialect, @Nullable ChainStage stage)
-      throws RefusedException {
+      throws RejectedException {
     ExtendedStatements all = new ExtendedStatements();
     all.stage = stage;
     for (Statement statement : statements) {
@@ -73,7 +73,7 @@ final class ExtendedStatements {
           all.parsed.put(statement.body().startOffset(), one);
         } catch (ExtendedException e) {
           String report = FailureReport.ofInvalid(text, statement, failure(e, statement));
-          throw new RefusedException(report + (statements.size() > 1 ? "\n" + NOTHING_RAN : ""));
+          throw new RejectedException(report + (statements.size() > 1 ? "\n" + NOTHING_RAN : ""));
         }
       }
     }
@@ -96,15 +96,15 @@ final class ExtendedStatements {
   }
 
   /** The statements that this process runs, of those that were asked for. */
-  OrderRunner.Range range(OrderRunner.Range asked) throws RefusedException {
+  OrderRunner.Range range(OrderRunner.Range asked) throws RejectedException {
     return stage == null ? asked : stage.range(runs);
   }
 
-  private static Extension load() throws RefusedException {
+  private static ExtendedSql load() throws RejectedException {
     try {
-      return Extension.load();
+      return ExtendedSql.load();
     } catch (ReflectiveOperationException | LinkageError e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
           "this installation cannot run extended statements such as TO TRAIN, because"
               + " it lacks the model libraries. Install the wheels with the extra"
@@ -113,18 +113,18 @@ final class ExtendedStatements {
     }
   }
 
-  /** Sets where models and results go, and refuses a store that cannot take them. */
+  /** Sets where models and results go, and rejects a store that cannot take them. */
   void storeIn(
       ModelLocation chosen,
       List<Statement> statements,
       Database database,
       StderrLog log,
       Cancellation cancellation)
-      throws RefusedException, SQLException, IOException {
+      throws RejectedException, SQLException, IOException {
     location = chosen;
     if (parsed.size() == runs.size()) {
       if (chosen.other() != null) {
-        throw new RefusedException(
+        throw new RejectedException(
             ErrorCode.COPY_INVALID,
             "\"into\" needs a \"table\", because the program has no extended statement such as TO TRAIN. "
                 + NOTHING_RAN);
@@ -144,7 +144,7 @@ final class ExtendedStatements {
         if (each.kind() == Statement.Kind.EXTENDED && !runs.contains(each.number())) {
           Objects.requireNonNull(extension)
               .checkStore(
-                  new Extension.Context(
+                  new ExtendedSql.Context(
                       database,
                       each,
                       _ -> 0,
@@ -156,7 +156,7 @@ final class ExtendedStatements {
         }
       }
     } catch (ExtendedException e) {
-      throw new RefusedException(
+      throw new RejectedException(
           String.valueOf(e.getMessage()).replaceFirst("\\.?$", ". ") + NOTHING_RAN);
     }
   }
@@ -181,7 +181,7 @@ final class ExtendedStatements {
     ExtendedStatement statement = parsed(source);
     try (Database other = location.open(statement.written().isEmpty())) {
       return run(
-          new Extension.Context(
+          new ExtendedSql.Context(
               database,
               source,
               results,
@@ -193,7 +193,7 @@ final class ExtendedStatements {
     }
   }
 
-  private long run(Extension.Context context) throws SQLException, IOException {
+  private long run(ExtendedSql.Context context) throws SQLException, IOException {
     ExtendedStatement statement = context.statement();
     if (statement instanceof ExtendedStatement.Run run) {
       return Objects.requireNonNull(stage).run(run, context);

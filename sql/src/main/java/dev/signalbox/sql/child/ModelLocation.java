@@ -3,7 +3,7 @@ package dev.signalbox.sql.child;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.sql.database.Database;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.sql.SQLException;
@@ -22,22 +22,22 @@ record ModelLocation(@Nullable Opener other, String run) {
   /** Connects to the other data source. */
   @FunctionalInterface
   interface Opener {
-    Database open(boolean onlyReads) throws RefusedException, InterruptedException;
+    Database open(boolean onlyReads) throws RejectedException, InterruptedException;
   }
 
   /** The location for a program on {@code source} that stores in {@code target}. */
-  ModelLocation in(Source target, Source source, Opener opener) throws RefusedException {
+  ModelLocation in(Source target, Source source, Opener opener) throws RejectedException {
     if (target.isSameAs(source)) {
       return this;
     }
     if (Set.of("duckdb", "sqlite").contains(Datasource.kind(target.url()))
         && !Datasource.isFile(target.url())) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.MODEL_UNSUPPORTED_DATABASE,
           "a database in memory would lose the models and results. Store them in a file or on a server.");
     }
     if (isDuckDb(source) && isDuckDb(target)) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.MODEL_UNSUPPORTED_DATABASE,
           "a program cannot open two DuckDB data sources. ATTACH the other file, and write DATABASE.TABLE.");
     }
@@ -52,7 +52,7 @@ record ModelLocation(@Nullable Opener other, String run) {
   @Nullable Database open(boolean onlyReads) throws SQLException {
     try {
       return other == null ? null : other.open(onlyReads);
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       throw new ExtendedException(
           ErrorCode.SQL_DATABASE_UNAVAILABLE,
           ErrorCode.SQL_DATABASE_UNAVAILABLE.textOf(String.valueOf(e.getMessage())));

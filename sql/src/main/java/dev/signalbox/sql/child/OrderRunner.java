@@ -6,7 +6,7 @@ import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbStatements;
 import dev.signalbox.sql.database.Failure;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Defect;
 import dev.signalbox.sql.split.Dialect;
@@ -33,7 +33,7 @@ final class OrderRunner {
   private final SqlOrder order;
   private final Range range;
   private final FrameOutput output;
-  private final HandedOn handedOn;
+  private final SqlOutputs taskOutputs;
   private final StderrLog terminal;
   private final Cancellation cancellation;
 
@@ -54,7 +54,7 @@ final class OrderRunner {
     this.order = order;
     this.range = range;
     this.output = output;
-    this.handedOn = new HandedOn(order.valuesFile());
+    this.taskOutputs = new SqlOutputs(order.valuesFile());
     this.terminal = terminal;
     this.cancellation = cancellation;
   }
@@ -62,7 +62,7 @@ final class OrderRunner {
   /** Runs only one stage of a program with TO RUN. */
   void restrictTo(ChainStage own) {
     stage = own;
-    handedOn.putAll(own.earlierOutputs(order.params()));
+    taskOutputs.putAll(own.earlierOutputs(order.params()));
   }
 
   /** Sends the last statement's rows to the copy instead of the output. */
@@ -74,10 +74,10 @@ final class OrderRunner {
     location = chosen;
   }
 
-  void finishCopy() throws RefusedException, InterruptedException, IOException {
+  void finishCopy() throws RejectedException, InterruptedException, IOException {
     output.flush();
-    handedOn.replace(Objects.requireNonNull(copy).finish(handedOn.values()));
-    handedOn.write();
+    taskOutputs.replace(Objects.requireNonNull(copy).finish(taskOutputs.values()));
+    taskOutputs.write();
   }
 
   /** Whether all statements appear to be read-only when parsed as DuckDB SQL. */
@@ -103,7 +103,7 @@ final class OrderRunner {
    * @throws IOException if the output is closed
    */
   boolean run(Database database, Optional<DataInputStream> input)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     String text = order.sql().text();
     List<Statement> statements = split(database.dialect()).statements();
     rejectUnrunnable(split(database.dialect()), database.dialect());
@@ -120,7 +120,7 @@ final class OrderRunner {
     }
     extended.storeIn(location, statements, database, terminal, cancellation);
     StatementRunner runner =
-        new StatementRunner(database, output, handedOn, terminal, cancellation);
+        new StatementRunner(database, output, taskOutputs, terminal, cancellation);
     runner.use(extended);
     if (copy != null) {
       runner.copyTo(copy, statements.size());
@@ -146,7 +146,7 @@ final class OrderRunner {
     boolean whole = input.isEmpty() || runInput(database, statements.size(), input.get());
     if (whole) {
       if (copy == null) {
-        handedOn.write();
+        taskOutputs.write();
       }
       sayIfLost(database);
     }
@@ -155,11 +155,11 @@ final class OrderRunner {
 
   /** The source commits first, so a failed copy would lose the rows of DELETE … RETURNING. */
   private static void requireFinalQuery(List<Statement> statements, Dialect dialect)
-      throws RefusedException {
+      throws RejectedException {
     if (statements.isEmpty()
         || statements.getLast().kind() != Statement.Kind.QUERY
         || returnsChanges(statements.getLast(), dialect)) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.COPY_INVALID,
           "with \"into\", the last statement must be a query that changes no rows. No statement of the program was run.");
     }
@@ -174,16 +174,16 @@ final class OrderRunner {
 
   private boolean runInput(Database database, int before, DataInputStream from)
       throws SQLException, IOException {
-    SqlSession session = new SqlSession(from, output, handedOn, terminal, cancellation);
+    SqlSession session = new SqlSession(from, output, taskOutputs, terminal, cancellation);
     session.storeIn(location);
     return session.run(database, before);
   }
 
   /** Rejects psql commands and unterminated COPY data before anything runs. */
-  static void rejectUnrunnable(SplitProgram program, Dialect dialect) throws RefusedException {
+  static void rejectUnrunnable(SplitProgram program, Dialect dialect) throws RejectedException {
     if (dialect == Dialect.POSTGRES && !program.defects().isEmpty()) {
       Defect first = program.defects().getFirst();
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_SYNTAX,
           "line %s, column %s: %s. No statement of the program was run."
               .formatted(first.place().line(), first.place().column(), first.message()));

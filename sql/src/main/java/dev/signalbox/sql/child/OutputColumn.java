@@ -78,7 +78,7 @@ final class OutputColumn {
           }
         }
       }
-      case Value.Bytes bytes -> throw LimitExceeded.ofHandedOn(name, "is binary; cast it to text");
+      case Value.Bytes bytes -> throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
     }
   }
 
@@ -99,7 +99,7 @@ final class OutputColumn {
               : JsonArray.quoted(text.value());
       case Value.Array all ->
           all.values().stream().map(this::json).collect(Collectors.joining(",", "[", "]"));
-      case Value.Bytes bytes -> throw LimitExceeded.ofHandedOn(name, "is binary; cast it to text");
+      case Value.Bytes bytes -> throw LimitExceeded.ofTaskOutput(name, "is binary; cast it to text");
     };
   }
 
@@ -108,7 +108,7 @@ final class OutputColumn {
     chars += item.length() + (items.isEmpty() ? 0 : 1);
     items.add(item);
     if (chars > Outcome.VALUES_BYTES_MAX) {
-      throw LimitExceeded.ofHandedOn(
+      throw LimitExceeded.ofTaskOutput(
           name,
           "exceeds the limit of "
               + Outcome.VALUES_BYTES_MAX
@@ -128,7 +128,7 @@ final class OutputColumn {
   void putInto(Map<String, String> outputs) {
     if (name.endsWith(JSON)) {
       if (items.size() > 1) {
-        throw LimitExceeded.ofHandedOn(name, "has several rows; aggregate them, as with list()");
+        throw LimitExceeded.ofTaskOutput(name, "has several rows; aggregate them, as with list()");
       }
       // The line becomes NAME:=JSON.
       outputs.put(
@@ -138,7 +138,7 @@ final class OutputColumn {
     }
     boolean list = array || items.size() != 1;
     if (!list && hasLineBreak(items.getFirst())) {
-      throw LimitExceeded.ofHandedOn(name, "has a line break; an output must be a single line");
+      throw LimitExceeded.ofTaskOutput(name, "has a line break; an output must be a single line");
     }
     boolean json = list && items.stream().anyMatch(i -> i.contains(",") || hasLineBreak(i));
     String text = json ? JsonArray.of(items) : String.join(",", items);

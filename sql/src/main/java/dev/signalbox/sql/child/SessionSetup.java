@@ -5,7 +5,7 @@ import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.ReadOnlyException;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Splitter;
@@ -33,11 +33,11 @@ final class SessionSetup {
   }
 
   /**
-   * @throws RefusedException if a statement of the setup fails
+   * @throws RejectedException if a statement of the setup fails
    * @throws InterruptedException if the program was cancelled
    */
   void run(Database database)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     database.declare(params);
     if (setup.isEmpty()) {
       return;
@@ -51,7 +51,7 @@ final class SessionSetup {
   }
 
   private void runOne(Database database, Statement statement)
-      throws RefusedException, ReadOnlyException, IOException, InterruptedException {
+      throws RejectedException, ReadOnlyException, IOException, InterruptedException {
     String body = statement.body().text();
     try {
       StatementRunner.execute(database, statement, SessionSetup::drain, cancellation);
@@ -65,7 +65,7 @@ final class SessionSetup {
       String subject =
           ErrorCode.SQL_SETUP_FAILED.message(
               "statement " + statement.number() + " of the setup failed");
-      throw new RefusedException(FailureReport.text(subject, setup, statement, failure));
+      throw new RejectedException(FailureReport.text(subject, setup, statement, failure));
     }
   }
 

@@ -14,7 +14,7 @@ import dev.signalbox.sql.database.DatabaseTransfer;
 import dev.signalbox.sql.database.DuckDbs;
 import dev.signalbox.sql.database.ParquetSample;
 import dev.signalbox.sql.database.ReadOnlyException;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.database.Workdir;
@@ -146,7 +146,7 @@ public final class SqlProgram {
         });
   }
 
-  private static SqlOrder withProgram(SqlOrder order) throws IOException, RefusedException {
+  private static SqlOrder withProgram(SqlOrder order) throws IOException, RejectedException {
     if (order.programFile().isEmpty()) {
       return order;
     }
@@ -154,7 +154,7 @@ public final class SqlProgram {
       String text = Files.readString(Path.of(order.programFile()));
       return order.withProgram(text.startsWith("\ufeff") ? text.substring(1) : text);
     } catch (CharacterCodingException e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_INVALID_INPUT,
           "the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
               + " MySQL or MariaDB is text if it was made with --hex-blob");
@@ -163,14 +163,14 @@ public final class SqlProgram {
 
   /** Runs a program, and says whether it has succeeded. */
   interface Work {
-    boolean run() throws RefusedException, SQLException, IOException, InterruptedException;
+    boolean run() throws RejectedException, SQLException, IOException, InterruptedException;
   }
 
   /** Runs the work and returns its exit code. Prints exceptions as messages for the user. */
   int code(String orderFile, Work work) {
     try {
       return work.run() ? 0 : 1;
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       terminal.line(String.valueOf(e.getMessage()));
     } catch (SQLException e) {
       terminal.line(
@@ -202,7 +202,7 @@ public final class SqlProgram {
       OrderRunner.Range range,
       Map<String, String> connection,
       Optional<DataInputStream> input)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(System.getenv());
     settings.putAll(connection);
     Source source = Source.of(order, settings);
@@ -226,7 +226,7 @@ public final class SqlProgram {
   }
 
   private boolean run(OrderRunner runner, Source source, Optional<DataInputStream> input)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     boolean reads = source.url().equals(Datasource.DEFAULT) && runner.mayStartReadOnly();
     try {
       return run(runner, source, reads, input);
@@ -238,14 +238,14 @@ public final class SqlProgram {
 
   private boolean run(
       OrderRunner runner, Source source, boolean reads, Optional<DataInputStream> input)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     try (Database database = open(source, reads)) {
       return runner.run(database, input);
     }
   }
 
   private Database open(Source source, boolean reads)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     Database database = Database.open(source, reads, duckDbs, terminal);
     reuse.used(database);
     return database;
@@ -253,7 +253,7 @@ public final class SqlProgram {
 
   private boolean copy(
       CopyOrder wanted, SqlOrder order, OrderRunner runner, Source source, ModelLocation own)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(wanted.target());
     settings.put("SIGNALBOX_SQL_DRIVERS", source.drivers());
     Source memory = Source.of(order.on(CopySpec.LOAD.datasource()), Map.of());

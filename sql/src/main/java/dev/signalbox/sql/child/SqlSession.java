@@ -9,7 +9,7 @@ import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbStatements;
 import dev.signalbox.sql.database.ReadOnlyException;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.SplitProgram;
 import dev.signalbox.sql.split.Splitter;
@@ -38,7 +38,7 @@ final class SqlSession {
 
   private final DataInputStream input;
   private final FrameOutput output;
-  private final HandedOn handedOn;
+  private final SqlOutputs taskOutputs;
   private final StderrLog terminal;
   private final Cancellation cancellation;
   private ModelLocation location = ModelLocation.OWN;
@@ -53,12 +53,12 @@ final class SqlSession {
   SqlSession(
       DataInputStream input,
       FrameOutput output,
-      HandedOn handedOn,
+      SqlOutputs taskOutputs,
       StderrLog terminal,
       Cancellation cancellation) {
     this.input = input;
     this.output = output;
-    this.handedOn = handedOn;
+    this.taskOutputs = taskOutputs;
     this.terminal = terminal.within(output.log());
     this.cancellation = cancellation;
   }
@@ -76,7 +76,7 @@ final class SqlSession {
   boolean run(Database database, int before) throws SQLException, IOException {
     Thread.ofPlatform().daemon().name("input").start(this::readAll);
     StatementRunner runner =
-        new StatementRunner(database, output, handedOn, terminal, cancellation);
+        new StatementRunner(database, output, taskOutputs, terminal, cancellation);
     for (int number = before + 1; ; number++) {
       database.rest();
       Optional<String> text = take();
@@ -133,7 +133,7 @@ final class SqlSession {
       }
       output.write(end.frame());
       return end.failure().isEmpty();
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       String why = String.valueOf(e.getMessage());
       terminal.line(why);
       output.write(new Frame.StatementEnd(number, -1, 0, why, ""));
@@ -145,7 +145,7 @@ final class SqlSession {
   }
 
   private StatementRunner.Ended run(StatementRunner runner, Database database, Statement statement)
-      throws RefusedException, SQLException, IOException, InterruptedException {
+      throws RejectedException, SQLException, IOException, InterruptedException {
     database.resume(DuckDbStatements.looksLikeQuery(statement), terminal);
     try {
       return runner.run(statement);
@@ -159,11 +159,11 @@ final class SqlSession {
 
   /** Empty if there is nothing but a comment. */
   private static Optional<Statement> statement(Database database, String text, int number)
-      throws RefusedException {
+      throws RejectedException {
     SplitProgram split = Splitter.split(text, database.dialect());
     OrderRunner.rejectUnrunnable(split, database.dialect());
     if (split.statements().size() > 1) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_SEVERAL_STATEMENTS,
           ("the text contains %s statements; send them one at a time (the SQL prompt does so"
                   + " with --dialect %s)")

@@ -60,7 +60,7 @@ final class StatementRetry {
         return StatementRunner.cancelled(statement.number(), System.nanoTime());
       }
       Ended next = runReadOnly(statement);
-      if (next.failure().filter(StatementRetry::isRefusedWrite).isPresent()) {
+      if (next.failure().filter(StatementRetry::isRejectedWrite).isPresent()) {
         logNoRetry(statement, "it writes through a view or a function");
         break;
       }
@@ -134,7 +134,7 @@ final class StatementRetry {
   }
 
   /** DuckDB has no SQLSTATE for this error. */
-  private static boolean isRefusedWrite(Failure failure) {
+  private static boolean isRejectedWrite(Failure failure) {
     return failure.sqlState().equals("25006")
         || failure.message().contains("transaction is launched in read-only mode");
   }

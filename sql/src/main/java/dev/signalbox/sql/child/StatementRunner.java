@@ -37,7 +37,7 @@ final class StatementRunner {
   private final FrameOutput output;
   private final StderrLog terminal;
   private final Cancellation cancellation;
-  private final HandedOn handedOn;
+  private final SqlOutputs taskOutputs;
   private boolean hasOutput;
   private @Nullable Copy copy;
   private int copiedStatement;
@@ -46,12 +46,12 @@ final class StatementRunner {
   StatementRunner(
       Database database,
       FrameOutput output,
-      HandedOn handedOn,
+      SqlOutputs taskOutputs,
       StderrLog terminal,
       Cancellation cancellation) {
     this.database = database;
     this.output = output;
-    this.handedOn = handedOn;
+    this.taskOutputs = taskOutputs;
     this.terminal = terminal;
     this.cancellation = cancellation;
   }
@@ -104,7 +104,7 @@ final class StatementRunner {
       return execute(database, statement, reader(statement), cancellation);
     }
     copy.read(
-        database, statement, rows -> CopiedOutputs.remove(rows, handedOn, statement.body().text()));
+        database, statement, rows -> CopiedOutputs.remove(rows, taskOutputs, statement.body().text()));
     // The copy reports its rows when it has committed.
     return -1;
   }
@@ -214,7 +214,7 @@ final class StatementRunner {
     if (FrameCodec.toBytes(head).length > FrameCodec.FRAME_BYTES_MAX) {
       throw LimitExceeded.ofColumns(columns.size());
     }
-    List<OutputColumn> outputs = handedOn.columns(columns, statement.body().text());
+    List<OutputColumn> outputs = taskOutputs.columns(columns, statement.body().text());
     if (outputs.isEmpty() && output.takesBatch()) {
       try (DuckDbChunks chunks = DuckDbChunks.of(rows).orElse(null)) {
         if (chunks != null) {
@@ -237,7 +237,7 @@ final class StatementRunner {
         }
       }
     }
-    handedOn.put(outputs);
+    taskOutputs.put(outputs);
     return count;
   }
 

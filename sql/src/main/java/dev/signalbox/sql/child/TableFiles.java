@@ -11,11 +11,11 @@ import java.util.List;
  */
 public interface TableFiles {
   /** Writes the selected rows, and returns their number. */
-  long exportRows(ExtendedStatement.Run statement, Path file, Extension.Context context)
+  long exportRows(ExtendedStatement.Run statement, Path file, ExtendedSql.Context context)
       throws SQLException, IOException;
 
   /** Replaces each INTO table with its file, and returns the number of rows. */
-  long importTables(ExtendedStatement.Run statement, List<Path> files, Extension.Context context)
+  long importTables(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException;
 
   static TableFiles load() {

@@ -98,7 +98,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
    * @throws InterruptedException if the wait was interrupted
    */
   default void resume(boolean reads, StderrLog terminal)
-      throws RefusedException, InterruptedException {}
+      throws RejectedException, InterruptedException {}
 
   /** Runs a statement that begins or ends a transaction on the program's behalf. */
   default void control(String sql) throws SQLException {
@@ -179,16 +179,16 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
    * Opens a data source, and waits for its lock if only one process may have it open.
    * @param reads whether the default database may be shared with other readers
    * @param duckDbs opens DuckDB databases
-   * @throws RefusedException if the data source does not exist or cannot be opened
+   * @throws RejectedException if the data source does not exist or cannot be opened
    * @throws InterruptedException if the wait was interrupted
    */
   static Database open(Source source, boolean reads, DuckDbs duckDbs, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     if (source.url().equals(Datasource.DEFAULT)) {
       return duckDbs.openDefault(source.defaultPath(), reads, terminal);
     }
     if (!Datasource.isUrl(source.url())) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
           "there is no data source \"" + source.url() + "\" in the server's config.");
     }
@@ -203,7 +203,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
         default -> DropIn.open(source, url, dialect);
       };
     } catch (SQLException e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_DATABASE_UNAVAILABLE,
           "cannot connect to the data source "
               + source

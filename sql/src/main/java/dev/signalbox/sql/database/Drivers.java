@@ -46,7 +46,7 @@ final class Drivers {
   /**
    * Connects, and sets the thread's context class loader to the driver's, as many drivers expect.
    */
-  static Connection connect(Source source, SourceUrl url) throws SQLException, RefusedException {
+  static Connection connect(Source source, SourceUrl url) throws SQLException, RejectedException {
     Drivers drivers = new Drivers();
     if (!source.drivers().isEmpty() && Files.isDirectory(Path.of(source.drivers()))) {
       drivers.list(Path.of(source.drivers())).forEach(drivers::add);
@@ -57,12 +57,12 @@ final class Drivers {
       return connection;
     }
     if (!drivers.problems.isEmpty()) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.DRIVER_INVALID,
           "no working driver for the data source %s. Add the missing jars, or use: signalbox driver add NAME. Cannot load %s"
               .formatted(source, String.join("; nor ", drivers.problems)));
     }
-    throw new RefusedException(
+    throw new RejectedException(
         ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
         "no driver for the data source %s: put the jar of a JDBC driver for \"jdbc:%s:\" into %s (see: signalbox driver list), or name one of duckdb, sqlite, postgresql, mysql, mariadb."
             .formatted(source, Datasource.kind(jdbc), source.drivers()));

@@ -33,7 +33,7 @@ public final class DropIn extends JdbcDatabase {
   }
 
   static DropIn open(Source source, SourceUrl url, @Nullable Dialect chosen)
-      throws SQLException, RefusedException {
+      throws SQLException, RejectedException {
 
     ClassLoader before = Thread.currentThread().getContextClassLoader();
     DropIn opened = null;

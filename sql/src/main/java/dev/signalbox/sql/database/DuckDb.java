@@ -67,7 +67,7 @@ public final class DuckDb implements Database {
 
     /** Waits for the lock and reopens the database. Readers may share the lock. */
     default void resume(boolean reads, StderrLog terminal)
-        throws RefusedException, InterruptedException {}
+        throws RejectedException, InterruptedException {}
 
     /**
      * Closes the database, after its sessions have been closed.
@@ -248,7 +248,7 @@ public final class DuckDb implements Database {
 
   @Override
   public void resume(boolean reads, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     if (resting) {
       instance.resume(reads, terminal);
       resting = false;

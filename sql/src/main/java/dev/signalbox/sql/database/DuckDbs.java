@@ -26,14 +26,14 @@ public final class DuckDbs {
    * DuckDB rejects a second process unless both only read.
    */
   public DuckDb openDefault(String path, boolean reads, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     // Start the engine before locking, so that other programs do not wait for the start.
     DuckDbEngine engine = engine(Path.of(path));
     boolean readOnly = reads && Files.exists(Path.of(path));
     try {
       DatabaseLock lock = turn(path, readOnly, terminal);
       return attach(new Attached(engine, path, "default", readOnly, lock), terminal);
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       if (readOnly) {
         // Retry with write access: the database may need recovery after a killed program.
         return openDefault(path, false, terminal);
@@ -43,11 +43,11 @@ public final class DuckDbs {
   }
 
   private static DatabaseLock turn(String path, boolean readOnly, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     try {
       return DatabaseLock.acquire(Path.of(path + ".lock"), readOnly, terminal);
     } catch (IOException e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_DATABASE_UNAVAILABLE,
           "cannot lock the database " + path + ": " + e + ". Is its disk writable?");
     }
@@ -59,7 +59,7 @@ public final class DuckDbs {
    * @param defaultPath the server's default database, next to which data is spilled
    */
   public DuckDb openUrl(String path, String defaultPath, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     Path beside = Path.of(defaultPath);
     if (path.isEmpty() || path.equals(":memory:")) {
       return attach(new Attached(engine(beside), ":memory:", "memory", false, null), terminal);
@@ -73,7 +73,7 @@ public final class DuckDbs {
     return Optional.ofNullable(kept);
   }
 
-  private DuckDbEngine engine(Path beside) throws RefusedException {
+  private DuckDbEngine engine(Path beside) throws RejectedException {
     try {
       if (kept == null) {
         kept = DuckDbEngine.start(beside);
@@ -82,14 +82,14 @@ public final class DuckDbs {
     } catch (SQLException e) {
       throw cannotOpen(":memory:", e);
     } catch (IOException e) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_DATABASE_UNAVAILABLE,
           "cannot create a spill directory next to " + beside + ": " + e);
     }
   }
 
   private DuckDb attach(Attached database, StderrLog terminal)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     boolean attached = false;
     try {
       DuckDb opened =
@@ -116,7 +116,7 @@ public final class DuckDbs {
 
   /** Opens a file, and waits while another process, such as a DuckDB shell, has it locked. */
   private static <T> T open(String path, StderrLog terminal, Opening<T> opening)
-      throws RefusedException, InterruptedException {
+      throws RejectedException, InterruptedException {
     long waitMs = Long.getLong("signalbox.sql.lock.wait.ms", 60_000);
     for (long waitedMs = 0; ; waitedMs += LOCKED_RETRY_MS) {
       try {
@@ -126,7 +126,7 @@ public final class DuckDbs {
           throw cannotOpen(path, e);
         }
       } catch (IOException e) {
-        throw new RefusedException(
+        throw new RejectedException(
             ErrorCode.SQL_DATABASE_UNAVAILABLE,
             "cannot create a spill directory for " + path + ": " + e);
       }
@@ -137,8 +137,8 @@ public final class DuckDbs {
     }
   }
 
-  private static RefusedException cannotOpen(String path, SQLException error) {
-    return new RefusedException(
+  private static RejectedException cannotOpen(String path, SQLException error) {
+    return new RejectedException(
         ErrorCode.SQL_DATABASE_UNAVAILABLE,
         "cannot open the DuckDB database %s: %s"
             .formatted(path, new DuckDbErrors().failure(error, "").message()));
@@ -207,7 +207,7 @@ public final class DuckDbs {
 
     @Override
     public void resume(boolean reads, StderrLog terminal)
-        throws RefusedException, InterruptedException {
+        throws RejectedException, InterruptedException {
       DatabaseLock turn = turn(path, reads, terminal);
       try {
         lock =

@@ -67,7 +67,7 @@ public final class LimitExceeded extends RuntimeException {
   }
 
   /** A value is not valid as a task output. */
-  public static LimitExceeded ofHandedOn(String name, String why) {
+  public static LimitExceeded ofTaskOutput(String name, String why) {
     return new LimitExceeded("the task output \"" + name + "\" " + why, -1);
   }
 

@@ -68,7 +68,7 @@ final class MariaDb extends JdbcDatabase {
   }
 
   static MariaDb open(Source source, SourceUrl url, StderrLog terminal)
-      throws SQLException, RefusedException {
+      throws SQLException, RejectedException {
     return new MariaDb(MariaDbLogin.connect(source, url, terminal), terminal);
   }
 

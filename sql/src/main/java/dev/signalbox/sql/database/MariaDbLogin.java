@@ -87,7 +87,7 @@ final class MariaDbLogin {
   }
 
   static Connection connect(Source source, SourceUrl url, StderrLog log)
-      throws SQLException, RefusedException {
+      throws SQLException, RejectedException {
     // The driver would otherwise log errors to the terminal itself.
     System.setProperty("mariadb.logging.disable", "true");
     MariaDbLogin login = new MariaDbLogin(url, source.settings(url));
@@ -97,7 +97,7 @@ final class MariaDbLogin {
   }
 
   /** The strongest mode that any option asks for. */
-  private Tls tls() throws RefusedException {
+  private Tls tls() throws RejectedException {
     List<Tls> asked = new ArrayList<>();
     for (String name : List.of("ssl-mode", "tls", "ssl")) {
       for (String value : options.take(name)) {
@@ -127,7 +127,7 @@ final class MariaDbLogin {
   }
 
   /** The mode in which the URL's certificates, keys and protocol versions take effect. */
-  private Tls impliedByFiles() throws RefusedException {
+  private Tls impliedByFiles() throws RejectedException {
     boolean ca = options.rename("serverSslCert", "ssl-ca", "sslrootcert");
     boolean trustStore = options.rename("trustStore", "trustCertificateKeyStoreUrl");
     boolean keyStore = options.rename("keyStore", "clientCertificateKeyStoreUrl");
@@ -152,7 +152,7 @@ final class MariaDbLogin {
     return publicKey ? Tls.DISABLED : Tls.PREFERRED;
   }
 
-  private static Tls mode(String name, String value) throws RefusedException {
+  private static Tls mode(String name, String value) throws RejectedException {
     return switch (UrlOptions.normalized(value)) {
       case "disabled", "disable", "false", "0" -> Tls.DISABLED;
       case "preferred", "prefer" -> Tls.PREFERRED;
@@ -168,14 +168,14 @@ final class MariaDbLogin {
     };
   }
 
-  private void translateOthers(StderrLog log) throws RefusedException, SQLException {
+  private void translateOthers(StderrLog log) throws RejectedException, SQLException {
     List<String> variables = new ArrayList<>(List.of(OWN_SQL_MODE));
     if (url.goForm()) {
       translateGo(variables);
     } else {
       variables.addAll(options.take("sessionVariables"));
       for (String name : new TreeSet<>(unknownToDriver())) {
-        UrlOptions.refuseIfSecurity(name, SUPPORTED);
+        UrlOptions.rejectIfSecurity(name, SUPPORTED);
         UrlOptions.warnIgnored(name, log);
       }
     }
@@ -190,7 +190,7 @@ final class MariaDbLogin {
     setDefault("allowMultiQueries", "true");
   }
 
-  private void translateGo(List<String> variables) throws RefusedException {
+  private void translateGo(List<String> variables) throws RejectedException {
     if (!options.takeFlag("allowNativePasswords").orElse(true)) {
       throw UrlOptions.badValue("allowNativePasswords", "false", "the account's own plugin");
     }
@@ -198,7 +198,7 @@ final class MariaDbLogin {
     for (String name : url.settings().keySet()) {
       @Nullable Object value = TRANSLATED.contains(name) ? null : settings.remove(name);
       if (value != null && !OF_GO.contains(name)) {
-        UrlOptions.refuseIfSecurity(name, SUPPORTED);
+        UrlOptions.rejectIfSecurity(name, SUPPORTED);
         variables.add(name + "=" + value);
       }
     }
@@ -212,13 +212,13 @@ final class MariaDbLogin {
     return parsed == null ? Set.of() : parsed.nonMappedOptions().stringPropertyNames();
   }
 
-  private void setDefault(String name, String value) throws RefusedException {
+  private void setDefault(String name, String value) throws RejectedException {
     if (!options.rename(name)) {
       settings.put(name, value);
     }
   }
 
-  private Connection connect(Tls tls) throws SQLException, RefusedException {
+  private Connection connect(Tls tls) throws SQLException, RejectedException {
     if (tls != Tls.PREFERRED) {
       return connectWith(tls);
     }

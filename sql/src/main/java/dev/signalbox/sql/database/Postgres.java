@@ -60,7 +60,7 @@ public final class Postgres extends JdbcDatabase {
   }
 
   static Postgres open(Source source, SourceUrl url, StderrLog terminal)
-      throws SQLException, RefusedException {
+      throws SQLException, RejectedException {
     Properties settings = source.settings(url);
     PostgresOptions.translate(settings, terminal);
     settings.putIfAbsent("ApplicationName", "signalbox");

@@ -14,7 +14,7 @@ final class PostgresOptions {
 
   private PostgresOptions() {}
 
-  static void translate(Properties settings, StderrLog log) throws RefusedException {
+  static void translate(Properties settings, StderrLog log) throws RejectedException {
     UrlOptions options = new UrlOptions(settings);
     options.rename("kerberosServerName", "krbsrvname");
     options.rename("targetServerType", "target_session_attrs");
@@ -23,7 +23,7 @@ final class PostgresOptions {
     for (String name : new TreeSet<>(settings.stringPropertyNames())) {
       String driverName = driverName(name);
       if (driverName.isEmpty()) {
-        UrlOptions.refuseIfSecurity(
+        UrlOptions.rejectIfSecurity(
             name, "sslmode, sslrootcert, sslcert, sslkey, channel_binding or gssencmode");
         UrlOptions.warnIgnored(name, log);
       } else {
@@ -33,7 +33,7 @@ final class PostgresOptions {
   }
 
   private static void translateTls(UrlOptions options, Properties settings)
-      throws RefusedException {
+      throws RejectedException {
     int mode = -1;
     for (String value : options.take("sslmode")) {
       mode = Math.max(mode, mode("sslmode", value));
@@ -63,7 +63,7 @@ final class PostgresOptions {
     }
   }
 
-  private static int mode(String name, String value) throws RefusedException {
+  private static int mode(String name, String value) throws RejectedException {
     int mode =
         MODES.stream().map(UrlOptions::normalized).toList().indexOf(UrlOptions.normalized(value));
     if (mode < 0) {

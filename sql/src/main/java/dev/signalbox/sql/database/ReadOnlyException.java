@@ -9,7 +9,7 @@ import java.sql.SQLException;
 public final class ReadOnlyException extends SQLException {
   private static final long serialVersionUID = 1L;
 
-  ReadOnlyException(SQLException refusal) {
-    super(refusal);
+  ReadOnlyException(SQLException rejection) {
+    super(rejection);
   }
 }

@@ -55,15 +55,15 @@ public record Source(
   }
 
   /** Parses the URL. */
-  public SourceUrl parts() throws RefusedException {
+  public SourceUrl parts() throws RejectedException {
     return SourceUrl.parse(DialectOption.remove(url));
   }
 
   /** The dialect that the URL sets. */
-  Optional<Dialect> dialect() throws RefusedException {
+  Optional<Dialect> dialect() throws RejectedException {
     Optional<String> problem = Dialect.optionProblem(url);
     if (problem.isPresent()) {
-      throw UrlOptions.refused(problem.get());
+      throw UrlOptions.rejected(problem.get());
     }
     return DialectOption.of(url).flatMap(Dialect::named);
   }
@@ -100,7 +100,7 @@ public record Source(
   }
 
   /** The values to mask in messages. */
-  public List<String> secrets() throws RefusedException {
+  public List<String> secrets() throws RejectedException {
     List<String> secrets = new ArrayList<>(List.of(password, parts().password()));
     String plain = DialectOption.remove(url);
     if (Datasource.isUrl(plain) && Datasource.mayHoldPassword(plain)) {

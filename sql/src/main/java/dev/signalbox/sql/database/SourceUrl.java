@@ -24,7 +24,7 @@ public record SourceUrl(
     Map<String, String> settings,
     boolean goForm) {
 
-  public static SourceUrl parse(String url) throws RefusedException {
+  public static SourceUrl parse(String url) throws RejectedException {
     String text = Datasource.withoutJdbc(url);
     String kind = Datasource.kind(url);
     String rest = text.substring(Math.min(text.length(), kind.length() + 1));
@@ -93,10 +93,10 @@ public record SourceUrl(
     return url.toString();
   }
 
-  private static String withoutTcp(String place) throws RefusedException {
+  private static String withoutTcp(String place) throws RejectedException {
     int end = place.indexOf(')');
     if (end < 0) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_INVALID_INPUT,
           "the data source's URL has \"tcp(\" without \")\": write"
               + " mysql://USER:PASSWORD@tcp(HOST:PORT)/DATABASE");

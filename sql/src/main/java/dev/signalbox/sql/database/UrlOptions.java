@@ -43,18 +43,18 @@ final class UrlOptions {
   }
 
   /** Gives an option the driver's name, and returns whether it is set. */
-  boolean rename(String driverName, String... otherNames) throws RefusedException {
+  boolean rename(String driverName, String... otherNames) throws RejectedException {
     List<String> values = take(driverName);
     values.addAll(take(otherNames));
     if (values.stream().distinct().count() > 1) {
-      throw refused("sets " + driverName + " more than once, to different values");
+      throw rejected("sets " + driverName + " more than once, to different values");
     }
     values.forEach(value -> options.put(driverName, value));
     return !values.isEmpty();
   }
 
   /** Removes a boolean option. If its spellings disagree, it is true. */
-  Optional<Boolean> takeFlag(String... names) throws RefusedException {
+  Optional<Boolean> takeFlag(String... names) throws RejectedException {
     Optional<Boolean> flag = Optional.empty();
     for (String name : names) {
       for (String value : take(name)) {
@@ -70,10 +70,10 @@ final class UrlOptions {
     return flag;
   }
 
-  /** Refuses an option that the driver would ignore, if it is about security. */
-  static void refuseIfSecurity(String name, String supported) throws RefusedException {
+  /** Rejects an option that the driver would ignore, if it is about security. */
+  static void rejectIfSecurity(String name, String supported) throws RejectedException {
     if (SECURITY.matcher(normalized(name)).find()) {
-      throw refused(
+      throw rejected(
           "has the security option \"" + name + "\", which is not supported. Use " + supported);
     }
   }
@@ -82,12 +82,12 @@ final class UrlOptions {
     log.line("Warning: the option \"" + name + "\" in the data source's URL is ignored");
   }
 
-  static RefusedException badValue(String name, String value, String expected) {
-    return refused("has " + name + "=" + value + ", which is not supported. Use " + expected);
+  static RejectedException badValue(String name, String value, String expected) {
+    return rejected("has " + name + "=" + value + ", which is not supported. Use " + expected);
   }
 
-  static RefusedException refused(String problem) {
-    return new RefusedException(
+  static RejectedException rejected(String problem) {
+    return new RejectedException(
         ErrorCode.SQL_INVALID_INPUT, "the data source's URL " + problem + ".");
   }
 }

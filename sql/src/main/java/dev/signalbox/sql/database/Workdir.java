@@ -29,12 +29,12 @@ public final class Workdir {
   }
 
   /** Changes the process's working directory, unless it is already the given one. */
-  public void change(String directory) throws RefusedException {
+  public void change(String directory) throws RejectedException {
     if (directory.equals(current)) {
       return;
     }
     if (Native.change(directory) != 0) {
-      throw new RefusedException(
+      throw new RejectedException(
           ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
           "cannot change to the working directory " + directory);
     }

@@ -123,7 +123,7 @@ abstract class DatabaseContract {
   }
 
   @Test
-  void aTransactionSpansStatementsOrIsRefused() throws Exception {
+  void aTransactionSpansStatementsOrIsRejected() throws Exception {
     Result result =
         run(
             "create table t (i int); %1$s; insert into t values (1); rollback; %1$s; insert into t values (2); commit; select i from t"

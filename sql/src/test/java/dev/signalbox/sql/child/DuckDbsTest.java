@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.sql.database.DuckDb;
 import dev.signalbox.sql.database.DuckDbEngine;
 import dev.signalbox.sql.database.DuckDbs;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Splitter;
@@ -187,7 +187,7 @@ class DuckDbsTest {
     Path broken = Files.write(dir.resolve("broken.duckdb"), new byte[9_000]);
 
     assertThatThrownBy(() -> duckDbs.openDefault(broken.toString(), false, terminal))
-        .isInstanceOf(RefusedException.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("not a valid DuckDB database file");
 
     assertThat(first("select string_agg(i) from kept")).isEqualTo("1");

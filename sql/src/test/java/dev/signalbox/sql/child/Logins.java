@@ -2,7 +2,7 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbs;
-import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.RejectedException;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.StderrLog;
 import java.sql.ResultSet;
@@ -12,14 +12,14 @@ import java.sql.Statement;
 final class Logins {
   private Logins() {}
 
-  /** The last column of the query's first row, or why the URL is refused. */
+  /** The last column of the query's first row, or why the URL is rejected. */
   static String ask(String url, String query) throws Exception {
     Source source = new Source("test", url, "", "", "", "");
     try (Database database = Database.open(source, false, new DuckDbs(), StderrLog.ofProcess());
         Statement statement = database.connection().createStatement();
         ResultSet rows = statement.executeQuery(query)) {
       return rows.next() ? rows.getString(rows.getMetaData().getColumnCount()) : "no row";
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       return String.valueOf(e.getMessage());
     }
   }

@@ -87,7 +87,7 @@ class MariaDbClientTest {
     "ssl-crl=revoked.pem, SB-SQL-400",
     "sslaccept=strict, SB-SQL-400"
   })
-  void securityOptionIsObeyedOrRefused(String options, String answer) throws Exception {
+  void securityOptionIsObeyedOrRejected(String options, String answer) throws Exception {
     assertThat(Logins.ask(url("test?" + options), "select 'connected'")).startsWith(answer);
   }
 }

@@ -177,7 +177,7 @@ class MySqlContractTest extends DatabaseContract {
           tls=true                                            | certificate
           ssl-mode=DISABLED                                   | needs TLS or the server's RSA key
           """)
-  void serverThatFailsTheUrlsCheckIsRefused(String options, String reason) throws Exception {
+  void serverThatFailsTheUrlsCheckIsRejected(String options, String reason) throws Exception {
     assertThat(Logins.ask(url("?" + options.replace("HOME", home.toString())), TLS))
         .startsWith("SB-SQL-503: ")
         .contains(reason);

@@ -245,7 +245,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Test
-  void commandsOfPsqlAreRefusedBeforeAnythingRuns() throws Exception {
+  void commandsOfPsqlAreRejectedBeforeAnythingRuns() throws Exception {
     Result result = run("create table t (i int);\n\\connect shop\n");
 
     assertThat(result.exitCode()).isEqualTo(1);
@@ -433,7 +433,7 @@ class PostgresContractTest extends DatabaseContract {
     "ssl_min_protocol_version=TLSv1.3, SB-SQL-400",
     "sslmode=prefer&application_name=report&connect_timeout=9&pgbouncer=true, report"
   })
-  void securityOptionIsObeyedOrRefused(String options, String answer) throws Exception {
+  void securityOptionIsObeyedOrRejected(String options, String answer) throws Exception {
     assertThat(Logins.ask(url(database) + "?" + options, "show application_name"))
         .startsWith(answer);
   }

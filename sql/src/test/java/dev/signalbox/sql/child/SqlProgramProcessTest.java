@@ -135,9 +135,9 @@ class SqlProgramProcessTest {
     SqlChild first = setup.start("select 1; select count(*) from range(100000000000) a; select 3");
     assertThat(first.next()).isInstanceOf(Frame.Head.class);
 
-    Result impatient = setup.run("select 2", "-Dsignalbox.sql.lock.wait.ms=200");
-    assertThat(impatient.exitCode()).isEqualTo(1);
-    assertThat(impatient.stderr())
+    Result withShortTimeout = setup.run("select 2", "-Dsignalbox.sql.lock.wait.ms=200");
+    assertThat(withShortTimeout.exitCode()).isEqualTo(1);
+    assertThat(withShortTimeout.stderr())
         .startsWith("SB-SQL-503: cannot open the DuckDB database own.db: IO Error:");
 
     SqlChild second = setup.start("select 2");

@@ -231,7 +231,7 @@ class SqlProgramTest {
   }
 
   @Test
-  void aFileThatIsNoDatabaseIsRefusedClearly() throws Exception {
+  void aFileThatIsNoDatabaseIsRejectedClearly() throws Exception {
     Files.writeString(dir.resolve("x.db"), "no database".repeat(1_000));
 
     Result result = Setup.in(dir).datasource("duckdb:x.db").run("select 1");

@@ -44,7 +44,7 @@ final class Clusters {
       server.park("parked");
       long live = 0;
       while (live < LIVE_RUNS) {
-        // A batch may be refused while the leader changes.
+        // A batch may be rejected while the leader changes.
         Memory.fill(server, (int) Math.max(500, LIVE_RUNS - live));
         live =
             cluster

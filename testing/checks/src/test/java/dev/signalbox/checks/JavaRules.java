@@ -1,5 +1,6 @@
 package dev.signalbox.checks;
 
+import java.util.Locale;
 import com.sun.source.tree.AnnotationTree;
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
@@ -37,7 +38,19 @@ final class JavaRules {
   private static final Pattern FORBIDDEN_NAME =
       Pattern.compile(".*(Impl|Managers?|Utils?|Helpers?)$");
 
+  /** Second names of concepts, as words of an identifier. CONTRIBUTING.md has the names to use. */
+  private static final Pattern RETIRED_WORD =
+      Pattern.compile("(^|_)((?<!connection_)refus(?!es_to_)|kept_job|keeper|sub_job|patience)");
+
+  /** A value in job files, a TCP error, and the supervisor's released main class. */
+  private static final Set<String> FIXED_NAMES = Set.of("REFUSE", "REFUSED", "Keeper");
+
   private JavaRules() {}
+
+  /** Whether the text has a comment that exempts it from a size rule, and gives a reason. */
+  static boolean isExempt(String text, String rule) {
+    return Pattern.compile("(?m)^ *(//|#) Exempt from " + rule + ": \\S+ \\S").matcher(text).find();
+  }
 
   /** Checks all files in one go: a compiler for each would take most of the time. */
   static List<Finding> check(Map<String, String> sources) {
@@ -94,26 +107,28 @@ final class JavaRules {
       if (FORBIDDEN_NAME.matcher(type.getSimpleName()).matches()) {
         report("name", type, "\"" + type.getSimpleName() + "\" says nothing: name what it does.");
       }
-      return super.visitClass(type, null);
+      checkWords(type, type.getSimpleName().toString());
+return super.visitClass(type, null);
     }
 
     @Override
     public @Nullable Void visitMethod(MethodTree method, @Nullable Void unused) {
       long length = linesOf(method) - linesOfTexts(method);
-      if (length > METHOD_LINES_MAX && !isTableOfTest(method)) {
+      if (length > METHOD_LINES_MAX && !isTableOfTest(method) && !isExempt(textOf(method), "method-length")) {
         report(
             "method-length",
             method,
             method.getName() + " has " + length + " lines, more than " + METHOD_LINES_MAX + ".");
       }
       int parameters = method.getParameters().size();
-      if (parameters > PARAMETERS_MAX && !isOverride(method) && !isRecordConstructor()) {
+      if (parameters > PARAMETERS_MAX && !isOverride(method) && !isRecordConstructor() && !isExempt(textOf(method), "parameters")) {
         report(
             "parameters",
             method,
             method.getName() + " takes " + parameters + ", more than " + PARAMETERS_MAX + ".");
       }
-      return super.visitMethod(method, null);
+      checkWords(method, method.getName().toString());
+return super.visitMethod(method, null);
     }
 
     @Override
@@ -123,7 +138,8 @@ final class JavaRules {
       if (isField && flags.contains(Modifier.STATIC) && !flags.contains(Modifier.FINAL)) {
         report("static-state", variable, variable.getName() + " is static and changes.");
       }
-      return super.visitVariable(variable, null);
+      checkWords(variable, variable.getName().toString());
+return super.visitVariable(variable, null);
     }
 
     @Override
@@ -137,6 +153,18 @@ final class JavaRules {
         }
       }
       return super.visitAnnotation(annotation, null);
+    }
+
+    private void checkWords(Tree declaration, String name) {
+      String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+      if (RETIRED_WORD.matcher(words).find() && !FIXED_NAMES.contains(name)) {
+        report("term", declaration, name + " uses a second name for a concept; see CONTRIBUTING.md.");
+      }
+    }
+
+    private String textOf(Tree tree) {
+      int first = (int) lineOf(tree) - 1;
+      return String.join("\n", lines.subList(first, first + (int) linesOf(tree)));
     }
 
     private long linesOf(Tree tree) {

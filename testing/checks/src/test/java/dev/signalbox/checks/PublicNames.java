@@ -70,8 +70,8 @@ final class PublicNames {
         .map(loader)
         .anyMatch(
             result ->
-                !(result instanceof ConfigResult.Refused refused)
-                    || refused.problems().stream()
+                !(result instanceof ConfigResult.Rejected rejected)
+                    || rejected.problems().stream()
                         .noneMatch(
                             problem ->
                                 problem

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What is fuzzed. A check throws if the input shows a bug, and returns if it is refused properly.
+ * What is fuzzed. A check throws if the input shows a bug, and returns if it is rejected properly.
  */
 enum Target {
   CONDITION(TextChecks::condition, TextSeeds::conditions),

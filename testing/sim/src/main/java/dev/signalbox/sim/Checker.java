@@ -8,7 +8,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Event;
-import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -233,15 +233,15 @@ final class Checker implements SimLog.Witness {
    * paused its job.
    */
   private void begins(Run run) {
-    boolean ofAKeptJob = run.submission().origin().version() > 0;
+    boolean ofARegisteredJob = run.submission().origin().version() > 0;
     Violation.unless(
-        !ofAKeptJob || !reference.jobs().isPaused(run.spec().name()),
+        !ofARegisteredJob || !reference.jobs().isPaused(run.spec().name()),
         "pause",
         run.id(),
         " begins, and its job is paused");
     if (run.state() == RunState.RUNNING) {
       // Checked only when a run starts, because lowering a limit does not stop running runs.
-      QueueLine queue = reference.queue(run.spec().queue()).orElseThrow();
+      RunQueue queue = reference.queue(run.spec().queue()).orElseThrow();
       Violation.unless(
           queue.running() <= queue.concurrency(),
           "I8",
@@ -308,7 +308,7 @@ final class Checker implements SimLog.Witness {
 
   void starting(AttemptKey key, List<AttemptKey> living) {
     Violation.unless(
-        living.size() < SimNode.SETTINGS.worker().slots(), "I8", living.size(), " live when ", key);
+        living.size() < SimServer.SETTINGS.worker().slots(), "I8", living.size(), " live when ", key);
     for (AttemptKey other : places.living()) {
       Violation.unless(
           !other.run().equals(key.run()) || !other.task().equals(key.task()),
@@ -363,7 +363,7 @@ final class Checker implements SimLog.Witness {
   }
 
   /** The number of nested jobs in the finished runs. */
-  int endedSubJobs() {
+  int endedNestedJobs() {
     return ended.values().stream()
         .mapToInt(
             run ->

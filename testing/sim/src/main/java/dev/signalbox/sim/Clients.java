@@ -205,7 +205,7 @@ final class Clients {
     }
   }
 
-  /** The same request id with another body must be refused, once the first was acknowledged. */
+  /** The same request id with another body must be rejected, once the first was acknowledged. */
   private void conflict() {
     if (withIds.isEmpty()) {
       return;

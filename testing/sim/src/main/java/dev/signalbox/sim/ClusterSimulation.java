@@ -8,7 +8,7 @@ import java.util.List;
  * Simulates three servers with a worker each. Faults are injected for a set number of steps. In the
  * fault-free phase that follows, all runs must end, even if one server is permanently lost.
  */
-final class ClusterSimulation implements Living {
+final class ClusterSimulation implements SimulatedSystem {
   /** Scales the step count, because a cluster has more events per second than one server. */
   private static final long STEPS_EACH = 8;
 

@@ -3,7 +3,7 @@ package dev.signalbox.sim;
 /**
  * Fault rates. Each seed has its own mix, so that some faults occur without the others.
  * @param unknown the probability that an append's outcome is unknown
- * @param refused the probability that an append is rejected for overload
+ * @param rejected the probability that an append is rejected for overload
  * @param slowAppend the probability that an append is slow
  * @param lostReport the probability that a worker's report, or its response, is lost
  * @param lateReport the probability that a report arrives late or twice
@@ -11,7 +11,7 @@ package dev.signalbox.sim;
  */
 record Faults(
     double unknown,
-    double refused,
+    double rejected,
     double slowAppend,
     double lostReport,
     double lateReport,

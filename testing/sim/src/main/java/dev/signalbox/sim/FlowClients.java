@@ -64,7 +64,7 @@ final class FlowClients {
     if (!world.faultsOn()) {
       if (!live.isEmpty()) {
         answerOpen(world.pick(live));
-        if (state.lines().pools().sizes().getOrDefault(pool, 0) < FlowJobs.WEIGHT_MAX) {
+        if (state.readyQueues().pools().sizes().getOrDefault(pool, 0) < FlowJobs.WEIGHT_MAX) {
           propose(new QueueCommand.SetPool(pool, FlowJobs.WEIGHT_MAX));
         }
       }

@@ -118,12 +118,12 @@ public final class Main {
   private boolean run() throws IOException {
     long began = System.nanoTime();
     long runs = 0;
-    long subJobs = 0;
+    long nestedJobs = 0;
     for (long i = 0; i < seeds; i++) {
       var settings = settings(seed + i, verbose);
       Simulation.Result result = Simulation.run(settings);
       runs += result.runs();
-      subJobs += result.subJobs();
+      nestedJobs += result.nestedJobs();
       if (!result.passed()) {
         // Rerun the failing seed with tracing on.
         var told = settings(seed + i, true);
@@ -138,7 +138,7 @@ public final class Main {
     double seconds = Duration.ofNanos(System.nanoTime() - began).toMillis() / 1e3;
     System.out.printf(
         "%d seeds from %d passed: %d runs, %d jobs within them, %.1f s, %.0f seeds/s%n",
-        seeds, seed, runs, subJobs, seconds, seeds / Math.max(seconds, 1e-3));
+        seeds, seed, runs, nestedJobs, seconds, seeds / Math.max(seconds, 1e-3));
     return true;
   }
 

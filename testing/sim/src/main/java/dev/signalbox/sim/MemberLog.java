@@ -272,7 +272,7 @@ final class MemberLog implements Log, Group {
   }
 
   @Override
-  public Optional<String> refusal() {
+  public Optional<String> rejection() {
     return Optional.empty();
   }
 

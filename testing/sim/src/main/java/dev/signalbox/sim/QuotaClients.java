@@ -102,7 +102,7 @@ final class QuotaClients {
   }
 
   private void setPolicy(State state, String namespace) {
-    long stored = state.lines().quotas().usage(namespace).storedBytes();
+    long stored = state.readyQueues().quotas().usage(namespace).storedBytes();
     var quota =
         new Quota(
             world.below(4),

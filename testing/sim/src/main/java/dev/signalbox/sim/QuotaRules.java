@@ -53,7 +53,7 @@ final class QuotaRules {
               stored.getOrDefault(name, 0L),
               Resources.NONE,
               quota(state, name));
-      Quotas.Usage told = state.lines().quotas().usage(name);
+      Quotas.Usage told = state.readyQueues().quotas().usage(name);
       Violation.unless(counted.equals(told), "I8", told, " should be ", counted);
     }
   }

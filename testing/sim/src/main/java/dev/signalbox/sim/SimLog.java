@@ -69,7 +69,7 @@ final class SimLog implements Log {
   private long term;
   private boolean leading;
   private boolean committing;
-  private boolean refusing;
+  private boolean rejecting;
   private boolean dead;
 
   SimLog(World world, SimDisk disk, Faults faults, Bug bug, Parts parts) {
@@ -91,10 +91,10 @@ final class SimLog implements Log {
     if (dead || !leading) {
       return failed(dead ? Kind.CLOSED : Kind.NOT_LEADER);
     }
-    if (refusing && origin == Origin.CLIENT) {
+    if (rejecting && origin == Origin.CLIENT) {
       return failed(Kind.DISK_FULL);
     }
-    if (world.fault(faults.refused())) {
+    if (world.fault(faults.rejected())) {
       return failed(Kind.OVERLOADED);
     }
     Pending appended = new Pending(entry, local);
@@ -124,7 +124,7 @@ final class SimLog implements Log {
 
   private void commit() {
     committing = false;
-    if (refusing) {
+    if (rejecting) {
       committing = true;
       later(50, this::commit);
       return;
@@ -268,8 +268,8 @@ final class SimLog implements Log {
     leadAgain(1 + world.below(400));
   }
 
-  void refuse(boolean now) {
-    refusing = now;
+  void reject(boolean now) {
+    rejecting = now;
   }
 
   /** Simulates a process crash. Some pending entries may become durable just before it. */
@@ -324,7 +324,7 @@ final class SimLog implements Log {
       writer.write(dir);
       return true;
     } catch (IOException e) {
-      if (refusing) {
+      if (rejecting) {
         return false;
       }
       throw new UncheckedIOException(e);
@@ -354,8 +354,8 @@ final class SimLog implements Log {
   }
 
   @Override
-  public Optional<String> refusal() {
-    return refusing ? Optional.of(ErrorCode.DISK_FULL.message("full")) : Optional.empty();
+  public Optional<String> rejection() {
+    return rejecting ? Optional.of(ErrorCode.DISK_FULL.message("full")) : Optional.empty();
   }
 
   @Override

@@ -7,8 +7,8 @@ import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.NodeClock;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.replica.Replay;
 import dev.signalbox.server.raft.replica.Replica;
@@ -42,7 +42,7 @@ final class SimMember implements Served {
   private final Life life;
   private final SimArchive archive;
   private final OutputStore output;
-  private final NodeSettings settings;
+  private final ReplicaSettings settings;
   private final MemberLog log;
   private final Replica node;
   private final List<Engine> engines = new ArrayList<>();
@@ -62,12 +62,12 @@ final class SimMember implements Served {
     archive = new SimArchive(world, machine.disk(), shared.bug());
     output = new OutputStore(shared.output());
     settings =
-        new NodeSettings(
+        new ReplicaSettings(
             new WorkerId(name(machine.number())),
-            SimNode.SETTINGS.worker().slots(),
-            new NodeSettings.Limits(100_000, 100_000, Long.MAX_VALUE),
+            SimServer.SETTINGS.worker().slots(),
+            new ReplicaSettings.Limits(100_000, 100_000, Long.MAX_VALUE),
             shared.bug() == Bug.LEASE_MARGIN_NEGATIVE ? Duration.ofMillis(500) : LEASE,
-            SimNode.SETTINGS.queues());
+            SimServer.SETTINGS.queues());
     WorkerContext context =
         new WorkerContext(
             (key, task) -> output.file(key.run(), task, key.number()),
@@ -82,8 +82,8 @@ final class SimMember implements Served {
         new Worker(context, new ToNode(), new LeaseDeadline(clock::nanos))
             .with(List.of("fake"), this::engine)
             .with(List.of(Action.Wait.KIND), listener -> new SimWaits(world, life, listener));
-    NodeClock clocks =
-        new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos, clock::nanos);
+    ServerClocks clocks =
+        new ServerClocks(new LeaderClock(world.wall(), clock::nanos), clock::nanos, clock::nanos);
     StateApplier.Ports ports =
         new StateApplier.Ports(archive, worker, clocks, new Wakeups(), settings);
     StateApplier loop = new StateApplier(ports, Replay.DEFAULT);

@@ -41,7 +41,7 @@ final class SimProcesses {
   private final Map<AttemptKey, Map<String, String>> values = new HashMap<>();
 
   /** Attempts that arrived after the lease expired. Repeated orders are rejected too. */
-  private final Set<AttemptKey> refused = new HashSet<>();
+  private final Set<AttemptKey> rejected = new HashSet<>();
 
   private final Set<AttemptKey> started = new HashSet<>();
   private final Set<AttemptKey> succeeded = new HashSet<>();
@@ -101,7 +101,7 @@ final class SimProcesses {
   void loseAll() {
     world.trace("keeper lost");
     place.loseAll();
-    refused.clear();
+    rejected.clear();
   }
 
   /**
@@ -117,7 +117,7 @@ final class SimProcesses {
           }
         });
     place.loseAll();
-    refused.clear();
+    rejected.clear();
     Set<AttemptKey> journal = new LinkedHashSet<>(remembered);
     journal.removeIf(key -> world.chance(0.3));
     for (AttemptKey key : List.copyOf(remembered)) {
@@ -197,10 +197,10 @@ final class SimProcesses {
     public void start(AttemptOrder order) {
       place.advance(world.trueMs());
       if (leaseOver()) {
-        refused.add(order.key());
+        rejected.add(order.key());
       }
-      if (refused.contains(order.key())) {
-        told.refused(order.key());
+      if (rejected.contains(order.key())) {
+        told.rejected(order.key());
         return;
       }
       starting(order.key(), order.output());
@@ -269,7 +269,7 @@ final class SimProcesses {
     public void forget(AttemptKey key) {
       Violation.unless(!place.lives(key), "I3", key, " is forgotten while it lives");
       remembered.remove(key);
-      refused.remove(key);
+      rejected.remove(key);
       executor.forget(key);
     }
 
@@ -324,7 +324,7 @@ final class SimProcesses {
     }
 
     /** Reports the attempt as lost before its start. */
-    void refused(AttemptKey key) {
+    void rejected(AttemptKey key) {
       Outcome lost = Outcome.lost("ended before it started");
       tell(key, () -> listener.ended(key, lost, 0, world.trueMs()));
     }

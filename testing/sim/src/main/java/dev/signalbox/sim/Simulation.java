@@ -10,7 +10,7 @@ import java.util.Set;
  * One simulation: a number of steps with faults, then a fault-free phase in which all work must
  * finish.
  */
-final class Simulation implements Living {
+final class Simulation implements SimulatedSystem {
   /** Far more than the longest retry, timeout and grace period together. */
   private static final long PEACE_MS = 10 * 60_000;
 
@@ -20,10 +20,10 @@ final class Simulation implements Living {
   private final World world;
   private final Checker checker;
   private final SimProcesses place;
-  private final SimNode.Lasting lasting;
+  private final SimServer.Lasting lasting;
   private final Clients clients;
-  private final JobKeepers keepers;
-  private SimNode node;
+  private final JobClients jobClients;
+  private SimServer node;
   private boolean down;
 
   /**
@@ -62,7 +62,7 @@ final class Simulation implements Living {
    * The result of a simulation.
    * @param traceHash always equal for equal settings
    * @param runs the number of finished runs
-   * @param subJobs the number of nested jobs in those runs
+   * @param nestedJobs the number of nested jobs in those runs
    * @param cases see {@link FlowRules#cases}
    * @param violation the violated invariant, if any
    * @param lines the trace, if requested
@@ -71,7 +71,7 @@ final class Simulation implements Living {
       Settings settings,
       long traceHash,
       int runs,
-      int subJobs,
+      int nestedJobs,
       Set<String> cases,
       Optional<String> violation,
       List<String> lines) {
@@ -87,10 +87,10 @@ final class Simulation implements Living {
     SimDisk disk = new SimDisk(dir);
     place = new SimProcesses(world, checker, settings.bug(), disk.newDir(), SimClock.exact(world));
     checker.places().add(place);
-    lasting = new SimNode.Lasting(world, disk, place, checker, Faults.of(world));
-    node = new SimNode(lasting, settings.bug());
+    lasting = new SimServer.Lasting(world, disk, place, checker, Faults.of(world));
+    node = new SimServer(lasting, settings.bug());
     clients = new Clients(world, checker, () -> node);
-    keepers = new JobKeepers(world, () -> node);
+    jobClients = new JobClients(world, () -> node);
     clockOfDays = world.chance(0.3);
   }
 
@@ -99,7 +99,7 @@ final class Simulation implements Living {
     Path dir = SimDisk.newRoot();
     World world = new World(settings.seed(), settings.tells());
     Checker checker = new Checker(world, settings.workload());
-    Living living =
+    SimulatedSystem living =
         settings.cluster()
             ? new ClusterSimulation(settings, world, checker, dir)
             : new Simulation(settings, world, checker, dir);
@@ -121,7 +121,7 @@ final class Simulation implements Living {
         settings,
         world.traceHash(),
         checker.endedRuns(),
-        checker.endedSubJobs(),
+        checker.endedNestedJobs(),
         checker.cases(),
         violation,
         world.lines());
@@ -144,7 +144,7 @@ final class Simulation implements Living {
     if (settings.workload() == Workload.RUNS && settings.seed() % 4 == 3) {
       // Selected by seed, because drawing a random number would change the traces of all other
       // seeds.
-      keepers.begin();
+      jobClients.begin();
     }
     trouble();
     snapshots();
@@ -170,8 +170,8 @@ final class Simulation implements Living {
     world.faultsOff();
     lookAtClock();
     clients.leave();
-    keepers.leave();
-    refuse(node, false);
+    jobClients.leave();
+    reject(node, false);
     if (down) {
       begin();
     }
@@ -195,7 +195,7 @@ final class Simulation implements Living {
 
   private void begin() {
     down = false;
-    node = new SimNode(lasting, settings.bug());
+    node = new SimServer(lasting, settings.bug());
     node.start();
   }
 
@@ -275,21 +275,21 @@ final class Simulation implements Living {
 
   private void stepDown() {
     if (!down) {
-      SimNode now = node;
+      SimServer now = node;
       now.log().stepDown();
       now.log().leadAgain(1 + world.below(1_500));
     }
   }
 
   private void fullDisk() {
-    SimNode now = node;
+    SimServer now = node;
     world.trace("disk full");
-    refuse(now, true);
-    world.after(world.below(2_000), () -> refuse(now, false));
+    reject(now, true);
+    world.after(world.below(2_000), () -> reject(now, false));
   }
 
-  private static void refuse(SimNode node, boolean full) {
-    node.log().refuse(full);
+  private static void reject(SimServer node, boolean full) {
+    node.log().reject(full);
     node.archive().full(full);
   }
 

@@ -49,7 +49,7 @@ final class Specs {
 
   /** Generates a task that runs a nested job, which may not be registered. */
   private TaskSpec other(int tasks) {
-    Action job = new Action.NestedJob(JobKeepers.name(world.below(JobKeepers.JOBS)), Map.of());
+    Action job = new Action.NestedJob(JobClients.name(world.below(JobClients.JOBS)), Map.of());
     TaskSpec task = TaskSpec.of("other", job);
     return world.chance(0.5) ? task : task.withNeeds("t" + world.below(tasks));
   }

@@ -20,8 +20,8 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.NodeClock;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.Log;
 import java.io.ByteArrayInputStream;
@@ -50,11 +50,11 @@ final class LedCluster implements Log {
   private static final long POLL_MS = 60_000;
   private static final int PLENTY = 1_000_000;
   private static final WorkerId WORKER = new WorkerId("n1");
-  private static final NodeSettings SETTINGS =
-      new NodeSettings(
+  private static final ReplicaSettings SETTINGS =
+      new ReplicaSettings(
           WORKER,
           PLENTY,
-          new NodeSettings.Limits(PLENTY, PLENTY, Long.MAX_VALUE),
+          new ReplicaSettings.Limits(PLENTY, PLENTY, Long.MAX_VALUE),
           Duration.ofSeconds(30),
           Map.of("default", PLENTY));
 
@@ -126,7 +126,7 @@ final class LedCluster implements Log {
         new Leader(
             state,
             proposer,
-            new NodeClock(clock, () -> nowMs * 1_000_000, () -> nowMs * 1_000_000),
+            new ServerClocks(clock, () -> nowMs * 1_000_000, () -> nowMs * 1_000_000),
             SETTINGS,
             c -> {});
     leader.begin(false);
@@ -233,7 +233,7 @@ final class LedCluster implements Log {
   }
 
   @Override
-  public Optional<String> refusal() {
+  public Optional<String> rejection() {
     return Optional.empty();
   }
 

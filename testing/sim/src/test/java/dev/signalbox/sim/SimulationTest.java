@@ -26,13 +26,13 @@ class SimulationTest {
 
   /** Asserts that the seeds pass, and returns the number of nested jobs that ran. */
   private static int allPass(long first, int count) throws IOException {
-    int subJobs = 0;
+    int nestedJobs = 0;
     for (long seed = first; seed < first + count; seed++) {
       Simulation.Result result = run(seed, Bug.NONE);
       assertThat(result.violation()).as(Repeat.line(result.settings(), "HEAD")).isEmpty();
-      subJobs += result.subJobs();
+      nestedJobs += result.nestedJobs();
     }
-    return subJobs;
+    return nestedJobs;
   }
 
   @Test

@@ -89,7 +89,7 @@ public interface Engine extends AutoCloseable {
    * reject the part.
    */
   default CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
-    return CompletableFuture.completedStage(part.refused());
+    return CompletableFuture.completedStage(part.rejected());
   }
 
   /**

@@ -84,8 +84,8 @@ public final class Cgroup {
         : limitBytes > 0 && KeyedNumbers.get(text, "") >= limitBytes / 10 * 9;
   }
 
-  /** Whether the kernel has refused it a process or a thread. */
-  public boolean hadRefusedFork(ProcessTable table) {
+  /** Whether the kernel has rejected it a process or a thread. */
+  public boolean hadRejectedFork(ProcessTable table) {
     return KeyedNumbers.get(table.text(file(Cgroups.PIDS, "pids.events").toString()), "max ") > 0;
   }
 

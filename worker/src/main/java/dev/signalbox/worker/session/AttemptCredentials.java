@@ -98,7 +98,7 @@ final class AttemptCredentials {
       }
       switch (result) {
         case Credentials.Unavailable(String reason) -> listener.waiting(key, reason);
-        case Credentials.Refused(String message) -> {
+        case Credentials.Rejected(String message) -> {
           listener.ended(key, Outcome.failed(message));
           return false;
         }
@@ -189,7 +189,7 @@ final class AttemptCredentials {
       String problem;
       switch (server.read(key, false)) {
         case Credentials.Unavailable(String reason) -> problem = reason;
-        case Credentials.Refused(String message) -> problem = message;
+        case Credentials.Rejected(String message) -> problem = message;
         case Credentials.Granted granted -> {
           try {
             for (var token : granted.tokens().entrySet()) {

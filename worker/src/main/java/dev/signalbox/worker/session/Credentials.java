@@ -30,7 +30,7 @@ public interface Credentials {
   record Unavailable(String reason) implements Result {}
 
   /** A permanent rejection, whose message has an error code. */
-  record Refused(String message) implements Result {}
+  record Rejected(String message) implements Result {}
 
   /** Requests the attempt's credentials, blocking until there is a result. */
   Result read(AttemptKey key, boolean withSecrets);

@@ -119,7 +119,7 @@ final class DbtTables {
       return end.with(end.outcome(), DatasetReport.NONE.with(observations));
     }
     if (!complete) {
-      return EndReports.refused(
+      return EndReports.rejected(
           end, "the end of dbt's log, which lists its tables, was not stored; make it log less");
     }
     Set<String> others = new TreeSet<>(built);
@@ -131,7 +131,7 @@ final class DbtTables {
       return end.with(
           end.outcome(), new DatasetReport(List.copyOf(reads), updates).with(observations));
     } catch (IllegalArgumentException e) {
-      return EndReports.refused(end, e.getMessage() + "; split the task with \"select\"");
+      return EndReports.rejected(end, e.getMessage() + "; split the task with \"select\"");
     }
   }
 }

@@ -45,18 +45,18 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       Values outputs = succeeded ? outcome.values() : Values.NONE;
       return withEvents(plain.with(told, Announcements.in(outputs.texts())), outputs);
     } catch (IllegalArgumentException e) {
-      return refused(plain, String.valueOf(e.getMessage()));
+      return rejected(plain, String.valueOf(e.getMessage()));
     }
   }
 
   /**
    * A success whose updates or events cannot be recorded is a failure, because jobs wait for them.
    */
-  static AttemptCommand.ReportEnded refused(AttemptCommand.ReportEnded end, String why) {
-    return refused(end, end.events().isEmpty() ? "dataset updates" : "events", why);
+  static AttemptCommand.ReportEnded rejected(AttemptCommand.ReportEnded end, String why) {
+    return rejected(end, end.events().isEmpty() ? "dataset updates" : "events", why);
   }
 
-  private static AttemptCommand.ReportEnded refused(
+  private static AttemptCommand.ReportEnded rejected(
       AttemptCommand.ReportEnded end, String what, String why) {
     Outcome failed =
         Outcome.failed(
@@ -73,7 +73,7 @@ record EndReports(boolean resumable, boolean mayBeOld) {
       return end.sending(TaskEvent.in(outputs.texts()));
     } catch (IllegalArgumentException e) {
       if (!mayBeOld) {
-        return refused(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
+        return rejected(end, "events", TaskEvent.OUTPUT + ": " + e.getMessage());
       }
       // In a 0.4 task, invalid events are ordinary outputs, so remove the suffix that numbers
       // events.

@@ -477,7 +477,7 @@ public final class Worker implements WorkerPort, AttemptListener {
                   } else if (decision instanceof Decision.Rejected(var reason, String why)
                       && reason == Decision.Reason.FEATURE_LEVEL
                       && !(end.datasets().isNone() && end.events().isEmpty())) {
-                    reportEnded(EndReports.refused(end, why));
+                    reportEnded(EndReports.rejected(end, why));
                   } else if (decision instanceof Decision.Rejected rejected) {
                     LOG.info(
                         "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());

@@ -101,7 +101,7 @@ final class AttemptMeter {
               : ErrorCode.EXEC_OUT_OF_MEMORY.message(
                   "out of memory: the machine ran out of memory, and the kernel killed the task;"
                       + " give the tasks on this worker resources.memory");
-    } else if (cgroup.hadRefusedFork(processes.table())) {
+    } else if (cgroup.hadRejectedFork(processes.table())) {
       violation = overProcessLimit();
     }
   }

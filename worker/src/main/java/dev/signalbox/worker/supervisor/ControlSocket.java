@@ -174,7 +174,7 @@ final class ControlSocket {
       case Message.Input input -> {
         SupervisedAttempt attempt = supervisor.find(input.key());
         if (attempt == null) {
-          tell(input.key(), input.part().refused());
+          tell(input.key(), input.part().rejected());
         } else {
           attempt.take(input.part(), taken -> tell(input.key(), taken));
         }
@@ -196,7 +196,7 @@ final class ControlSocket {
   }
 
   private void start(Message.Start start) {
-    if (supervisor.find(start.key()) == null && lease.refuses(start.key())) {
+    if (supervisor.find(start.key()) == null && lease.rejects(start.key())) {
       Outcome lost = Outcome.lost(Message.LEASE_EXPIRED);
       Message.Ended ended = new Message.Ended(lost, System.currentTimeMillis());
       Message.write(new Message.Status(start.key(), 0, 0, ended), out);

@@ -21,7 +21,7 @@ final class Lease {
   private final Runnable loseAll;
   private final LeaseEndRequests requests;
   private final LongSupplier clock;
-  private final Set<AttemptKey> refused = new HashSet<>();
+  private final Set<AttemptKey> rejected = new HashSet<>();
   private long endNs = ENDLESS;
   private boolean watched;
 
@@ -68,16 +68,16 @@ final class Lease {
    * Whether the attempt's order arrived after the lease expired, so another worker may have the
    * task. The rejection is remembered in case the order is repeated under a new lease.
    */
-  boolean refuses(AttemptKey key) {
+  boolean rejects(AttemptKey key) {
     if (isOver()) {
-      refused.add(key);
+      rejected.add(key);
     }
-    return refused.contains(key);
+    return rejected.contains(key);
   }
 
   /** Discards the rejection and the lease-end request of a finished attempt. */
   void forget(AttemptKey key) {
-    refused.remove(key);
+    rejected.remove(key);
     requests.forget(key);
   }
 

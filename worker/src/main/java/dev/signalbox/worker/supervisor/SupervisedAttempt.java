@@ -121,7 +121,7 @@ final class SupervisedAttempt {
   /** Passes input to the process, and calls back when there is room for more. */
   void take(InputPart part, Consumer<InputTaken> tell) {
     if (outcome != null || ended != null) {
-      tell.accept(part.refused());
+      tell.accept(part.rejected());
     } else if (input == null) {
       tell.accept(part.notTaken());
     } else {

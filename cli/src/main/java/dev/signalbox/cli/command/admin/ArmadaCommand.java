@@ -123,11 +123,11 @@ public final class ArmadaCommand extends ClientCommand {
   }
 
   private <T> T call(Session session, Function<ArmadaGrpc.ArmadaBlockingStub, T> call) {
-    RetryPeriod patience = follow ? RetryPeriod.FOLLOW : session.patience();
+    RetryPeriod retryPeriod = follow ? RetryPeriod.FOLLOW : session.retryPeriod();
     return session
         .link()
         .call(
-            patience,
+            retryPeriod,
             stub -> {
               try {
                 return call.apply(

@@ -299,7 +299,7 @@ abstract class BackupActions extends ClientCommand {
     return session
         .link()
         .call(
-            session.patience(),
+            session.retryPeriod(),
             TRANSFER_TIME,
             stub -> call.apply(BackupServiceGrpc.newBlockingStub(stub.getChannel())));
   }

@@ -120,7 +120,7 @@ public final class BackupCommand extends BackupActions {
     return session
         .link()
         .call(
-            session.patience(),
+            session.retryPeriod(),
             TRANSFER_TIME,
             stub -> {
               if (received > 0) {
@@ -155,7 +155,7 @@ public final class BackupCommand extends BackupActions {
           session
               .link()
               .call(
-                  session.patience(),
+                  session.retryPeriod(),
                   TRANSFER_TIME,
                   stub -> download(session.link(), stub.getChannel(), request, partial));
       // An incomplete backup must not replace an earlier one, which may hold the only copy of the

@@ -204,7 +204,7 @@ public final class SecretCommand extends CommandGroup {
                 + " input or --from-file");
       }
       char[] typed = console.get().readPassword("Value of %s (not shown): ", name);
-      refuseMoreLines(console.get().reader());
+      rejectMoreLines(console.get().reader());
       return typed == null ? "" : new String(typed);
     }
     try {
@@ -218,7 +218,7 @@ public final class SecretCommand extends CommandGroup {
    * Rejects a multi-line paste, and consumes the remaining lines so that the shell does not run
    * them. A console cannot report pending input, so a thread reads for a short time.
    */
-  private static void refuseMoreLines(Reader console) {
+  private static void rejectMoreLines(Reader console) {
     StringWriter rest = new StringWriter();
     try {
       Thread.startVirtualThread(new FutureTask<>(() -> console.transferTo(rest))).join(PASTE_MS);

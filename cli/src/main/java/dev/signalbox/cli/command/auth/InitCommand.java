@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.InitAuthRequest;
 import dev.signalbox.api.v1.NewToken;
 import dev.signalbox.cli.connect.RemoteEndpoint;
 import dev.signalbox.cli.local.AddressFile;
-import dev.signalbox.cli.local.LocalNode;
+import dev.signalbox.cli.local.LocalServer;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.Contexts;
 import dev.signalbox.cli.session.ProcessContext;
@@ -172,7 +172,7 @@ final class InitCommand extends ClientCommand {
   /** Frees the data directory for a real server. Tasks continue, as in any restart. */
   private static void stopLocalServer(Path dataDir) {
     if (AddressFile.alive(dataDir).isPresent()) {
-      LocalNode.owner(dataDir)
+      LocalServer.owner(dataDir)
           .filter(server -> server.parent().equals(Optional.of(ProcessHandle.current())))
           .ifPresent(
               server -> {

@@ -153,9 +153,9 @@ public final class ValidateCommand implements Callable<Integer> {
       var options = new SqlCheck.Options(dialect(), json, graph || assumeTables);
       return new SqlCheck(context.terminal(), input, options).run();
     }
-    refuseForJob(dialect != null, "--dialect");
-    refuseForJob(graph, "--graph");
-    refuseForJob(assumeTables, "--assume-tables");
+    rejectForJob(dialect != null, "--dialect");
+    rejectForJob(graph, "--graph");
+    rejectForJob(assumeTables, "--assume-tables");
     return input.documents().stream().mapToInt(this::job).max().orElseThrow();
   }
 
@@ -172,7 +172,7 @@ public final class ValidateCommand implements Callable<Integer> {
                         + Nearest.sentence(name, Dialect.labels())));
   }
 
-  private static void refuseForJob(boolean given, String option) {
+  private static void rejectForJob(boolean given, String option) {
     if (given) {
       throw CliException.usage(
           ErrorCode.CLI_OPTION_CONFLICT, option + " applies only to SQL programs");

@@ -57,7 +57,7 @@ record DatasetNotes(Session session) {
     try {
       return Optional.of(session.call(method, request));
     } catch (CliException e) {
-      // The server is too old, or the job is not registered. The main call reports other refusals.
+      // The server is too old, or the job is not registered. The main call reports other rejections.
       if (e.exitCode() == ExitCode.USAGE) {
         return Optional.empty();
       }

@@ -120,7 +120,7 @@ public final class DebugCommand extends SingleRunCommand {
       }
       List<Path> files = below(staged).stream().filter(Files::isRegularFile).toList();
       for (Path file : files) {
-        refuseOverwrite(file, staged.relativize(file), directory);
+        rejectOverwrite(file, staged.relativize(file), directory);
       }
       for (Path file : files) {
         Path local = directory.resolve(staged.relativize(file));
@@ -140,7 +140,7 @@ public final class DebugCommand extends SingleRunCommand {
     }
   }
 
-  private void refuseOverwrite(Path artifact, Path name, Path directory) throws IOException {
+  private void rejectOverwrite(Path artifact, Path name, Path directory) throws IOException {
     Path local = directory.resolve(name);
     if (("/" + name + "/").contains("/.git/")) {
       throw CliException.usage(ErrorCode.FILE_INVALID, "the artifact " + name + " is inside .git");

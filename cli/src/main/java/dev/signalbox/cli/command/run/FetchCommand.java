@@ -91,15 +91,15 @@ public final class FetchCommand extends ClientCommand {
   }
 
   private int once(Session session, ResultShape shape) {
-    Duration patience = wait == null ? Duration.ZERO : JobSource.duration("--wait", wait);
-    if (patience.compareTo(WAIT_MAX) > 0) {
+    Duration waitTimeout = wait == null ? Duration.ZERO : JobSource.duration("--wait", wait);
+    if (waitTimeout.compareTo(WAIT_MAX) > 0) {
       throw CliException.usage(
           ErrorCode.CLI_INVALID_VALUE, "--wait must be at most 60s; use --follow to wait longer");
     }
     FetchRequest request =
         FetchRequest.newBuilder()
             .setToken(namespace.run(context, token))
-            .setWait(Times.duration(patience))
+            .setWait(Times.duration(waitTimeout))
             .setPackedRows(!target.json)
             .setRepeatHeads(!target.json)
             .build();
@@ -107,8 +107,8 @@ public final class FetchCommand extends ClientCommand {
         session
             .link()
             .call(
-                session.patience(),
-                patience.plus(Duration.ofSeconds(15)),
+                session.waitTimeout(),
+                waitTimeout.plus(Duration.ofSeconds(15)),
                 stub -> stub.fetch(request));
     if (target.json) {
       FetchResponse whole = page.toBuilder().setJobStatus(page.getJobStatus()).build();

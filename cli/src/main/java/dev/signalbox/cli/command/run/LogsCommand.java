@@ -150,17 +150,17 @@ public final class LogsCommand extends SingleRunCommand {
         new LogSelection.Options(
             filter, tail == null ? LogSelection.ALL : tail, follow, target.json, timestamps);
     try (Session session = open()) {
-      RetryPeriod patience = follow ? RetryPeriod.FOLLOW : session.patience();
+      RetryPeriod retryPeriod = follow ? RetryPeriod.FOLLOW : session.retryPeriod();
       Link link = session.link();
-      Run first = link.call(patience, stub -> stub.get(selected()));
+      Run first = link.call(retryPeriod, stub -> stub.get(selected()));
       GetRequest same = GetRequest.newBuilder().setRun(first.getId()).build();
       LogSelection selection =
           new LogSelection(
               first,
               options,
               Screen.plain(context.terminal()),
-              request -> link.call(patience, stub -> outputs(stub).readLog(request)));
-      boolean whole = selection.print(() -> link.call(patience, stub -> stub.get(same)));
+              request -> link.call(retryPeriod, stub -> outputs(stub).readLog(request)));
+      boolean whole = selection.print(() -> link.call(retryPeriod, stub -> stub.get(same)));
       return whole ? ExitCode.SUCCEEDED : ExitCode.UNREACHABLE;
     }
   }
@@ -183,11 +183,11 @@ public final class LogsCommand extends SingleRunCommand {
     Screen screen = Screen.plain(context.terminal());
     LogCopy copy = new LogCopy(screen, target.json);
     try (Session session = open()) {
-      RetryPeriod patience = follow ? RetryPeriod.FOLLOW : session.patience();
+      RetryPeriod retryPeriod = follow ? RetryPeriod.FOLLOW : session.retryPeriod();
       session
           .link()
           .call(
-              patience,
+              retryPeriod,
               COPY_TIME,
               stub -> {
                 copy.again();

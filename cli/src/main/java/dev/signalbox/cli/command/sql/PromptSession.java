@@ -40,7 +40,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   private final SqlRuns.Where where;
   private final FollowView view;
   private final Object opening = new Object();
-  private volatile @Nullable TypedRun run;
+  private volatile @Nullable InteractiveRun run;
   private final AtomicInteger interrupts = new AtomicInteger();
 
   PromptSession(ProcessContext context, Session session, SqlRuns.Where where, ResultShape shape) {
@@ -63,14 +63,14 @@ final class PromptSession implements SqlRunner, AutoCloseable {
         });
   }
 
-  private TypedRun open() {
+  private InteractiveRun open() {
     synchronized (opening) {
-      TypedRun now = run;
+      InteractiveRun now = run;
       if (now == null) {
         RunRequest.Builder request = SqlRuns.request(context, session, where, PROGRAM, true);
         request.setFetchTimeout(Times.duration(FETCH_TIMEOUT));
         Job job = session.submit(request.build());
-        now = new TypedRun(session, job, view);
+        now = new InteractiveRun(session, job, view);
         run = now;
       }
       return now;
@@ -80,7 +80,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   @Override
   public boolean run(List<String> statements) {
     try {
-      TypedRun now = open();
+      InteractiveRun now = open();
       if (isOver(now)) {
         say("Your input was not run.");
         return false;
@@ -111,7 +111,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   }
 
   /** Returns whether the session's run has ended, and notifies the user if so. */
-  private boolean isOver(TypedRun now) {
+  private boolean isOver(InteractiveRun now) {
     String how = now.end();
     if (how == null) {
       return false;
@@ -128,7 +128,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   public List<List<String>> query(String statement, Duration max) {
     RowGatherer rows = new RowGatherer();
     try {
-      TypedRun now = open();
+      InteractiveRun now = open();
       CompletableFuture<Boolean> succeeded = now.send(statement, rows, () -> interrupts.get() == 0);
       boolean inTime =
           succeeded
@@ -149,7 +149,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   @Override
   public void cancel() {
     int times = interrupts.incrementAndGet();
-    TypedRun now = run;
+    InteractiveRun now = run;
     if (now == null) {
       return;
     }
@@ -182,7 +182,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
   /** Ends the session's SQL program, which reports it if an open transaction is rolled back. */
   @Override
   public void close() {
-    TypedRun now = run;
+    InteractiveRun now = run;
     if (now != null) {
       now.end(CLOSE_TIME);
     }

@@ -1,8 +1,8 @@
 package dev.signalbox.cli.command.testing;
 
 import dev.signalbox.cli.local.LauncherStarter;
-import dev.signalbox.cli.local.NodeStarter;
-import dev.signalbox.cli.local.StartedNode;
+import dev.signalbox.cli.local.ServerStarter;
+import dev.signalbox.cli.local.StartedServer;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The process and the directory of one test's server. Both go away when the pipe to its standard
  * input closes, which also happens if this command is killed.
  */
-final class TemporaryServer implements NodeStarter, AutoCloseable {
+final class TemporaryServer implements ServerStarter, AutoCloseable {
   private static final long EXIT_SECONDS_MAX = 60;
 
   /**
@@ -98,13 +98,13 @@ final class TemporaryServer implements NodeStarter, AutoCloseable {
 
   /** The server is started only once, because a second one would run interrupted stubs. */
   @Override
-  public synchronized StartedNode start(Path dataDir) {
+  public synchronized StartedServer start(Path dataDir) {
     if (shell == null || !processes.isEmpty()) {
       throw new CliException(
           ExitCode.UNREACHABLE, ErrorCode.LOCAL_SERVER_EXITED, "the test's server has exited");
     }
     Process parent = shell;
-    return new StartedNode() {
+    return new StartedServer() {
       @Override
       public boolean isAlive() {
         return parent.isAlive() && !Files.exists(directory.resolve("exited"));

@@ -176,7 +176,7 @@ public final class TestCommand implements Callable<Integer> {
             test,
             coverage,
             context.environment(),
-            plan -> new TemporaryNode(cli, context, directory, plan, test.setup().timeoutMs()));
+            plan -> new RealTestServer(cli, context, directory, plan, test.setup().timeoutMs()));
     double seconds = (System.nanoTime() - startNs) / 1e9;
     TestResult result = new TestResult(path, test.name(), differences, seconds);
     results.add(result);

@@ -134,8 +134,8 @@ final class OptimusTasks {
               + plugin
               + " is missing or incomplete: pass its file with --plugins, or set a container and a"
               + " script");
-      String refusal = "echo 'set a container and a script for this task' >&2; exit 1\n";
-      task.put("script", refusal + files(config));
+      String rejection = "echo 'set a container and a script for this task' >&2; exit 1\n";
+      task.put("script", rejection + files(config));
     }
     Map<String, String> env = new LinkedHashMap<>();
     env.put("INSTANCE_TYPE", type.equals("task") ? type : "hook");

@@ -127,12 +127,12 @@ public final class Templates {
       }
     }
     if (!jinjava.getGlobalConfig().isValidationMode()) {
-      refuseMissing(name);
+      rejectMissing(name);
     }
     return result.getOutput();
   }
 
-  private void refuseMissing(String template) throws TemplateException {
+  private void rejectMissing(String template) throws TemplateException {
     for (Map.Entry<String, Integer> missing : resolver.missing().entrySet()) {
       String name = missing.getKey();
       // Any of the files may have been included.

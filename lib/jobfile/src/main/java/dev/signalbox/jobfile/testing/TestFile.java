@@ -138,7 +138,7 @@ public final class TestFile {
   }
 
   /** Rejects expectations that this kind of test would not check. */
-  private void refuse(Fields expected, List<String> keys, String what) {
+  private void reject(Fields expected, List<String> keys, String what) {
     for (String key : keys) {
       if (expected.has(key)) {
         problems.add(
@@ -282,15 +282,15 @@ public final class TestFile {
   private boolean real(Fields fields, boolean between) {
     boolean real = fields.flag("real").orElse(false);
     if (between) {
-      refuse(fields, List.of("real", "kind", "task-state"), "\"run\"");
+      reject(fields, List.of("real", "kind", "task-state"), "\"run\"");
     }
-    refuse(
+    reject(
         fields,
         real ? List.of("kind") : List.of("seed", "datasources", "secrets", "timeout"),
         real ? "no " + REAL : REAL);
     if (fields.node("kind").filter(kind -> first(kind).equals("dataset")).isPresent()) {
       require(fields, "updates");
-      refuse(fields, List.of("params", "tick"), "another \"kind\"; the updates set the window");
+      reject(fields, List.of("params", "tick"), "another \"kind\"; the updates set the window");
     }
     return real;
   }
@@ -396,15 +396,15 @@ public final class TestFile {
 
   private Expected expected(YamlNode node, boolean between, boolean real) {
     Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
-    refuse(
+    reject(
         fields,
         real ? List.of("alerts", "runs", "windows") : List.of("sql"),
         real ? "no " + REAL : REAL);
     if (between) {
-      refuse(
+      reject(
           fields, List.of("state", "tasks", "order", "assets", "values", "task-state"), "\"run\"");
     } else {
-      refuse(fields, List.of("times"), "\"from\" and \"to\"");
+      reject(fields, List.of("times"), "\"from\" and \"to\"");
     }
     return new Expected(
         fields.node("state").map(state -> word(state, RunState.values())).orElse(""),

@@ -49,7 +49,7 @@ public final class YamlReader {
       options.setCodePointLimit(Integer.MAX_VALUE);
       options.setNestingDepthLimit(YamlTree.DEPTH_MAX + 8);
       return document(new ParserImpl(new StreamReader(new StringReader(spaced(text))), options));
-    } catch (Refused e) {
+    } catch (Rejected e) {
       problems.add(e.place, e.code, e.reason);
     } catch (MarkedYAMLException e) {
       Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
@@ -88,7 +88,7 @@ public final class YamlReader {
       } else if (root == null) {
         root = new YamlTree(events).read();
       } else {
-        throw new Refused(
+        throw new Rejected(
             place(event.getStartMark()),
             ErrorCode.JOB_UNSUPPORTED_YAML,
             "a second document starts here, but only one is expected; register a file of several"
@@ -170,13 +170,13 @@ public final class YamlReader {
   }
 
   /** Valid YAML that a job file does not take. */
-  static final class Refused extends RuntimeException {
+  static final class Rejected extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Place place;
     private final ErrorCode code;
     private final String reason;
 
-    Refused(Place place, ErrorCode code, String reason) {
+    Rejected(Place place, ErrorCode code, String reason) {
       super(reason, null, false, false);
       this.place = place;
       this.code = code;

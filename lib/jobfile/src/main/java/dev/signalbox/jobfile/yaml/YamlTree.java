@@ -2,7 +2,7 @@ package dev.signalbox.jobfile.yaml;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.yaml.Problem.Place;
-import dev.signalbox.jobfile.yaml.YamlReader.Refused;
+import dev.signalbox.jobfile.yaml.YamlReader.Rejected;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -107,7 +107,7 @@ final class YamlTree {
   private YamlNode alias(String name, Place place, int depth) {
     Anchor anchor = anchors.get(name);
     if (anchor == null) {
-      throw new Refused(
+      throw new Rejected(
           place,
           ErrorCode.JOB_SYNTAX,
           ("the alias %s has no complete anchor before it in this document; define the anchor, or"
@@ -125,17 +125,17 @@ final class YamlTree {
     deepest = Math.max(deepest, depth);
     String expanded = hasAliases ? " when aliases are expanded" : "";
     if (depth > DEPTH_MAX) {
-      throw new Refused(
+      throw new Rejected(
           place,
           ErrorCode.JOB_UNSUPPORTED_YAML,
           "nested more than " + DEPTH_MAX + " levels deep" + expanded);
     }
     if (nodes > NODES_MAX) {
-      throw new Refused(
+      throw new Rejected(
           place, ErrorCode.JOB_TOO_LARGE, "more than " + NODES_MAX + " values" + expanded);
     }
     if (chars > CHARS_MAX) {
-      throw new Refused(
+      throw new Rejected(
           place, ErrorCode.JOB_TOO_LARGE, "more than " + CHARS_MAX + " characters" + expanded);
     }
   }
@@ -148,7 +148,7 @@ final class YamlTree {
       YamlNode key = node(depth + 1);
       YamlNode value = node(depth + 1);
       if (!(key instanceof YamlNode.Scalar name)) {
-        throw new Refused(
+        throw new Rejected(
             key.place(),
             ErrorCode.JOB_UNSUPPORTED_YAML,
             "a key must be a string, not " + key.kind());
@@ -156,7 +156,7 @@ final class YamlTree {
       if (!name.plain() || !name.text().equals("<<")) {
         entries.add(new YamlNode.Entry(name, value));
       } else if (hasMergeKey) {
-        throw new Refused(
+        throw new Rejected(
             key.place(),
             ErrorCode.JOB_DUPLICATE,
             "a map can have only one merge key; write <<: [*first, *second]");
@@ -175,7 +175,7 @@ final class YamlTree {
     List<YamlNode.Entry> entries = new ArrayList<>();
     for (YamlNode source : sources) {
       if (!(source instanceof YamlNode.Mapping map)) {
-        throw new Refused(
+        throw new Rejected(
             source.place(),
             ErrorCode.JOB_WRONG_TYPE,
             "the merge key << takes a map or a list of maps, not " + source.kind());
@@ -191,7 +191,7 @@ final class YamlTree {
   private static void checkTag(@Nullable String tag, Place place) {
     if (tag != null
         && !(tag.startsWith(STANDARD_TAG) && TAGS.contains(tag.substring(STANDARD_TAG.length())))) {
-      throw new Refused(
+      throw new Rejected(
           place,
           ErrorCode.JOB_UNSUPPORTED_YAML,
           ("the tag %s is not supported; if the value starts with !, as a negated condition does,"

@@ -62,7 +62,7 @@ class TemplateLimitsTest {
   }
 
   @Test
-  void aJobWithADeeplyNestedTemplateIsRefused() {
+  void aJobWithADeeplyNestedTemplateIsRejected() {
     String deep = "{% if true %}".repeat(20_000) + "{% endif %}".repeat(20_000);
     String job = "script: x\nassets: {deep.j2: '" + deep + "'}";
     var result =

@@ -101,7 +101,7 @@ class FrameCodecTest {
   }
 
   @Test
-  void arraysNestedTooDeepAreRefused() {
+  void arraysNestedTooDeepAreRejected() {
     ByteWriter out = new ByteWriter(500).u8(FrameCodec.KIND_ROWS).varint(1).varint(1);
     for (int i = 0; i < 100; i++) {
       out.u8(6).varint(1);

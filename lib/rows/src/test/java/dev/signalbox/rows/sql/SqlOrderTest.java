@@ -36,7 +36,7 @@ class SqlOrderTest {
   }
 
   @Test
-  void anotherVersionIsRefused() {
+  void anotherVersionIsRejected() {
     byte[] bytes = ORDER.toBytes();
     bytes[0] = 2;
     assertThatThrownBy(() -> SqlOrder.fromBytes(bytes))

@@ -148,7 +148,7 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   @Override
-  public void refuse(int rowBytes) {
+  public void reject(int rowBytes) {
     full |= !fits(rowBytes);
   }
 

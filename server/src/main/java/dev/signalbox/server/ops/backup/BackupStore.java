@@ -120,7 +120,7 @@ abstract class BackupStore implements AutoCloseable {
     var all = new LinkedHashSet<>(names(PREFIX));
     all.addLast(latest);
     Map<String, Integer> counts = new HashMap<>();
-    List<IOException> refusals = new ArrayList<>();
+    List<IOException> rejections = new ArrayList<>();
     for (String name : all.reversed()) {
       String series =
           all.contains(name + INCOMPLETE) ? INCOMPLETE : name.contains(MANUAL) ? MANUAL : "";
@@ -131,12 +131,12 @@ abstract class BackupStore implements AutoCloseable {
             delete(name + INCOMPLETE);
           }
         } catch (IOException e) {
-          refusals.add(e);
+          rejections.add(e);
         }
       }
     }
-    if (!refusals.isEmpty()) {
-      throw refusals.getFirst();
+    if (!rejections.isEmpty()) {
+      throw rejections.getFirst();
     }
   }
 

@@ -82,7 +82,7 @@ final class CapacityChecks {
                 .anyMatch(
                     each ->
                         each.getSlots() > 0 && each.getEnforcement().startsWith(Cgroups.FALLBACK))
-            && state.lines().quotas().all().stream()
+            && state.readyQueues().quotas().all().stream()
                 .anyMatch(each -> !each.quota().resourcesMax().isEmpty());
     return weak
         ? Checks.warning(

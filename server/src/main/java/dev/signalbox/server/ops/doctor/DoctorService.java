@@ -143,7 +143,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
     checks.addAll(
         PolicyChecks.judge(
             cluster.replica().state(),
-            cluster.replica().read(state -> state.lines().quotas().all())));
+            cluster.replica().read(state -> state.readyQueues().quotas().all())));
     LineageOutbox.View outbox = cluster.replica().read(state -> state.lineageOutbox().view(1));
     if (outbox.enabled()) {
       checks.add(StateChecks.openLineage(outbox, System.currentTimeMillis()));

@@ -66,7 +66,7 @@ public final class MachineCheck {
     List<String> rest = arguments.subList(2, arguments.size());
     List<Check> checks =
         switch (worker ? ConfigLoader.loadWorker(rest) : ConfigLoader.load(rest)) {
-          case ConfigResult.Refused refused -> invalid(refused);
+          case ConfigResult.Rejected rejected -> invalid(rejected);
           case ConfigResult.Loaded loaded ->
               new MachineCheck(loaded.config(), worker, configured, timeout).check();
         };
@@ -76,9 +76,9 @@ public final class MachineCheck {
     return 0;
   }
 
-  private static List<Check> invalid(ConfigResult.Refused refused) {
+  private static List<Check> invalid(ConfigResult.Rejected rejected) {
     List<Check> checks = new ArrayList<>();
-    for (var problem : refused.problems()) {
+    for (var problem : rejected.problems()) {
       checks.add(
           Checks.failed(
               "config", problem.toString(), "Correct it (docs/reference/configuration.md)."));

@@ -74,7 +74,7 @@ final class PolicyChecks {
   }
 
   private static List<Check> capabilities(State state, List<NamespacePolicy> policies) {
-    WorkerAccess access = state.lines().quotas().access();
+    WorkerAccess access = state.readyQueues().quotas().access();
     Map<String, Set<String>> workersByProblem = new TreeMap<>();
     List<String> stranded = new ArrayList<>();
     for (NamespacePolicy policy : policies) {

@@ -80,7 +80,7 @@ final class StateChecks {
   }
 
   private static Check placement(State state) {
-    var shortages = new Shortages(state.lines());
+    var shortages = new Shortages(state.readyQueues());
     int waiting = 0;
     String example = "";
     for (Run run : state.runs().values()) {

@@ -25,7 +25,7 @@ final class CapacityMetrics {
     Resources capacity = Resources.NONE;
     Resources used = Resources.NONE;
     for (WorkerSlots worker : state.workers()) {
-      boolean idle = worker.slots() == 0 || state.lines().policy().isDrained(worker.id());
+      boolean idle = worker.slots() == 0 || state.readyQueues().policy().isDrained(worker.id());
       capacity = capacity.plus(idle ? worker.used() : worker.capacity().resources(), 1);
       used = used.plus(worker.used(), 1);
     }

@@ -2,7 +2,7 @@ package dev.signalbox.server.ops.metrics;
 
 import dev.signalbox.api.v1.Pool;
 import dev.signalbox.core.queue.QueueCounts;
-import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.RunQueue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
@@ -46,7 +46,7 @@ public final class StateMetrics {
     workers(scrape);
     queues(scrape, state, nowMs);
     pools(scrape);
-    var quotas = replica.read(now -> now.lines().quotas().all());
+    var quotas = replica.read(now -> now.readyQueues().quotas().all());
     NamespaceMetrics.collect(scrape, quotas);
     CapacityMetrics.collect(scrape, state, quotas);
     DatasetMetrics.collect(scrape, state.datasets(), nowMs);
@@ -61,7 +61,7 @@ public final class StateMetrics {
                     worker.id().value(),
                     worker.slots(),
                     worker.taken(),
-                    state.lines().policy().isDrained(worker.id())))
+                    state.readyQueues().policy().isDrained(worker.id())))
         .toList();
   }
 
@@ -90,7 +90,7 @@ public final class StateMetrics {
 
   private void queues(Scrape scrape, State state, long nowMs) {
     List<QueueCounts> all =
-        replica.read(now -> now.queues().stream().map(QueueLine::counts).toList());
+        replica.read(now -> now.queues().stream().map(RunQueue::counts).toList());
     scrape.gauge(
         "signalbox_waiting_runs",
         "Runs that wait in all queues.",

@@ -44,7 +44,7 @@ public record AlertConfig(
     for (String name : settings.names("alerts.", ".url", Bounds::isName)) {
       String key = "alerts." + name + ".";
       if (channels.size() == JobAlerts.CHANNELS_MAX) {
-        settings.refuse(key + "url", "exceeds the limit of " + channels.size() + " alert channels");
+        settings.reject(key + "url", "exceeds the limit of " + channels.size() + " alert channels");
         break;
       }
       List<AlertEvent> on = settings.namedMany(key + "on", AlertConfig::event);
@@ -64,7 +64,7 @@ public record AlertConfig(
     String url = settings.unshown(key + "url", AlertConfig::url, "");
     Kind kind = settings.named(key + "kind", AlertConfig::kind, Kind.at(url));
     if (kind == Kind.EMAIL ? url.startsWith("http") : url.startsWith("smtp")) {
-      settings.refuse(key + "kind", "does not match the url: only the kind email uses smtp://");
+      settings.reject(key + "kind", "does not match the url: only the kind email uses smtp://");
     }
     if (kind == Kind.EMAIL) {
       return new AlertConfig(channel, kind, url, "", MailConfig.from(settings, key));

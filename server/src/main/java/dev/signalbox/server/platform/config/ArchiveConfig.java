@@ -15,7 +15,7 @@ public record ArchiveConfig(Optional<BucketUrl> url, Duration after) {
         settings.oneUnshown(
             "archive.url", "none", text -> S3Config.given(text).map(BucketUrl::parse));
     if (url.isPresent() && s3.endpoint().isEmpty()) {
-      settings.refuse("archive.url", "needs s3.endpoint");
+      settings.reject("archive.url", "needs s3.endpoint");
     }
     return new ArchiveConfig(
         url,

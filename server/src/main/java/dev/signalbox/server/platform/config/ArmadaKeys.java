@@ -56,13 +56,13 @@ public record ArmadaKeys(
     int streams = settings.one("armada.streams", "2000", ServerConfig.whole(1, 100_000));
     int jobs = settings.one("armada.jobs", "2000000", ServerConfig.whole(1, 100_000_000));
     if (ca.isPresent() && !tls) {
-      settings.refuse("armada.ca", "requires TLS; also set armada.tls to true");
+      settings.reject("armada.ca", "requires TLS; also set armada.tls to true");
     }
     if (password.isPresent() && user.isEmpty()) {
-      settings.refuse("armada.password", "requires a user; also set armada.user");
+      settings.reject("armada.password", "requires a user; also set armada.user");
     }
     if (user.isPresent() && !command.isEmpty()) {
-      settings.refuse("armada.user", "conflicts with armada.token-command; remove one of them");
+      settings.reject("armada.user", "conflicts with armada.token-command; remove one of them");
     }
     return target.map(
         at ->

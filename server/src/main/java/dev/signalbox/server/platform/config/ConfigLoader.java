@@ -118,7 +118,7 @@ public final class ConfigLoader {
     problems.addAll(settings.problems());
     return problems.isEmpty()
         ? new ConfigResult.Loaded(config, local)
-        : new ConfigResult.Refused(problems, config.logFormat());
+        : new ConfigResult.Rejected(problems, config.logFormat());
   }
 
   /** Whether the server joins an existing cluster, or has joined one before. */

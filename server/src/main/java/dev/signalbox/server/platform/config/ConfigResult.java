@@ -22,8 +22,8 @@ public sealed interface ConfigResult {
   }
 
   /** An invalid configuration, with all of its problems. The server must not start. */
-  record Refused(List<ConfigProblem> problems, LogFormat logFormat) implements ConfigResult {
-    public Refused {
+  record Rejected(List<ConfigProblem> problems, LogFormat logFormat) implements ConfigResult {
+    public Rejected {
       problems = List.copyOf(problems);
     }
   }

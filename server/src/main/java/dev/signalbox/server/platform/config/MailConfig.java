@@ -23,11 +23,11 @@ public record MailConfig(String from, List<String> to, String user, String passw
             settings.named(channelKey + "user", text -> text, ""),
             settings.unshown(channelKey + "password", DataSourceConfig::passwordReference, ""));
     if (mail.from.isEmpty() || mail.to.isEmpty()) {
-      settings.refuse(
+      settings.reject(
           channelKey + "url", "is a mail server, so the channel needs \"from\" and \"to\"");
     }
     if (mail.user.isEmpty() != mail.password.isEmpty()) {
-      settings.refuse(channelKey + "url", "needs both \"user\" and \"password\" to log in");
+      settings.reject(channelKey + "url", "needs both \"user\" and \"password\" to log in");
     }
     return mail;
   }

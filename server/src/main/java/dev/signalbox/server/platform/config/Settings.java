@@ -123,7 +123,7 @@ final class Settings {
   }
 
   /** Records an error for a key that conflicts with other settings, if it is set. */
-  void refuse(String key, String what) {
+  void reject(String key, String what) {
     Optional.ofNullable(given.get(key)).ifPresent(found -> problem(found, what));
   }
 

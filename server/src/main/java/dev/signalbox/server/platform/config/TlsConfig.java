@@ -36,7 +36,7 @@ public record TlsConfig(
     Optional<Path> certificate = settings.one("tls.cert", "none", TlsConfig::file);
     Optional<Path> key = settings.one("tls.key", "none", TlsConfig::file);
     if (certificate.isPresent() != key.isPresent()) {
-      settings.refuse(key.isPresent() ? "tls.key" : "tls.cert", "set both tls.cert and tls.key");
+      settings.reject(key.isPresent() ? "tls.key" : "tls.cert", "set both tls.cert and tls.key");
     }
     return new TlsConfig(
         certificate.flatMap(first -> key.map(second -> new Pair(first, second))),

@@ -55,8 +55,8 @@ public final class Leader {
 
   private final State state;
   private final Proposer proposer;
-  private final NodeClock clock;
-  private final NodeSettings settings;
+  private final ServerClocks clock;
+  private final ReplicaSettings settings;
   private final Consumer<Command> lost;
   private final FetchLeases fetchLeases = new FetchLeases();
   private final WorkerLeases workerLeases;
@@ -89,8 +89,8 @@ public final class Leader {
   public Leader(
       State state,
       Proposer proposer,
-      NodeClock clock,
-      NodeSettings settings,
+      ServerClocks clock,
+      ReplicaSettings settings,
       Consumer<Command> lost) {
     this.state = state;
     this.proposer = proposer;
@@ -326,7 +326,7 @@ public final class Leader {
     state.queues().stream()
         .filter(queue -> !settings.queues().containsKey(queue.name()))
         .forEach(queue -> propose(new QueueCommand.ConfigureQueue(queue.name(), 0)));
-    if (!state.lines().engines().equals(settings.engines())) {
+    if (!state.readyQueues().engines().equals(settings.engines())) {
       propose(new QueueCommand.ConfigureEngines(settings.engines()));
     }
     register(settings.worker());

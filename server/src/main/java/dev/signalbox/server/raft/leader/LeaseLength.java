@@ -24,7 +24,7 @@ final class LeaseLength {
   }
 
   private Duration recorded() {
-    long leaseMs = state.lines().policy().leaseMs();
+    long leaseMs = state.readyQueues().policy().leaseMs();
     return leaseMs == 0 ? configured : Duration.ofMillis(leaseMs);
   }
 
@@ -41,7 +41,7 @@ final class LeaseLength {
   /** The command that records this leader's setting, if that is due. */
   Optional<Command> due(long nowNs) {
     boolean due =
-        state.lines().policy().leaseMs() != configured.toMillis()
+        state.readyQueues().policy().leaseMs() != configured.toMillis()
             && state.level().has(Feature.WORKER_POLICY)
             && state.workers().size() > 1
             && (recorded().compareTo(configured) <= 0 || !inheritedMayLast(nowNs));

@@ -67,7 +67,7 @@ public final class Proposer {
 
   /** Whether the log accepts client commands. */
   boolean accepting() {
-    return log.refusal().isEmpty();
+    return log.rejection().isEmpty();
   }
 
   /** Fails with {@link LogException} only. */

@@ -27,7 +27,7 @@ public final class RenewalInterval {
       return SHORTEST;
     }
     Duration wanted = Duration.ofSeconds(state.workers().size()).dividedBy(RENEWALS_PER_SECOND);
-    return within(wanted, Duration.ofMillis(state.lines().policy().leaseMs()));
+    return within(wanted, Duration.ofMillis(state.readyQueues().policy().leaseMs()));
   }
 
   /** The interval nearest to the wanted one that is safe with a lease of this length. */

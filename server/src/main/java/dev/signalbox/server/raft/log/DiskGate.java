@@ -86,8 +86,8 @@ public final class DiskGate {
     return usable() >= hardFreeMin + bytes;
   }
 
-  /** Why clients are refused now; empty if they are accepted. */
-  public Optional<String> refusal() {
+  /** Why clients are rejected now; empty if they are accepted. */
+  public Optional<String> rejection() {
     long usable = usable();
     if (usable >= clientFreeMin) {
       return Optional.empty();

@@ -43,10 +43,10 @@ public interface Log extends AutoCloseable {
   long appliedIndex();
 
   /**
-   * Why entries of clients are refused just now, as a message for users ({@code SB-DISK-507…});
+   * Why entries of clients are rejected just now, as a message for users ({@code SB-DISK-507…});
    * empty if they are accepted. Costs no system call most of the time: ask before every submission.
    */
-  Optional<String> refusal();
+  Optional<String> rejection();
 
   /**
    * Takes a snapshot if entries were applied since the last one, unless the log has failed or the

@@ -6,7 +6,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.State;
-import dev.signalbox.server.raft.leader.NodeClock;
+import dev.signalbox.server.raft.leader.ServerClocks;
 import dev.signalbox.worker.session.WorkerPort;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class AttachedWorkers {
   private final Object lock;
   private final Supplier<State> state;
-  private final NodeClock clock;
+  private final ServerClocks clock;
   private final Map<WorkerId, AttachedWorker> attached = new ConcurrentHashMap<>();
   private final AttachedWorker own;
   private volatile BiConsumer<WorkerId, WorkerPort.Held> observer = (_, _) -> {};

@@ -11,7 +11,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.Log.Origin;
@@ -29,7 +29,7 @@ public final class CommandRouter implements Proposals {
 
   private final StateApplier applier;
   private final Log log;
-  private final NodeSettings.Limits limits;
+  private final ReplicaSettings.Limits limits;
   private final Proposer proposer;
   private final Forwarder forwarder;
 
@@ -77,9 +77,9 @@ public final class CommandRouter implements Proposals {
 
   @Override
   public List<CompletionStage<Decision>> submitAll(List<Submission> submissions) {
-    Optional<LogException> refused = exceededLimit(submissions);
-    if (refused.isPresent()) {
-      return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(refused.get()));
+    Optional<LogException> rejected = exceededLimit(submissions);
+    if (rejected.isPresent()) {
+      return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(rejected.get()));
     }
     List<Command> commands = submissions.stream().<Command>map(RunCommand.SubmitRun::new).toList();
     return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();
@@ -96,7 +96,7 @@ public final class CommandRouter implements Proposals {
     if (exceedsHeap(StateKind.RUNS)) {
       return full(limits.bytes() / MEBIBYTE + " MiB for live runs");
     }
-    return refusal().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
+    return rejection().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
   }
 
   /** Below feature level 5 the state has no size budget, so each server checks its own limit. */
@@ -121,7 +121,7 @@ public final class CommandRouter implements Proposals {
 
   @Override
   public CompletionStage<Decision> cancel(RunId run, StopCause cause, String message) {
-    if (log.refusal().isPresent()) {
+    if (log.rejection().isPresent()) {
       // Stop the run now, because its cancellation may wait for disk space that the run is using.
       applier.workers().stopUnwritten(run, cause);
     }
@@ -131,9 +131,9 @@ public final class CommandRouter implements Proposals {
   @Override
   public CompletionStage<Decision> propose(Command command) {
     if (command.unwrapped() instanceof RunCommand.SubmitRun(Submission submission)) {
-      Optional<LogException> refused = exceededLimit(List.of(submission));
-      if (refused.isPresent()) {
-        return CompletableFuture.failedFuture(refused.get());
+      Optional<LogException> rejected = exceededLimit(List.of(submission));
+      if (rejected.isPresent()) {
+        return CompletableFuture.failedFuture(rejected.get());
       }
     }
     if (command instanceof RegistryCommand.ChangeJobs change && change.keeps()) {
@@ -154,15 +154,15 @@ public final class CommandRouter implements Proposals {
 
   /** Checks this server's disk space, unless another server is the leader. */
   @Override
-  public Optional<String> refusal() {
+  public Optional<String> rejection() {
     return !applier.leadingNow() && log.group().leader().isPresent()
         ? Optional.empty()
-        : refusalHere();
+        : rejectionHere();
   }
 
   /** Why this server's own disk accepts no new work; empty if it does. */
-  public Optional<String> refusalHere() {
-    return log.refusal();
+  public Optional<String> rejectionHere() {
+    return log.rejection();
   }
 
   private static CompletionStage<Decision> forClient(CompletionStage<Decision> stage) {

@@ -2,7 +2,7 @@ package dev.signalbox.server.raft.replica;
 
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.server.raft.leader.NodeClock;
+import dev.signalbox.server.raft.leader.ServerClocks;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.worker.background.Uncaught;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class LeaseGrants {
   private final StateApplier applier;
   private final Group group;
   private final Timers timers;
-  private final NodeClock clock;
+  private final ServerClocks clock;
   private volatile long ownRenewalDueNs;
 
   LeaseGrants(StateApplier applier, Group group, Timers timers) {

@@ -33,7 +33,7 @@ public interface Proposals {
   CompletionStage<Decision> propose(Command command);
 
   /** The error that a submission would get because the disk is full; empty if there is none. */
-  Optional<String> refusal();
+  Optional<String> rejection();
 
   /** Whether a proposal has failed only because of a change or loss of the leader. */
   static boolean lostLeader(Throwable failure) {

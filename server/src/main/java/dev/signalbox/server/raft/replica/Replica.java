@@ -164,7 +164,7 @@ public final class Replica implements ReplicatedState {
   }
 
   public WorkerPolicy policy() {
-    return state().lines().policy();
+    return state().readyQueues().policy();
   }
 
   /** All workers of the cluster, each with at most {@code attemptsMax} of its attempts. */

@@ -16,8 +16,8 @@ import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.raft.leader.Leader;
-import dev.signalbox.server.raft.leader.NodeClock;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.leader.Proposer;
 import dev.signalbox.server.raft.log.Applier;
 import dev.signalbox.server.raft.log.Group;
@@ -44,9 +44,9 @@ public final class StateApplier implements Applier {
   public record Ports(
       Archive archive,
       WorkerPort worker,
-      NodeClock clock,
+      ServerClocks clock,
       Wakeups wakeups,
-      NodeSettings settings) {}
+      ReplicaSettings settings) {}
 
   /** The lease of a single server, whose attempts no other worker could take over. */
   static final long ENDLESS = Long.MAX_VALUE;

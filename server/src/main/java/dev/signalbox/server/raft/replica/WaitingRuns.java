@@ -28,7 +28,7 @@ final class WaitingRuns {
               + queue
               + " --concurrency N`, or cancel the run");
     }
-    var shortages = new Shortages(state.lines());
+    var shortages = new Shortages(state.readyQueues());
     return shortages
         .overQuota(run)
         .or(

@@ -64,7 +64,7 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
   }
 
   /**
-   * The entry belongs to the secrets' namespace, which for a sub-job may not be that of the run.
+   * The entry belongs to the secrets' namespace, which for a nested job may not be that of the run.
    */
   public void handedOver(WorkerId worker, WorkerPort.Held attempt) {
     TaskSecrets secrets = attempt.secrets();

@@ -95,7 +95,7 @@ final class AwsSecretsClient implements StoreClient {
                               .overrideConfiguration(own -> own.credentialsProvider(credentials))))
               .secretString();
       if (value == null) {
-        throw StoreException.refused("the secret is binary; store it as text");
+        throw StoreException.rejected("the secret is binary; store it as text");
       }
       return value;
     };
@@ -118,7 +118,7 @@ final class AwsSecretsClient implements StoreClient {
               || reason.contains("Couldn't retrieve verification key");
       throw e.statusCode() >= 500 || e.isThrottlingException() || noKeys
           ? StoreException.unavailable(reason)
-          : StoreException.refused(reason);
+          : StoreException.rejected(reason);
     } catch (SdkException e) {
       throw StoreException.unavailable(String.valueOf(e.getMessage()));
     }

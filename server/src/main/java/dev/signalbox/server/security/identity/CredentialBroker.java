@@ -97,7 +97,7 @@ public final class CredentialBroker {
     }
     Subject subject = replica.read(state -> find(state, key)).orElse(null);
     if (subject == null || !isCaller.test(subject.worker())) {
-      return new Credentials.Refused(
+      return new Credentials.Rejected(
           ErrorCode.POLICY_DENIED.message("the attempt is not live on this worker"));
     }
     try {
@@ -111,7 +111,7 @@ public final class CredentialBroker {
                   sealed.target().policyEntries())
               : Optional.empty();
       if (forbidden.isPresent()) {
-        return new Credentials.Refused(forbidden.get());
+        return new Credentials.Rejected(forbidden.get());
       }
       TaskSecrets secrets = withSecrets ? open(subject) : TaskSecrets.NONE;
       long lifetimeMs =
@@ -124,7 +124,7 @@ public final class CredentialBroker {
     } catch (ServiceException e) {
       return e.status() == ErrorCode.Status.UNAVAILABLE
           ? new Credentials.Unavailable(e.code().textOf(String.valueOf(e.getMessage())))
-          : new Credentials.Refused(String.valueOf(e.getMessage()));
+          : new Credentials.Rejected(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       // Omit the exception's message, which could quote a response with a secret.
       LOG.error(
@@ -132,7 +132,7 @@ public final class CredentialBroker {
           key,
           e.getClass().getName(),
           List.of(e.getStackTrace()).subList(0, Math.min(3, e.getStackTrace().length)));
-      return new Credentials.Refused(
+      return new Credentials.Rejected(
           ErrorCode.EXEC_INTERNAL.message(
               "cannot get the attempt's credentials; see the server's log"));
     }
@@ -253,7 +253,7 @@ public final class CredentialBroker {
             ErrorCode.SECRET_STORE_UNAVAILABLE,
             "the secret store %s is unavailable: %s".formatted(store.name(), reason))
         : new ServiceException(
-            ErrorCode.SECRET_STORE_REFUSED,
+            ErrorCode.SECRET_STORE_REJECTED,
             "the secret store %s refused %s: %s".formatted(store.name(), step, reason));
   }
 

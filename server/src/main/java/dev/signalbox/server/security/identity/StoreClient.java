@@ -34,7 +34,7 @@ interface StoreClient {
       return new StoreException(reason, true);
     }
 
-    static StoreException refused(String reason) {
+    static StoreException rejected(String reason) {
       return new StoreException(reason, false);
     }
 
@@ -65,7 +65,7 @@ interface StoreClient {
     if (value.isEmpty()
         || value.indexOf('\0') >= 0
         || Bounds.bytes(value) > Bounds.VALUE_BYTES_MAX) {
-      throw StoreException.refused("the value is empty, has a NUL character, or exceeds 64 KiB");
+      throw StoreException.rejected("the value is empty, has a NUL character, or exceeds 64 KiB");
     }
     return value;
   }
@@ -76,10 +76,10 @@ interface StoreClient {
       value = JSON.readTree(secret).path(name);
     } catch (JsonProcessingException e) {
       // The parser's message would quote the secret.
-      throw StoreException.refused("the secret is not JSON, so it has no fields");
+      throw StoreException.rejected("the secret is not JSON, so it has no fields");
     }
     if (value.isMissingNode() || value.isNull()) {
-      throw StoreException.refused("the secret has no value in the field " + Quoting.quote(name));
+      throw StoreException.rejected("the secret has no value in the field " + Quoting.quote(name));
     }
     return value.isTextual() ? value.textValue() : value.toString();
   }

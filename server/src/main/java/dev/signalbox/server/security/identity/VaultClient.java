@@ -54,7 +54,7 @@ final class VaultClient implements StoreClient {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     String vaultToken = login.path("auth").path("client_token").asText();
     if (!vaultToken.matches("[!-~]+")) {
-      throw StoreException.refused("the login returned no token");
+      throw StoreException.rejected("the login returned no token");
     }
     return new VaultSession(vaultToken);
   }
@@ -77,7 +77,7 @@ final class VaultClient implements StoreClient {
       String root = mount.path("path").asText();
       if (!Set.of("kv", "generic").contains(mount.path("type").asText())
           || !path.startsWith(root)) {
-        throw StoreException.refused("the path is not in a key/value engine");
+        throw StoreException.rejected("the path is not in a key/value engine");
       }
       boolean versioned = mount.path("options").path("version").asText().equals("2");
       if (versioned && path.startsWith(root + "data/")) {
@@ -86,7 +86,7 @@ final class VaultClient implements StoreClient {
         } catch (StoreException e) {
           throw e.isTemporary()
               ? e
-              : StoreException.refused(
+              : StoreException.rejected(
                   e.getMessage() + "; write the path without \"data/\", as for \"vault kv get\"");
         }
       }
@@ -144,7 +144,7 @@ final class VaultClient implements StoreClient {
     // Vault answers 400 if it cannot fetch the issuer's keys, as during a failover.
     boolean temporary =
         status >= 500 || TEMPORARY.contains(status) || reason.contains("fetching keys");
-    throw temporary ? StoreException.unavailable(reason) : StoreException.refused(reason);
+    throw temporary ? StoreException.unavailable(reason) : StoreException.rejected(reason);
   }
 
   private HttpResponse<String> exchange(HttpRequest request) throws StoreException {

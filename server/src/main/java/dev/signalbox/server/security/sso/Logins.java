@@ -108,7 +108,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
           "this is not the login that this browser has started last; open /auth/login");
     }
     if (!request.getError().isEmpty()) {
-      throw OidcClient.refusal(request.getError(), "");
+      throw OidcClient.rejection(request.getError(), "");
     }
     if (request.getCode().isBlank()) {
       throw SsoErrors.invalid("the identity provider's redirect has no code; open /auth/login");

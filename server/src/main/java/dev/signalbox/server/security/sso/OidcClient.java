@@ -308,7 +308,7 @@ final class OidcClient {
   private void requireSuccess(HTTPResponse response) {
     if (!response.indicatesSuccess()) {
       ErrorObject error = ErrorObject.parse(response);
-      throw refusal(
+      throw rejection(
           Objects.requireNonNullElse(error.getCode(), "status " + response.getStatusCode()),
           withoutCredentials(Objects.requireNonNullElse(error.getDescription(), "")));
     }
@@ -321,7 +321,7 @@ final class OidcClient {
   }
 
   /** Explains an OAuth error code. The description may be empty. */
-  static ServiceException refusal(String code, String description) {
+  static ServiceException rejection(String code, String description) {
     String detail = SsoErrors.shown(description.isEmpty() ? code : code + ": " + description);
     return switch (code) {
       case "access_denied", "authorization_declined" ->

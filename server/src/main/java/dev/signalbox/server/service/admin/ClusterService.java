@@ -55,10 +55,10 @@ public record ClusterService(
 
   public ServerInfo serverInfo(Caller caller) {
     ServerFacts facts = server.get();
-    Optional<String> refusal =
+    Optional<String> rejection =
         replica.barrier().cutOff()
             ? Optional.ofNullable(ApiErrors.cutOff().getMessage())
-            : proposals.refusal();
+            : proposals.rejection();
     return ServerInfo.newBuilder()
         .setVersion(facts.version())
         .setNode(facts.node())
@@ -75,8 +75,8 @@ public record ClusterService(
         .addAllHttpHosts(facts.web().hostNames())
         .setExitsWhenIdle(facts.web().exitsWhenIdle())
         .setSupportedLevel(FeatureLevel.CURRENT.number())
-        .setAccepting(refusal.isEmpty())
-        .setRefusal(refusal.orElse(""))
+        .setAccepting(rejection.isEmpty())
+        .setRefusal(rejection.orElse(""))
         .build();
   }
 

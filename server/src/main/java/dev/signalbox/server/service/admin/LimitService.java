@@ -22,7 +22,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.queue.NamespaceCounts;
-import dev.signalbox.core.queue.NamespaceLine;
+import dev.signalbox.core.queue.NamespaceLoad;
 import dev.signalbox.core.queue.QueueCommand;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.Quotas;
@@ -63,7 +63,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     String name = editable(caller, request.getName());
     int concurrency = request.getConcurrency();
     if (concurrency < 1 || concurrency > Bounds.CONCURRENCY_MAX) {
-      throw refused(
+      throw rejected(
           "a queue's concurrency must be from 1 to %d, not %d"
               .formatted(Bounds.CONCURRENCY_MAX, concurrency));
     }
@@ -74,7 +74,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   public Queue deleteQueue(Caller caller, DeleteQueueRequest request) {
     String name = editable(caller, request.getName());
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
-      throw refused("the queue \"default\" cannot be deleted, but its limit can be changed");
+      throw rejected("the queue \"default\" cannot be deleted, but its limit can be changed");
     }
     for (RegisteredJob job : replica.jobs().all()) {
       if (job.spec().queue().equals(name)) {
@@ -98,7 +98,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
         Roles.listed(caller, filter)
             .or(name -> filter.isEmpty() && name.equals(JobSpec.QUEUE_DEFAULT));
     ListQueuesResponse.Builder answer = ListQueuesResponse.newBuilder();
-    for (QueueCounts queue : replica.read(state -> state.lines().queueCounts())) {
+    for (QueueCounts queue : replica.read(state -> state.readyQueues().queueCounts())) {
       if (queue.name().compareTo(request.getPageToken()) <= 0 || !listed.test(queue.name())) {
         continue;
       }
@@ -118,9 +118,9 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
             problem -> {
               throw ApiErrors.badRequest(problem.toString());
             });
-    if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
+    if (weight < 1 || weight > NamespaceLoad.WEIGHT_MAX) {
       throw ApiErrors.badRequest(
-          "weight " + weight + " must be from 1 to " + NamespaceLine.WEIGHT_MAX);
+          "weight " + weight + " must be from 1 to " + NamespaceLoad.WEIGHT_MAX);
     }
     change(new QueueCommand.WeighNamespace(name, weight));
     return Namespace.newBuilder().setName(name).setWeight(weight).build();
@@ -129,7 +129,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
   public ListNamespacesResponse listNamespaces(Caller caller) {
     TreeMap<String, NamespaceCounts> all = new TreeMap<>();
     replica
-        .read(state -> state.lines().namespaceCounts())
+        .read(state -> state.readyQueues().namespaceCounts())
         .forEach(each -> all.put(each.name(), each));
     StateBudget budget = replica.state().budget();
     budget.namespaces().stream()
@@ -142,16 +142,16 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
             namespace ->
                 all.computeIfAbsent(
                     namespace,
-                    name -> new NamespaceCounts(name, NamespaceLine.WEIGHT_DEFAULT, 0, 0)));
-    for (Quotas.Usage each : replica.read(state -> state.lines().quotas().all())) {
+                    name -> new NamespaceCounts(name, NamespaceLoad.WEIGHT_DEFAULT, 0, 0)));
+    for (Quotas.Usage each : replica.read(state -> state.readyQueues().quotas().all())) {
       all.putIfAbsent(
           each.namespace(),
-          new NamespaceCounts(each.namespace(), NamespaceLine.WEIGHT_DEFAULT, 0, 0));
+          new NamespaceCounts(each.namespace(), NamespaceLoad.WEIGHT_DEFAULT, 0, 0));
     }
     all.keySet().removeIf(name -> !caller.grants().allows(Role.VIEWER, name));
     ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
     for (NamespaceCounts each : all.values()) {
-      Quotas.Usage usage = replica.read(state -> state.lines().quotas().usage(each.name()));
+      Quotas.Usage usage = replica.read(state -> state.readyQueues().quotas().usage(each.name()));
       answer
           .addNamespacesBuilder()
           .setName(each.name())
@@ -219,7 +219,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
 
   private Queue queue(String name) {
     OwnWrites.await(replica);
-    return replica.read(state -> state.lines().queueCounts()).stream()
+    return replica.read(state -> state.readyQueues().queueCounts()).stream()
         .filter(queue -> queue.name().equals(name))
         .findFirst()
         .map(LimitService::message)
@@ -238,7 +238,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     SpecCheck.fullName("queue", name)
         .ifPresent(
             problem -> {
-              throw refused(problem.toString());
+              throw rejected(problem.toString());
             });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       // All namespaces share the default queue.
@@ -248,7 +248,7 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     return name;
   }
 
-  private static ServiceException refused(String why) {
+  private static ServiceException rejected(String why) {
     return new ServiceException(ErrorCode.QUEUE_INVALID, why);
   }
 

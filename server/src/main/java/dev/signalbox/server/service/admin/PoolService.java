@@ -43,8 +43,8 @@ public record PoolService(ReplicatedState replica, Proposals proposals) {
 
   /** All pools with their usage, by name. Needs the state's lock. */
   public static List<Pool> all(State state) {
-    Pools pools = state.lines().pools();
-    Map<String, Integer> waiting = state.lines().waitingForPools();
+    Pools pools = state.readyQueues().pools();
+    Map<String, Integer> waiting = state.readyQueues().waitingForPools();
     return pools.sizes().entrySet().stream()
         .map(
             pool ->

@@ -92,7 +92,7 @@ public final class ValueService {
     problem(value)
         .ifPresent(
             why -> {
-              throw refused("the value of " + Quoting.quote(name) + " " + why);
+              throw rejected("the value of " + Quoting.quote(name) + " " + why);
             });
     String stored = kept.apply(name, value);
     change(new ValueCommand.ShareValue(kind, name, stored, author), guard);
@@ -101,17 +101,17 @@ public final class ValueService {
 
   private SecretLocation location(SetValueRequest request) {
     if (kind != Kind.SECRET || !request.getValue().isEmpty()) {
-      throw refused("only a secret without a value can be read from a store");
+      throw rejected("only a secret without a value can be read from a store");
     }
     // The error omits the input, which may be the secret itself.
     SecretLocation location =
         SecretLocation.parse(request.getFrom())
-            .orElseThrow(() -> refused("the location must have the form " + SecretLocation.FORM));
+            .orElseThrow(() -> rejected("the location must have the form " + SecretLocation.FORM));
     replica.barrier().await();
     SecretStore store = SecretStores.require(replica.state().auth(), location.store());
     if (store.product() instanceof SecretStore.Vault
         && (location.field().isEmpty() || location.path().startsWith("/"))) {
-      throw refused("a location in Vault has the form " + SecretLocation.FORM);
+      throw rejected("a location in Vault has the form " + SecretLocation.FORM);
     }
     return location;
   }
@@ -169,17 +169,17 @@ public final class ValueService {
     SpecCheck.fullName("name", name)
         .ifPresent(
             problem -> {
-              throw refused(problem.toString());
+              throw rejected(problem.toString());
             });
     if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
-      throw refused(
+      throw rejected(
           Quoting.quote(name)
               + " is not a valid variable name; use letters, digits and _, and do not start with a digit");
     }
     return name;
   }
 
-  private ServiceException refused(String why) {
+  private ServiceException rejected(String why) {
     ErrorCode code = kind == Kind.SECRET ? ErrorCode.SECRET_INVALID : ErrorCode.VARIABLE_INVALID;
     return new ServiceException(code, why);
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * @param sent messages that a receiver accepted
  * @param failures attempts that failed for at least one recipient
- * @param rejected messages whose full text was refused
+ * @param rejected messages whose full text was rejected
  * @param dropped messages that were given up after a rejection, or with a recipient still pending
  */
 public record AlertCounts(

@@ -40,7 +40,7 @@ final class AlertText {
   }
 
   /**
-   * For a receiver that has refused the full message: nothing that a task has written, and no
+   * For a receiver that has rejected the full message: nothing that a task has written, and no
    * links, which a spam filter may have objected to.
    */
   static AlertMessage withoutDetails(String channel, Digest digest) {

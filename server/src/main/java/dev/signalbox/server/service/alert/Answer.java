@@ -20,7 +20,7 @@ public record Answer(Result result, String text, Duration retryAfter, List<Strin
     FAILED,
     /** HTTP 403, which can mean wrong credentials or a firewall that dislikes the content. */
     FORBIDDEN,
-    /** Refused for its content. Sending the same content again is pointless. */
+    /** Rejected for its content. Sending the same content again is pointless. */
     REJECTED
   }
 

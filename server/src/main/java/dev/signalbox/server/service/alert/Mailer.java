@@ -62,7 +62,7 @@ final class Mailer {
       return new Answer(
           Result.TAKEN, "the mail server accepted the message", Duration.ZERO, List.of());
     } catch (SendFailedException e) {
-      return refusal(alert, e, addresses(to));
+      return rejection(alert, e, addresses(to));
     } catch (MessagingException e) {
       return Answer.failed("SMTP: " + reason(e), recipients);
     }
@@ -102,7 +102,7 @@ final class Mailer {
     }
   }
 
-  private static Answer refusal(AlertMessage alert, SendFailedException e, List<String> all) {
+  private static Answer rejection(AlertMessage alert, SendFailedException e, List<String> all) {
     List<String> sent = addresses(e.getValidSentAddresses());
     List<String> invalid = addresses(e.getInvalidAddresses());
     List<String> pending =

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Receivers {
   static final String ID = "Signalbox-Message";
   static final String SIGNATURE = "Signalbox-Signature";
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SEND_TIMEOUT = Duration.ofSeconds(10);
   private static final int ANSWER_BYTES_MAX = 300;
   private static final long ANSWER_MS_MAX = 2_000;
 
@@ -103,7 +103,7 @@ public final class Receivers {
   /** Sends a test message. A client is waiting, so SMTP gets a short timeout. */
   public Answer test(String channel) throws InterruptedException {
     AlertMessage message = AlertText.test(channel, System.currentTimeMillis());
-    return send(config(channel), message, recipients(channel), PATIENCE);
+    return send(config(channel), message, recipients(channel), SEND_TIMEOUT);
   }
 
   private AlertConfig config(String channel) {
@@ -157,7 +157,7 @@ public final class Receivers {
   private static Answer failed(Exception cause, List<String> recipients) {
     String why =
         switch (cause) {
-          case HttpTimeoutException _ -> "no response within " + PATIENCE.toSeconds() + " seconds";
+          case HttpTimeoutException _ -> "no response within " + SEND_TIMEOUT.toSeconds() + " seconds";
           case ConnectException _ -> "cannot connect to the receiver";
           default ->
               Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
@@ -227,7 +227,7 @@ public final class Receivers {
   private static HttpRequest.Builder jsonPost(URI url, byte[] body) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(url)
-            .timeout(PATIENCE)
+            .timeout(SEND_TIMEOUT)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     String login = url.getUserInfo();
@@ -289,7 +289,7 @@ public final class Receivers {
       made =
           HttpClient.newBuilder()
               .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(PATIENCE)
+              .connectTimeout(SEND_TIMEOUT)
               .build();
       http = made;
     }

@@ -37,7 +37,7 @@ public final class JobPools {
         .filter(
             pool ->
                 state.level().has(Feature.POOLS)
-                    && !state.lines().pools().sizes().containsKey(pool))
+                    && !state.readyQueues().pools().sizes().containsKey(pool))
         .findFirst();
   }
 

@@ -88,20 +88,20 @@ public final class Roles {
    * Requires the role for every job that this one runs, at any depth. Their tasks get the secrets
    * of their own namespaces, and their output becomes part of the outer run.
    *
-   * @param subJobs returns the jobs that a registered job runs
+   * @param nestedJobs returns the jobs that a registered job runs
    */
-  public static void requireSubJobs(
-      Caller caller, Role role, JobSpec job, Function<String, List<String>> subJobs) {
+  public static void requireNestedJobs(
+      Caller caller, Role role, JobSpec job, Function<String, List<String>> nestedJobs) {
     if (caller.grants().allowsEverywhere(role)) {
       return;
     }
     Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(job.subJobs());
+    Deque<String> open = new ArrayDeque<>(job.nestedJobs());
     while (!open.isEmpty()) {
       String name = open.remove();
       if (seen.add(name)) {
         require(caller, role, name, job.name() + " runs the job " + name);
-        open.addAll(subJobs.apply(name));
+        open.addAll(nestedJobs.apply(name));
       }
     }
   }

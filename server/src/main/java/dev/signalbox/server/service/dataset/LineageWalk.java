@@ -55,7 +55,7 @@ final class LineageWalk {
 
     jobs.followers()
         .forEach(job -> jobs.needs(job).forEach(upstream -> link(upstream, job, "after")));
-    jobs.callers().forEach(job -> jobs.subJobs(job).forEach(nested -> link(job, nested, "job")));
+    jobs.callers().forEach(job -> jobs.nestedJobs(job).forEach(nested -> link(job, nested, "job")));
   }
 
   private void link(String source, String target, String kind) {

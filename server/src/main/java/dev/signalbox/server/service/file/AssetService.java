@@ -57,7 +57,7 @@ public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits per
       Caller caller, String prefix, Assets assets, dev.signalbox.api.v1.RunAssets.Builder to) {
     for (Blob archive : assets.archive().stream().toList()) {
       var message = permits.issue(caller, archive);
-      FileService.refusing(() -> Archives.list(permits.blobs(), archive))
+      FileService.rejecting(() -> Archives.list(permits.blobs(), archive))
           .forEach(
               (path, size) ->
                   to.addAssetsBuilder()

@@ -73,7 +73,7 @@ public record FileService(
   SortedMap<String, Long> index(Blob archive) {
     SortedMap<String, Long> files = indexes.get().getIfPresent(archive);
     if (files == null) {
-      files = refusing(() -> Archives.list(permits.blobs(), archive));
+      files = rejecting(() -> Archives.list(permits.blobs(), archive));
       indexes.get().put(archive, files);
     }
     return files;
@@ -92,7 +92,7 @@ public record FileService(
   }
 
   /** Converts blob failures to API errors. */
-  public static <T> T refusing(Call<T> call) {
+  public static <T> T rejecting(Call<T> call) {
     try {
       return call.run();
     } catch (BlobPort.Unavailable e) {
@@ -107,12 +107,12 @@ public record FileService(
     if (!level.has(Feature.FILES)) {
       throw ApiErrors.rejected(Entry.rejection(level, Feature.FILES));
     }
-    return refusing(() -> permits.write(caller, request));
+    return rejecting(() -> permits.write(caller, request));
   }
 
   public ReadBlobResponse read(Caller caller, ReadBlobRequest request) {
-    refusing(() -> permits.check(caller, request.getBlob()));
-    return refusing(() -> BlobMessages.read(permits.blobs(), request));
+    rejecting(() -> permits.check(caller, request.getBlob()));
+    return rejecting(() -> BlobMessages.read(permits.blobs(), request));
   }
 
   /** A page token is the task and the path of the first artifact that the page has. */
@@ -177,7 +177,7 @@ public record FileService(
   public void download(
       Caller caller, ListArtifactsRequest of, String path, Supplier<OutputStream> to) {
     Blob archive = archiveWith(runs.found(caller, Role.VIEWER, of.getRun()), of.getTask(), path);
-    refusing(
+    rejecting(
         () -> {
           OutputStream out = to.get();
           Archives.copy(new Download(permits.blobs(), archive), path, out);
@@ -192,7 +192,7 @@ public record FileService(
       throw ApiErrors.badRequest("name the artifact with task and path");
     }
     return Optional.ofNullable(archives(run, task, true).get(task))
-        .filter(blob -> refusing(() -> Archives.list(permits.blobs(), blob)).containsKey(path))
+        .filter(blob -> rejecting(() -> Archives.list(permits.blobs(), blob)).containsKey(path))
         .orElseThrow(() -> notFound(task + " has no artifact " + Quoting.quote(path)));
   }
 

@@ -154,7 +154,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     if (!order.queue().isEmpty() && !order.queue().equals(job.queue())) {
       Roles.requireQueue(caller, Role.RUNNER, order.queue());
     }
-    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
+    Roles.requireNestedJobs(caller, Role.RUNNER, job, replica.jobs()::nestedJobs);
   }
 
   private dev.signalbox.api.v1.Backfill preview(Caller caller, BackfillOrder order) {
@@ -167,13 +167,13 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
       return;
     }
     if (ValueNames.OF_SCHEDULE.stream().anyMatch(order.params()::containsKey)) {
-      refuse("the backfill sets tick and the window of each run, so they cannot be parameters");
+      reject("the backfill sets tick and the window of each run, so they cannot be parameters");
     }
     Submission run = Submission.of(job.spec()).withParams(order.paramsFor(any));
-    JobParameters.problem(run.spec(), run.params()).ifPresent(BackfillService::refuse);
+    JobParameters.problem(run.spec(), run.params()).ifPresent(BackfillService::reject);
     ApiErrors.rejectIfAny(SubmissionCheck.check(run));
     if (TaskSize.ofTexts(order.params().values()) > Bounds.VALUE_BYTES_MAX) {
-      refuse("the parameters of a backfill can have at most 64 KiB together");
+      reject("the parameters of a backfill can have at most 64 KiB together");
     }
   }
 
@@ -198,7 +198,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         .forEach(
             (job, ticks) -> {
               if (ticks.size() > BackfillOrder.TICKS_MAX) {
-                refuse(
+                reject(
                     job
                         + " would need too many downstream runs; split the backfill into smaller ranges");
               }
@@ -276,20 +276,20 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     long nowMs = System.currentTimeMillis();
     BackfillRange range =
         range(triggered ? trigger.zone() : ZoneId.of(schedule.timezone()), request, nowMs);
-    range.problem(schedule, nowMs).ifPresent(BackfillService::refuse);
+    range.problem(schedule, nowMs).ifPresent(BackfillService::reject);
     List<Tick> ticks =
         triggered
             ? trigger.between(range)
             : new ScheduleTimes(schedule)
                 .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1);
     if (ticks.size() > BackfillOrder.TICKS_MAX) {
-      refuse(
+      reject(
           "the schedule has more than "
               + BackfillOrder.TICKS_MAX
               + " scheduled times in that range; split it into smaller ranges");
     }
     if (ticks.isEmpty()) {
-      refuse(
+      reject(
           triggered
               ? "the job's datasets have no window in that range"
               : "the schedule, " + schedule + ", has no scheduled time in that range");
@@ -303,7 +303,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
         request.getTo().isEmpty() ? OptionalLong.of(nowMs) : Times.parseLast(request.getTo(), zone);
     if (from.isEmpty() || to.isEmpty()) {
       String wrong = from.isEmpty() ? request.getFrom() : request.getTo();
-      refuse(
+      reject(
           Quoting.quote(wrong)
               + " is not a time; write a day such as 2026-01-31, or 2026-01-31T12:00:00Z");
     }
@@ -315,7 +315,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
     return new BackfillRange(from.getAsLong(), toMs);
   }
 
-  private static void refuse(String why) {
+  private static void reject(String why) {
     throw new ServiceException(ErrorCode.BACKFILL_INVALID, why);
   }
 

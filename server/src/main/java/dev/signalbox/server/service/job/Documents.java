@@ -187,7 +187,7 @@ public final class Documents {
                 .archive()
                 .map(
                     archive ->
-                        FileService.refusing(() -> largeSql(from.rules().blobs(), archive, file)))
+                        FileService.rejecting(() -> largeSql(from.rules().blobs(), archive, file)))
                 .orElse(""));
   }
 
@@ -207,7 +207,7 @@ public final class Documents {
   private static AssetSource.Rest largeAssets(JobDocument document, Submitter from) {
     return !document.hasAssetArchive()
         ? AssetSource.Rest.NONE
-        : FileService.refusing(
+        : FileService.rejecting(
             () -> {
               Blob archive = from.permits().check(from.caller(), document.getAssetArchive());
               return new AssetSource.Rest(

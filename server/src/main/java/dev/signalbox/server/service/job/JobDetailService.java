@@ -63,7 +63,7 @@ public record JobDetailService(JobService jobs) {
                 archive ->
                     new AssetSource.Rest(
                         Map.of(),
-                        FileService.refusing(() -> Archives.list(jobs.rules().blobs(), archive)),
+                        FileService.rejecting(() -> Archives.list(jobs.rules().blobs(), archive)),
                         Optional.of(archive)))
             .orElse(AssetSource.Rest.NONE);
     var defaults =

@@ -93,7 +93,7 @@ final class JobPlan {
       now.all().stream()
           .filter(job -> FullName.matches(filter, job.name()) && !plan.names.contains(job.name()))
           .forEach(plan::delete);
-      plan.refuseTooMuch();
+      plan.rejectTooMuch();
     }
     return plan;
   }
@@ -107,7 +107,7 @@ final class JobPlan {
         .filter(job -> plan.isOwn(job) && !plan.names.contains(job.name()))
         .forEach(plan::delete);
     plan.answer.addAllWarnings(SyncRules.leftBehind(now, source, plan.names, plan.deleted));
-    plan.refuseTooMuch();
+    plan.rejectTooMuch();
     return plan;
   }
 
@@ -122,7 +122,7 @@ final class JobPlan {
     var renames = new JobReplacements(now, names);
     wanted.replaceAll((_, job) -> renames.withRevert(job, covered));
     authorize(role);
-    wanted.values().forEach(job -> refuseWrongParams(job.spec()));
+    wanted.values().forEach(job -> rejectWrongParams(job.spec()));
     wanted.forEach(this::change);
     wanted.values().forEach(job -> renames.replaced(job, this::isOwn).ifPresent(this::delete));
     wanted.values().stream()
@@ -153,7 +153,7 @@ final class JobPlan {
               .forEach(pool -> JobPools.requireRole(caller, use, pool));
           Roles.requireDatasets(caller, DatasetEdge.of(job.spec()));
           Roles.requireDatasets(caller, DatasetEdge.of(name, job.schedule().datasets()));
-          Roles.requireSubJobs(caller, use, job.spec(), this::subJobsAfterwards);
+          Roles.requireNestedJobs(caller, use, job.spec(), this::nestedJobsAfterwards);
           job.spec().tasks().stream()
               .flatMap(task -> DbtState.jobOf(job.spec(), task).stream())
               .forEach(other -> Roles.require(caller, Role.VIEWER, other));
@@ -168,9 +168,9 @@ final class JobPlan {
     return wanted.values().stream().flatMap(job -> JobPools.of(job.spec()).stream()).toList();
   }
 
-  private List<String> subJobsAfterwards(String job) {
+  private List<String> nestedJobsAfterwards(String job) {
     JobDefinition changed = wanted.get(job);
-    return changed == null ? now.subJobs(job) : changed.spec().subJobs();
+    return changed == null ? now.nestedJobs(job) : changed.spec().nestedJobs();
   }
 
   /** Limits pruning to one namespace, so that a stray file cannot delete another team's jobs. */
@@ -270,7 +270,7 @@ final class JobPlan {
   }
 
   /** Rejects missing or cyclic dependencies between jobs, as the state machine would. */
-  void refuseDisorder() {
+  void rejectDisorder() {
     List<RegisteredJob> changed = new ArrayList<>();
     List<String> gone = new ArrayList<>();
     for (JobChange change : changes) {
@@ -283,11 +283,11 @@ final class JobPlan {
     }
     now.with(changed, gone)
         .problem(FeatureLevel.CURRENT, job -> Roles.shown(caller, job))
-        .ifPresent(JobPlan::refuse);
+        .ifPresent(JobPlan::reject);
   }
 
   /** Rejects a job that passes invalid parameters to other jobs, because its runs would fail. */
-  private void refuseWrongParams(JobSpec job) {
+  private void rejectWrongParams(JobSpec job) {
     int tasks = 0;
     for (TaskSpec task : job.tasks()) {
       if (task.action() instanceof Action.JobCall call) {
@@ -303,7 +303,7 @@ final class JobPlan {
                     JobParameters.problem(
                         spec, call, isScheduled(job.name()) && isScheduled(call.name())))
             .map(why -> task.name() + " of " + job.name() + " runs " + call.name() + ": " + why)
-            .ifPresent(JobPlan::refuse);
+            .ifPresent(JobPlan::reject);
       }
     }
   }
@@ -326,7 +326,7 @@ final class JobPlan {
     return changed == null ? List.of() : changed.schedule().on().variables();
   }
 
-  private static void refuse(String problem) {
+  private static void reject(String problem) {
     throw ApiErrors.rejected(new Decision.Rejected(Decision.Reason.JOB_ORDER, problem));
   }
 
@@ -396,7 +396,7 @@ final class JobPlan {
     } else {
       wanted.put(name, changed);
       count(new JobChange(name, version(name), changed, source));
-      refuseTooMuch();
+      rejectTooMuch();
     }
     return names.add(name) ? Optional.empty() : Optional.of(ApiErrors.sameJob(name));
   }
@@ -406,7 +406,7 @@ final class JobPlan {
     changesBytes += JobCodec.bytes(change);
   }
 
-  private void refuseTooMuch() {
+  private void rejectTooMuch() {
     if (changesBytes > CHANGES_BYTES_MAX) {
       throw JobService.tooLarge(
           "these changes take more than "

@@ -44,7 +44,7 @@ public final class PolicyRules {
       return;
     }
     for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
-      // The tasks of a sub-job may belong to another namespace.
+      // The tasks of a nested job may belong to another namespace.
       Optional<String> problem =
           task.parent().isEmpty()
               ? PolicyCheck.problem(

@@ -131,7 +131,7 @@ record StateWarnings(
     List<TaskStates.Stored> stored = states.ofJob(old.name());
     // A nested job's state belongs to the jobs that run it.
     boolean isNested =
-        now.callers().stream().anyMatch(caller -> now.subJobs(caller).contains(name));
+        now.callers().stream().anyMatch(caller -> now.nestedJobs(caller).contains(name));
     if (stored.isEmpty() && !isNested) {
       return warnings;
     }

@@ -77,7 +77,7 @@ final class Inputs {
       while (true) {
         Optional<Run> live = replica.live(id);
         if (live.isEmpty()) {
-          return part.refused();
+          return part.rejected();
         }
         replica.fetched(id);
         InputTaken taken = sendOnce(live.get(), part, deadline - System.nanoTime());

@@ -15,5 +15,5 @@ public interface PageRule {
   }
 
   /** Called when the next row is too large for the reader. The row is not read. */
-  default void refuse(int rowBytes) {}
+  default void reject(int rowBytes) {}
 }

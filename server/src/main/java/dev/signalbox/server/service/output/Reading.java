@@ -64,7 +64,7 @@ public final class Reading implements AutoCloseable {
   }
 
   /**
-   * Passes new responses to the rule, rows one by one, until it refuses one. May read a disk, or
+   * Passes new responses to the rule, rows one by one, until it rejects one. May read a disk, or
    * wait for this server to catch up.
    *
    * @return whether nothing can follow
@@ -91,7 +91,7 @@ public final class Reading implements AutoCloseable {
                 LONG_ROW_BYTES_MAX),
             keepsCount || token.holdsDelivered());
     if (page.longRowBytes() > 0) {
-      taker.refuse(page.longRowBytes());
+      taker.reject(page.longRowBytes());
     }
     token = token.at(page.cursor());
     return page.end();

@@ -34,7 +34,7 @@ record ExpandedTasks(RunRequest request, Run before) {
     JobSpec job =
         PartialRetry.unfinished(before).orElseThrow(() -> TaskSelections.nothingFailed(before));
     String advice = "; use --latest or --task, or retry the whole run";
-    if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
+    if (request.getParamsCount() > 0 && hasExpandedTasks(job)) {
       throw rejected("params", "some tasks were generated from the old values" + advice);
     }
     Optional<String> decided =
@@ -54,7 +54,7 @@ record ExpandedTasks(RunRequest request, Run before) {
 
   private JobSpec chosen() {
     JobSpec submitted = before.submission().spec();
-    if (hasMadeTasks(submitted)) {
+    if (hasExpandedTasks(submitted)) {
       throw rejected(
           "tasks", "run " + before.id() + " was a partial retry; name the run that it retried");
     }
@@ -71,7 +71,7 @@ record ExpandedTasks(RunRequest request, Run before) {
         request.getRetryOptions().getDownstream());
   }
 
-  private static boolean hasMadeTasks(JobSpec job) {
+  private static boolean hasExpandedTasks(JobSpec job) {
     return job.tasks().stream().anyMatch(TaskSpec::standsForOthers);
   }
 

@@ -21,7 +21,7 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobRenames;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
-import dev.signalbox.core.retry.NodeRetry;
+import dev.signalbox.core.retry.ChildTaskRetry;
 import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.RetryFamily;
@@ -67,7 +67,7 @@ final class Retries {
   private final Optional<RegisteredJob> registered;
 
   private final LaterRuns later;
-  private final NodeRetry nodes;
+  private final ChildTaskRetry nodes;
 
   /** The submission with the names of its tasks, as {@link RetryPlan} describes them. */
   private record Retry(
@@ -89,7 +89,7 @@ final class Retries {
     Run found = runs.found(caller, role, request.getRetry());
     before =
         runs.replica().levels().withRules(options.getLatest() ? found : runs.withAssets(found));
-    nodes = NodeRetry.of(before, options.getTasksList(), options.getDownstream());
+    nodes = ChildTaskRetry.of(before, options.getTasksList(), options.getDownstream());
     registered =
         found.submission().origin().version() > 0
             ? jobs.get(jobs.currentName(found.spec().name()))

@@ -113,12 +113,12 @@ public record RunControl(
                   "state: " + Quoting.quote(request.getState()) + " is not SKIPPED or SUCCEEDED");
         };
     RunReference reference = checked(caller, request.getRun());
-    // A mark changes which of a sub-job's tasks run.
+    // A mark changes which of a nested job's tasks run.
     runs.live(caller, reference)
         .ifPresent(
             run ->
-                Roles.requireSubJobs(
-                    caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
+                Roles.requireNestedJobs(
+                    caller, Role.RUNNER, run.spec(), runs.replica().jobs()::nestedJobs));
 
     Command mark =
         new RunCommand.MarkTask(

@@ -109,7 +109,7 @@ public final class SubmitService {
   private CompletionStage<Job> run(Caller caller, RunRequest request, Guard guard) {
     awaitState(List.of(request));
     Submission submission = submission(caller, request);
-    refuseIfRefusing();
+    rejectIfRejecting();
     CompletionStage<Decision> decided =
         guard.propose(jobs.proposals(), new RunCommand.SubmitRun(submission));
     return observer
@@ -146,7 +146,7 @@ public final class SubmitService {
           "a batch must have 1 to %s submissions, but this one has %s"
               .formatted(limits.batchMax(), count));
     }
-    refuseIfRefusing();
+    rejectIfRejecting();
     awaitState(request.getRequestsList());
     List<Submission> sound = new ArrayList<>(count);
     List<CompletableFuture<RunManyResponse.Item>> items = new ArrayList<>(count);
@@ -242,7 +242,7 @@ public final class SubmitService {
     if (!job.queue().equals(approvedQueue)) {
       Roles.requireQueue(caller, Role.RUNNER, job.queue());
     }
-    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
+    Roles.requireNestedJobs(caller, Role.RUNNER, job, replica.jobs()::nestedJobs);
     if (submission.origin().version() == 0 && !Roles.seesAll(caller)) {
       Roles.requireDatasets(caller, DatasetEdge.of(job));
     }
@@ -295,10 +295,10 @@ public final class SubmitService {
         .build();
   }
 
-  private void refuseIfRefusing() {
-    Optional<String> refusal = jobs.proposals().refusal();
-    if (refusal.isPresent()) {
-      throw ServiceException.of(refusal.get());
+  private void rejectIfRejecting() {
+    Optional<String> rejection = jobs.proposals().rejection();
+    if (rejection.isPresent()) {
+      throw ServiceException.of(rejection.get());
     }
   }
 
@@ -333,12 +333,12 @@ public final class SubmitService {
   /** Names the run that has the request id, so that a client that lost the response can find it. */
   private ServiceException conflict(Submission submission, Decision.Rejected rejected) {
     boolean current = replica.barrier().await();
-    ServiceException refusal = ApiErrors.rejected(rejected);
+    ServiceException rejection = ApiErrors.rejected(rejected);
     return replica
         .read(state -> RequestLookup.run(state, submission))
-        .map(run -> refusal.text() + " (it started run " + run + ")")
-        .map(text -> new ServiceException(refusal.code(), refusal.status(), text))
-        .orElseGet(() -> current ? refusal : ApiErrors.notAppliedYet());
+        .map(run -> rejection.text() + " (it started run " + run + ")")
+        .map(text -> new ServiceException(rejection.code(), rejection.status(), text))
+        .orElseGet(() -> current ? rejection : ApiErrors.notAppliedYet());
   }
 
   /**

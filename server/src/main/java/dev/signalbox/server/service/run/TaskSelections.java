@@ -81,7 +81,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
 
   private Submission dated(Submission next) {
     // Check roles first, because the plan reveals the tasks of nested jobs.
-    Roles.requireSubJobs(caller, role, next.spec(), replica.jobs()::subJobs);
+    Roles.requireNestedJobs(caller, role, next.spec(), replica.jobs()::nestedJobs);
     return replica.read(state -> ScheduleDecisions.withLatest(state, next));
   }
 

@@ -30,7 +30,7 @@ final class Answers {
     response.send(json);
   }
 
-  void refuse(Exchange response, ServiceException e) {
+  void reject(Exchange response, ServiceException e) {
     response.setStatus(e.status().http());
     if (e.status() == ErrorCode.Status.UNAUTHENTICATED
         || e.status() == ErrorCode.Status.FORBIDDEN

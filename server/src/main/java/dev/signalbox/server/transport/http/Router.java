@@ -130,7 +130,7 @@ final class Router {
       throw new Exchange.Aborted(error.text());
     }
     exchange.interrupt(null);
-    answers.refuse(exchange, error);
+    answers.reject(exchange, error);
   }
 
   private Optional<Route> find(Exchange exchange) {

@@ -81,7 +81,7 @@ final class SessionMessages {
     GetCredentialsResponse.Builder response = GetCredentialsResponse.newBuilder();
     return switch (result) {
       case Credentials.Unavailable(String reason) -> response.setUnavailable(reason).build();
-      case Credentials.Refused(String message) -> response.setRefusal(message).build();
+      case Credentials.Rejected(String message) -> response.setRefusal(message).build();
       case Credentials.Granted granted ->
           response
               .setNamespace(granted.secrets().namespace())
@@ -98,7 +98,7 @@ final class SessionMessages {
       return new Credentials.Unavailable(response.getUnavailable());
     }
     if (!response.getRefusal().isEmpty()) {
-      return new Credentials.Refused(response.getRefusal());
+      return new Credentials.Rejected(response.getRefusal());
     }
     SourceLogin source = SourceLogin.fromBytes(response.getSource().toByteArray());
     return new Credentials.Granted(

@@ -279,7 +279,7 @@ public final class WorkerCalls implements AutoCloseable {
     State state = replica.state();
     WorkerSlots worker = state.worker(new WorkerId(request.getWorker())).orElse(null);
     if (worker != null && state.level().has(Feature.WORKER_CAPABILITIES)) {
-      Set<Capability> wanted = state.lines().quotas().access().wanted(worker);
+      Set<Capability> wanted = state.readyQueues().quotas().access().wanted(worker);
       Capabilities known = worker.capabilities();
       if (known.hash() != request.getCapabilitiesHash()
           || !known.results().keySet().equals(wanted)) {

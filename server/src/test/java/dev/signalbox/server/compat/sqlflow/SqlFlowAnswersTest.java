@@ -66,11 +66,11 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
 
   @Test
   void invalidProgramIsRejectedImmediately() {
-    assertThat(refused(() -> run(" \n", "")).getMessage())
+    assertThat(rejected(() -> run(" \n", "")).getMessage())
         .isEqualTo("SB-SPEC-400: tasks.program.sql: it is empty");
-    assertThat(refused(() -> run("x".repeat(3_000_000), "")).getMessage())
+    assertThat(rejected(() -> run("x".repeat(3_000_000), "")).getMessage())
         .contains("3000000 bytes are more than");
-    assertThat(refused(() -> run("select 1", "defualt")).getMessage())
+    assertThat(rejected(() -> run("select 1", "defualt")).getMessage())
         .contains("data source \"defualt\" does not exist. Did you mean \"default\"?");
   }
 
@@ -233,7 +233,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
     write(head(1, "s"), new Frame.Rows(List.of(List.of(Value.Text.of("x".repeat(10_000))))));
     FetchRequest next =
         small.fetch(Caller.ANONYMOUS, request, new Presence()).getUpdatedFetchSince();
-    assertThat(refused(() -> small.fetch(Caller.ANONYMOUS, next, new Presence())).code().id())
+    assertThat(rejected(() -> small.fetch(Caller.ANONYMOUS, next, new Presence())).code().id())
         .isEqualTo("SB-SQLFLOW-413");
   }
 

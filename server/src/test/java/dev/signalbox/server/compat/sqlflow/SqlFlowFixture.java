@@ -174,7 +174,7 @@ abstract class SqlFlowFixture {
     return catchThrowableOfType(ProgramEnded.class, () -> fetch(request));
   }
 
-  static ServiceException refused(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
+  static ServiceException rejected(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
     return catchThrowableOfType(ServiceException.class, call);
   }
 }

@@ -103,19 +103,19 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
   @Test
   void invalidProgramTokenIsRejected() {
     FetchRequest request = begin();
-    assertThat(refused(() -> fetch(job("sb1_AAAA"))).code().id()).isEqualTo("SB-TOKEN-400");
-    assertThat(refused(() -> fetch(job(""))).code().id()).isEqualTo("SB-TOKEN-400");
+    assertThat(rejected(() -> fetch(job("sb1_AAAA"))).code().id()).isEqualTo("SB-TOKEN-400");
+    assertThat(rejected(() -> fetch(job(""))).code().id()).isEqualTo("SB-TOKEN-400");
     FetchRequest badPhase =
         request.toBuilder().setStepId(request.getJob().getId()).setStepPhase("x.!.?").build();
-    assertThat(refused(() -> fetch(badPhase)).code().id()).isEqualTo("SB-TOKEN-400");
+    assertThat(rejected(() -> fetch(badPhase)).code().id()).isEqualTo("SB-TOKEN-400");
     RunId other =
         engine.submitted(
             Submission.of(JobSpec.of("j", TaskSpec.of("t", new Action.Command(List.of("x"))))));
     String token = tokens.encode(Token.start(other, engine.run(other).index()));
-    assertThat(refused(() -> fetch(job(token))).code().id()).isEqualTo("SB-SQLFLOW-400");
+    assertThat(rejected(() -> fetch(job(token))).code().id()).isEqualTo("SB-SQLFLOW-400");
     succeed();
     engine.forget(FIRST);
-    assertThat(refused(() -> fetch(request)).code().id()).isEqualTo("SB-RUN-404");
+    assertThat(rejected(() -> fetch(request)).code().id()).isEqualTo("SB-RUN-404");
   }
 
   // ---- response timing ----

@@ -31,7 +31,7 @@ class EqualPartsTest {
   }
 
   @Test
-  void theByteAfterTheLastPartIsRefused() throws IOException {
+  void theByteAfterTheLastPartIsRejected() throws IOException {
     parts.write(new byte[30_000]);
     assertThatThrownBy(() -> parts.write(1))
         .hasMessageContaining("s3://bucket/key is too large: an upload has at most 10000 parts");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.server.platform.config.ConfigResult.Loaded;
-import dev.signalbox.server.platform.config.ConfigResult.Refused;
+import dev.signalbox.server.platform.config.ConfigResult.Rejected;
 import dev.signalbox.worker.engine.docker.DockerHost;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,8 +49,8 @@ class ConfigLoaderTest {
 
   private List<String> problems(String yaml, String... options) throws IOException {
     ConfigResult result = load(yaml, options);
-    assertThat(result).isInstanceOf(Refused.class);
-    return ((Refused) result)
+    assertThat(result).isInstanceOf(Rejected.class);
+    return ((Rejected) result)
         .problems().stream().map(each -> each.toString().replace(dir + "/", "")).toList();
   }
 
@@ -196,7 +196,7 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aPasswordInTheConfigIsRefusedAndNotShown() throws Exception {
+  void aPasswordInTheConfigIsRejectedAndNotShown() throws Exception {
     List<String> problems =
         problems(
             """
@@ -356,12 +356,12 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aMissingFileAndStrayArgumentsAreRefused() {
+  void aMissingFileAndStrayArgumentsAreRejected() {
     assertThat(ConfigLoader.load(List.of("--config", dir + "/none", "stray", "--listen")))
         .isInstanceOfSatisfying(
-            Refused.class,
-            refused ->
-                assertThat(refused.problems())
+            Rejected.class,
+            rejected ->
+                assertThat(rejected.problems())
                     .extracting(ConfigProblem::where)
                     .containsExactlyInAnyOrder(dir + "/none", "stray", "--listen"));
   }

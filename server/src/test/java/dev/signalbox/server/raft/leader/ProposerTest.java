@@ -124,7 +124,7 @@ final class ProposerTest {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
       return Optional.empty();
     }
 

@@ -43,12 +43,12 @@ final class DiskGateTest {
   void rejectsClientWritesBelowTheSoftLimitAndAllBelowTheHardLimit() throws IOException {
     DiskGate gate = gate();
     assertLines(gate, 64 * MIB, 9 * MIB);
-    assertThat(gate.refusal()).isEmpty();
+    assertThat(gate.rejection()).isEmpty();
     assertThat(gate.fits(4 * MIB)).isTrue();
 
     usable = 64 * MIB - 1;
     later();
-    assertThat(gate.refusal()).get().asString().startsWith("SB-DISK-507: the disk of /data has ");
+    assertThat(gate.rejection()).get().asString().startsWith("SB-DISK-507: the disk of /data has ");
     assertThat(gate.fits(4 * MIB)).isTrue();
 
     usable = 13 * MIB - 1;
@@ -68,10 +68,10 @@ final class DiskGateTest {
   private void assertLines(DiskGate gate, long clientFreeMin, long hardFreeMin) {
     usable = clientFreeMin - 1;
     later();
-    assertThat(gate.refusal()).isPresent();
+    assertThat(gate.rejection()).isPresent();
     usable = clientFreeMin;
     later();
-    assertThat(gate.refusal()).isEmpty();
+    assertThat(gate.rejection()).isEmpty();
     assertThat(gate.fits(usable - hardFreeMin)).isTrue();
     assertThat(gate.fits(usable - hardFreeMin + 1)).isFalse();
   }
@@ -82,7 +82,7 @@ final class DiskGateTest {
     broken = true;
     later();
     assertThat(gate.fits(0)).isFalse();
-    assertThat(gate.refusal()).isPresent();
+    assertThat(gate.rejection()).isPresent();
   }
 
   @Test

@@ -110,7 +110,7 @@ final class ForwarderTest {
   }
 
   @Test
-  void laterRefusalDoesNotHideThatAnEarlierCopyMayHaveTakenEffect() {
+  void laterRejectionDoesNotHideThatAnEarlierCopyMayHaveTakenEffect() {
     var outcome = forward(set("1"), Kind.OUTCOME_UNKNOWN, Kind.NOT_LEADER, Kind.DISK_FULL);
     timers.advance(100);
     assertFails(outcome, Kind.OUTCOME_UNKNOWN);

@@ -11,8 +11,8 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.raft.leader.LeaderClock;
-import dev.signalbox.server.raft.leader.NodeClock;
-import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.ServerClocks;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.LogException;
@@ -33,19 +33,19 @@ import org.junit.jupiter.api.Test;
 
 /** Tests one of three members, with a log that commits every entry immediately. */
 public final class StateApplierTest {
-  private static final NodeSettings SETTINGS =
-      new NodeSettings(
+  private static final ReplicaSettings SETTINGS =
+      new ReplicaSettings(
           new WorkerId("n1"),
           4,
-          new NodeSettings.Limits(100, 100, Long.MAX_VALUE),
+          new ReplicaSettings.Limits(100, 100, Long.MAX_VALUE),
           Duration.ofSeconds(30),
           Map.of("default", 10));
 
   private final ThreeMembers group = new ThreeMembers();
   private final OwnWorker worker = new OwnWorker();
   private final ManualTimers timers = new ManualTimers();
-  private final NodeClock clock =
-      new NodeClock(
+  private final ServerClocks clock =
+      new ServerClocks(
           new LeaderClock(InstantSource.system(), timers::nanos), timers::nanos, timers::nanos);
   private final StateApplier.Ports ports =
       new StateApplier.Ports(new NoRuns(), worker, clock, new Wakeups(), SETTINGS);
@@ -167,7 +167,7 @@ public final class StateApplierTest {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
       return Optional.empty();
     }
 

@@ -80,18 +80,18 @@ final class ValueServiceTest {
   @ValueSource(strings = {"", "a b", "a/b/c"})
   void invalidNameIsRejected(String name) {
     SetValueRequest request = SetValueRequest.newBuilder().setName(name).setValue("x").build();
-    ServiceException refused =
+    ServiceException rejected =
         catchThrowableOfType(ServiceException.class, () -> secrets.set(CALLER, request));
-    assertThat(refused.code().id()).isEqualTo("SB-SECRET-400");
+    assertThat(rejected.code().id()).isEqualTo("SB-SECRET-400");
   }
 
   @Test
   void aValueHasBounds() {
     for (String value : List.of("", "a\0b", "x".repeat(64 * 1024 + 1))) {
       SetValueRequest request = SetValueRequest.newBuilder().setName("a").setValue(value).build();
-      ServiceException refused =
+      ServiceException rejected =
           catchThrowableOfType(ServiceException.class, () -> secrets.set(CALLER, request));
-      assertThat(refused.code().id()).isEqualTo("SB-SECRET-400");
+      assertThat(rejected.code().id()).isEqualTo("SB-SECRET-400");
     }
     set("a", "x".repeat(64 * 1024));
   }
@@ -107,11 +107,11 @@ final class ValueServiceTest {
         .singleElement()
         .matches(value -> value.getValue().equals("s3://x"));
     assertThat(list(ListValuesRequest.newBuilder()).getValues(0).getValue()).isEmpty();
-    ServiceException refused =
+    ServiceException rejected =
         catchThrowableOfType(
             ServiceException.class,
             () -> variables.set(CALLER, request.toBuilder().setName("a-b").build()));
-    assertThat(refused.code().id()).isEqualTo("SB-VARIABLE-400");
+    assertThat(rejected.code().id()).isEqualTo("SB-VARIABLE-400");
   }
 
   @Test
@@ -119,8 +119,8 @@ final class ValueServiceTest {
     set("a", "x y z");
     DeleteValueRequest request = DeleteValueRequest.newBuilder().setName("default/a").build();
     assertThat(secrets.delete(CALLER, request).getName()).isEqualTo("a");
-    ServiceException refused =
+    ServiceException rejected =
         catchThrowableOfType(ServiceException.class, () -> secrets.delete(CALLER, request));
-    assertThat(refused.code().id()).isEqualTo("SB-SECRET-404");
+    assertThat(rejected.code().id()).isEqualTo("SB-SECRET-404");
   }
 }

@@ -168,9 +168,9 @@ class HttpDeliveryTest {
   }
 
   @Test
-  void aRefusedTextIsSentAgainWithoutItsDetails() {
-    for (int refusal : new int[] {400, 403, 413}) {
-      status = body -> body.contains("drop table") ? refusal : 200;
+  void aRejectedTextIsSentAgainWithoutItsDetails() {
+    for (int rejection : new int[] {400, 403, 413}) {
+      status = body -> body.contains("drop table") ? rejection : 200;
       SendingFixture ops = channel(Kind.WEBHOOK);
       ops.fail("s1", "drop table");
       ops.pass(2);
@@ -209,8 +209,8 @@ class HttpDeliveryTest {
 
   @Test
   void aMessageWaitsWhileTheChannelItselfIsBroken() {
-    for (int refusal : new int[] {401, 403, 404, 410, 500}) {
-      status = body -> refusal;
+    for (int rejection : new int[] {401, 403, 404, 410, 500}) {
+      status = body -> rejection;
       SendingFixture ops = channel(Kind.WEBHOOK);
       ops.fail("s1", "gone");
       ops.pass(60);

@@ -21,7 +21,7 @@ import org.subethamail.smtp.MessageHandler;
 import org.subethamail.smtp.RejectException;
 import org.subethamail.smtp.server.SMTPServer;
 
-/** Retries against an SMTP server that is slow, or refuses recipients or content. */
+/** Retries against an SMTP server that is slow, or rejects recipients or content. */
 class MailDeliveryTest {
   private static final String ANN = "ann@example.org";
   private static final String BOB = "bob@example.org";
@@ -33,8 +33,8 @@ class MailDeliveryTest {
   }
 
   private final List<Mail> mails = new CopyOnWriteArrayList<>();
-  private final Map<String, Integer> refusedRecipients = new ConcurrentHashMap<>();
-  private final Map<String, Integer> refusedTexts = new ConcurrentHashMap<>();
+  private final Map<String, Integer> rejectedRecipients = new ConcurrentHashMap<>();
+  private final Map<String, Integer> rejectedTexts = new ConcurrentHashMap<>();
   private volatile Duration replyDelay = Duration.ZERO;
   private SMTPServer server;
   private SendingFixture ops;
@@ -47,7 +47,7 @@ class MailDeliveryTest {
 
     @Override
     public void recipient(String recipient) throws RejectException {
-      Integer code = refusedRecipients.get(recipient);
+      Integer code = rejectedRecipients.get(recipient);
       if (code != null) {
         throw new RejectException(code, "not for " + recipient);
       }
@@ -57,9 +57,9 @@ class MailDeliveryTest {
     @Override
     public String data(InputStream data) throws IOException, RejectException {
       String text = new String(data.readAllBytes(), UTF_8);
-      for (Map.Entry<String, Integer> refused : refusedTexts.entrySet()) {
-        if (text.contains(refused.getKey())) {
-          throw new RejectException(refused.getValue(), "not this text");
+      for (Map.Entry<String, Integer> rejected : rejectedTexts.entrySet()) {
+        if (text.contains(rejected.getKey())) {
+          throw new RejectException(rejected.getValue(), "not this text");
         }
       }
       recipients.forEach(to -> mails.add(new Mail(to, text)));
@@ -102,12 +102,12 @@ class MailDeliveryTest {
   }
 
   @Test
-  void aTemporarilyRefusedRecipientGetsTheSameMessageLater() {
-    refusedRecipients.put(BOB, 451);
+  void aTemporarilyRejectedRecipientGetsTheSameMessageLater() {
+    rejectedRecipients.put(BOB, 451);
     ops.fail("s1", "gone");
     ops.pass(200);
     assertThat(ops.box().error()).contains("451", BOB);
-    refusedRecipients.clear();
+    rejectedRecipients.clear();
     ops.pass(2_000);
     assertThat(mails).extracting(Mail::to).containsExactly(ANN, BOB);
     assertThat(mails.getLast().messageId()).isEqualTo(mails.getFirst().messageId());
@@ -116,10 +116,10 @@ class MailDeliveryTest {
   }
 
   @Test
-  void aTemporarilyRefusedRecipientGetsItAfterARestart() {
-    refusedRecipients.put(BOB, 451);
+  void aTemporarilyRejectedRecipientGetsItAfterARestart() {
+    rejectedRecipients.put(BOB, 451);
     ops.fail("s1", "gone");
-    refusedRecipients.clear();
+    rejectedRecipients.clear();
     ops.restart();
     ops.pass(1);
     assertThat(mails).extracting(Mail::to).contains(BOB);
@@ -128,21 +128,21 @@ class MailDeliveryTest {
 
   @Test
   void fullMailboxDoesNotDelayOtherRecipients() {
-    refusedRecipients.put(BOB, 452);
+    rejectedRecipients.put(BOB, 452);
     ops.fail("s1", "gone");
     ops.fail("s2", "gone");
     assertThat(mails).extracting(Mail::to).containsExactly(ANN, ANN);
-    refusedRecipients.clear();
+    rejectedRecipients.clear();
     ops.pass(2_000);
     assertThat(mails).extracting(Mail::to).containsExactly(ANN, ANN, BOB, BOB);
     assertThat(mails.stream().map(Mail::messageId).distinct()).hasSize(2);
   }
 
   @Test
-  void aRecipientThatIsThenRefusedPermanentlyIsGivenUp() {
-    refusedRecipients.put(BOB, 451);
+  void aRecipientThatIsThenRejectedPermanentlyIsGivenUp() {
+    rejectedRecipients.put(BOB, 451);
     ops.fail("s1", "gone");
-    refusedRecipients.put(BOB, 550);
+    rejectedRecipients.put(BOB, 550);
     ops.pass(60);
     assertThat(ops.box().owed().isEmpty()).isTrue();
     assertThat(mails).extracting(Mail::to).containsExactly(ANN);
@@ -150,7 +150,7 @@ class MailDeliveryTest {
 
   @Test
   void rejectedContentDoesNotBlockTheChannel() {
-    refusedTexts.put("server s1", 554);
+    rejectedTexts.put("server s1", 554);
     ops.fail("s1", "gone");
     ops.pass(2);
     assertThat(ops.box().error()).startsWith("dropped").contains("554");
@@ -160,10 +160,10 @@ class MailDeliveryTest {
 
   @Test
   void aTemporaryFailureAfterTheDataIsRetriedInFull() {
-    refusedTexts.put("server s1", 451);
+    rejectedTexts.put("server s1", 451);
     ops.fail("s1", "gone");
     ops.pass(60);
-    refusedTexts.clear();
+    rejectedTexts.clear();
     ops.pass(32);
     assertThat(mails).hasSize(2).allMatch(mail -> mail.text().contains("gone"));
   }

@@ -94,9 +94,9 @@ final class BackfillServiceTest {
   })
   void invalidRangeIsRejected(String job, String from, String to, String why) {
     BackfillRequest request = request(job, from, to).build();
-    var refused =
+    var rejected =
         catchThrowableOfType(ServiceException.class, () -> backfills.begin(CALLER, request));
-    assertThat(refused.getMessage()).startsWith("SB-BACKFILL-400: ").contains(why);
+    assertThat(rejected.getMessage()).startsWith("SB-BACKFILL-400: ").contains(why);
   }
 
   @Test

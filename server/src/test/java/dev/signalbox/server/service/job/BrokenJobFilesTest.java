@@ -141,10 +141,10 @@ final class BrokenJobFilesTest {
                       .putAssets(ASSET, ByteString.EMPTY))
               .addDocuments(JobDocument.newBuilder().setName("last").setText("script: x"))
               .build();
-      ServiceException refused =
+      ServiceException rejected =
           catchThrowableOfType(
               ServiceException.class, () -> runs.jobs().apply(Caller.ANONYMOUS, request));
-      assertThat(refused.getMessage()).as(text).matches("(?s)SB-JOB-4[0-9]{2}: bad:[0-9]+:.*");
+      assertThat(rejected.getMessage()).as(text).matches("(?s)SB-JOB-4[0-9]{2}: bad:[0-9]+:.*");
     }
     assertThat(
             runs.jobs().list(Caller.ANONYMOUS, ListJobsRequest.getDefaultInstance()).getJobsCount())

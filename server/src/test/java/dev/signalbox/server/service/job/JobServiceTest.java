@@ -58,7 +58,7 @@ final class JobServiceTest {
     return jobs.get(CALLER, GetJobRequest.newBuilder().setJob(job).setVersion(version).build());
   }
 
-  private ServiceException refused(ApplyJobsRequest.Builder request) {
+  private ServiceException rejected(ApplyJobsRequest.Builder request) {
     return catchThrowableOfType(ServiceException.class, () -> jobs.apply(CALLER, request.build()));
   }
 
@@ -110,7 +110,7 @@ final class JobServiceTest {
     assertThat(names("default")).containsExactly("a");
     // A file without a namespace would extend the prune to the whole default namespace.
     ApplyJobsRequest.Builder both = files("t/a", "script: x", "stray", "script: x").setPrune(true);
-    assertThat(refused(both).text())
+    assertThat(rejected(both).text())
         .contains("belong to default, t; apply each namespace separately");
     assertThat(names("")).containsExactly("a", "t/a", "u/a");
   }
@@ -126,10 +126,10 @@ final class JobServiceTest {
     ApplyJobsRequest.Builder again = ApplyJobsRequest.newBuilder();
     names("t").forEach(name -> again.addDocuments(get(name, 0).getDocument()));
     assertThat(apply(again).getUnchanged()).isEqualTo(3);
-    assertThat(refused(files("u/c", "{namespace: t, script: x}")).text())
+    assertThat(rejected(files("u/c", "{namespace: t, script: x}")).text())
         .contains("\"namespace\" is t, but the request names u");
-    assertThat(refused(files("a/b/c", "script: x")).text()).contains("is not a full name");
-    assertThat(refused(files("a b/", "{name: c, script: x}")).text()).contains("not a full name");
+    assertThat(rejected(files("a/b/c", "script: x")).text()).contains("is not a full name");
+    assertThat(rejected(files("a b/", "{name: c, script: x}")).text()).contains("not a full name");
   }
 
   @Test
@@ -184,7 +184,7 @@ final class JobServiceTest {
   @Test
   void aScheduledJobPassesItsWindowToAScheduledJobThatItCalls() {
     apply(files("part", "{schedule: '@daily', command: [x, '${params.window_date}']}"));
-    assertThat(refused(files("main", "tasks: {a: {job: part}}")).text()).contains("window_date");
+    assertThat(rejected(files("main", "tasks: {a: {job: part}}")).text()).contains("window_date");
     assertThat(
             apply(files("main", "{schedule: '@daily', tasks: {a: {job: part}}}")).getChangesCount())
         .isOne();
@@ -194,14 +194,14 @@ final class JobServiceTest {
   void nestedJobParametersAreValidated() {
     apply(files("part", "{params: {day: {type: integer}}, script: x}"));
     String main = "{params: {d: 1}, tasks: {a: {job: part, params: {%s}}}}";
-    assertThat(refused(files("main", main.formatted("day: 1, dya: 1"))))
+    assertThat(rejected(files("main", main.formatted("day: 1, dya: 1"))))
         .hasMessageStartingWith(
             "SB-JOB-411: a of main runs part: the job has no parameter \"dya\"");
-    assertThat(refused(files("main", main.formatted("day: many"))).text())
+    assertThat(rejected(files("main", main.formatted("day: many"))).text())
         .contains("must be a whole number");
-    assertThat(refused(files("main", main.formatted(""))).text())
+    assertThat(rejected(files("main", main.formatted(""))).text())
         .contains("needs the parameter \"day\"");
-    assertThat(refused(files("main", main.formatted("dya: '${params.d}'"))).text())
+    assertThat(rejected(files("main", main.formatted("dya: '${params.d}'"))).text())
         .contains("needs the parameter \"day\"");
     // References are checked at run time. A job in the same apply overrides its registered version.
     assertThat(apply(files("main", main.formatted("day: '${params.d}'"))).getChangesCount())
@@ -213,12 +213,12 @@ final class JobServiceTest {
 
   @Test
   void oneInvalidDocumentChangesNothing() {
-    ServiceException e = refused(files("a", "script: x", "b", "scirpt: y"));
+    ServiceException e = rejected(files("a", "script: x", "b", "scirpt: y"));
     assertThat(e.getMessage())
         .startsWith("SB-JOB-401: b:1:1: unknown key \"scirpt\" in the job. Did you mean");
-    assertThat(refused(files("a", "script: x", "b", "{name: a, script: y}")).code().id())
+    assertThat(rejected(files("a", "script: x", "b", "{name: a, script: y}")).code().id())
         .isEqualTo("SB-JOB-406");
-    assertThat(refused(files("a", "{sql: x, datasource: 'mysql://ann:secret@host/db'}")).text())
+    assertThat(rejected(files("a", "{sql: x, datasource: 'mysql://ann:secret@host/db'}")).text())
         .contains("the URL may contain a password");
     assertThat(jobs.list(CALLER, ListJobsRequest.getDefaultInstance()).getJobsCount()).isZero();
   }
@@ -226,7 +226,7 @@ final class JobServiceTest {
   @Test
   void aScheduledJobHasAllThatItsRunsNeed() {
     String job = "{schedule: '@daily', params: {day: %s}, command: [x, '${params.tick}']}";
-    assertThat(refused(files("a", job.formatted("{type: date}"))).text())
+    assertThat(rejected(files("a", job.formatted("{type: date}"))).text())
         .startsWith("params.day: a scheduled run has no value for this parameter");
     assertThat(apply(files("a", job.formatted("2026-01-31"))).getChangesCount()).isOne();
   }
@@ -349,6 +349,6 @@ final class JobServiceTest {
     for (int i = 0; i < 40; i++) {
       some.addDocuments(JobDocument.newBuilder().setName("job-" + i).setText(text));
     }
-    assertThat(refused(some).code().id()).isEqualTo("SB-JOB-414");
+    assertThat(rejected(some).code().id()).isEqualTo("SB-JOB-414");
   }
 }

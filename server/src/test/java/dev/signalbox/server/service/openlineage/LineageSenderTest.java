@@ -179,7 +179,7 @@ final class LineageSenderTest implements AlertSender.Port {
 
   @ParameterizedTest
   @CsvSource({"422, 1", "500, 30"})
-  void aRefusedEventDoesNotBlockTheNext(int status, int attempts) {
+  void aRejectedEventDoesNotBlockTheNext(int status, int attempts) {
     startStatus = status;
     run(0);
     pass(900);

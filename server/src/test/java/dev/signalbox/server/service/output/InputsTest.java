@@ -74,13 +74,13 @@ final class InputsTest {
   @Test
   void invalidInputIsRejected() {
     RunId deaf = begun(TaskSpec.of("t", new Action.Command(List.of("cat"))));
-    assertThat(refusal(part(deaf, 0, "abc")))
+    assertThat(rejection(part(deaf, 0, "abc")))
         .startsWith("SB-INPUT-400: the task of run r1 does not accept input");
     RunId run = begun(TaskSpec.of("t", new Action.Command(List.of("cat"))).withInput());
-    assertThat(refusal(part(run, 0, "x".repeat(InputPart.BYTES_MAX + 1))))
+    assertThat(rejection(part(run, 0, "x".repeat(InputPart.BYTES_MAX + 1))))
         .startsWith("SB-REQUEST-400")
         .contains("65536");
-    assertThat(refusal(part(run, -1, "x"))).startsWith("SB-REQUEST-400");
+    assertThat(rejection(part(run, -1, "x"))).startsWith("SB-REQUEST-400");
   }
 
   @Test
@@ -121,7 +121,7 @@ final class InputsTest {
     return service.fetches().input(Caller.ANONYMOUS, request, new Presence());
   }
 
-  private String refusal(InputRequest request) {
+  private String rejection(InputRequest request) {
     ServiceException e = catchThrowableOfType(ServiceException.class, () -> send(request));
     return e.code() + ": " + e.text();
   }

@@ -142,20 +142,20 @@ final class RunFiltersTest {
 
   @Test
   void badRequestsSayWhatIsWrong() {
-    refused(() -> list(ANYONE, request().addCauses("shedule")), "Did you mean \"schedule\"?");
-    refused(() -> list(ANYONE, request().setBackfill("r7")), "not an id such as b7");
-    refused(
+    rejected(() -> list(ANYONE, request().addCauses("shedule")), "Did you mean \"schedule\"?");
+    rejected(() -> list(ANYONE, request().setBackfill("r7")), "not an id such as b7");
+    rejected(
         () -> statistics.activity(ANYONE, activity().clearSince().build()), "since is required");
-    refused(() -> statistics.activity(ANYONE, activity().setBuckets(201).build()), "from 1 to 200");
-    refused(
+    rejected(() -> statistics.activity(ANYONE, activity().setBuckets(201).build()), "from 1 to 200");
+    rejected(
         () -> statistics.activity(ANYONE, activity().setBucketSeconds(0).build()),
         "bucket_seconds 0");
-    refused(() -> statistics.recent(ANYONE, recent("a").setLimit(101).build()), "from 1 to 100");
-    refused(() -> statistics.recent(ANYONE, recent("").build()), "jobs");
-    refused(
+    rejected(() -> statistics.recent(ANYONE, recent("a").setLimit(101).build()), "from 1 to 100");
+    rejected(() -> statistics.recent(ANYONE, recent("").build()), "jobs");
+    rejected(
         () -> statistics.recent(ANYONE, recent().addAllJobs(Collections.nCopies(101, "a")).build()),
         "the limit is 100");
-    refused(() -> statistics.recent(TEAM_A, recent("a/sql", "b/report").build()), "SB-AUTH-403");
+    rejected(() -> statistics.recent(TEAM_A, recent("a/sql", "b/report").build()), "SB-AUTH-403");
   }
 
   @Test
@@ -176,7 +176,7 @@ final class RunFiltersTest {
         .containsExactly("task main: Disk 100% full");
     assertThat(last.getNextPageToken()).isEmpty();
     assertThat(list(TEAM_A, search).getRunsList()).isEmpty();
-    refused(() -> statistics.count(ANYONE, search.build()), "not counted");
+    rejected(() -> statistics.count(ANYONE, search.build()), "not counted");
   }
 
   private void check(Caller caller, ListRequest.Builder request, String... ids) {
@@ -190,7 +190,7 @@ final class RunFiltersTest {
                 .toList());
   }
 
-  private static void refused(ThrowingCallable call, String text) {
+  private static void rejected(ThrowingCallable call, String text) {
     assertThatThrownBy(call).isInstanceOf(ServiceException.class).hasMessageContaining(text);
   }
 

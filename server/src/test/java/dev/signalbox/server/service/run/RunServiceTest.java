@@ -62,7 +62,7 @@ final class RunServiceTest {
         .setName("no name")
         .addTasks(TaskSpec.newBuilder().setName("u"))
         .addTasks(task("v").toBuilder().setFake(Fake.newBuilder().setScript("ok")));
-    ServiceException e = refused(() -> service.submits().run(CALLER, request.build()));
+    ServiceException e = rejected(() -> service.submits().run(CALLER, request.build()));
     assertThat(e.code().id()).isEqualTo("SB-SPEC-400");
     assertThat(e.text())
         .contains("spec.name: \"no name\" is not a name", "priority: 101")
@@ -83,15 +83,15 @@ final class RunServiceTest {
 
   @Test
   void reportsDocumentProblemsWithTheirPositions() {
-    ServiceException e = refused(document("script: x\nretires: 2\ngrace: long\n"));
+    ServiceException e = rejected(document("script: x\nretires: 2\ngrace: long\n"));
     assertThat(e.code().id()).isEqualTo("SB-JOB-401");
     assertThat(e.text())
         .startsWith(
             "hello:2:1: unknown key \"retires\" in the job. Did you mean \"retries\"?; hello:3:8:");
-    assertThat(refused(document("fake: succeed")).text()).contains("does not accept fake tasks");
-    assertThat(refused(document("{sql: x, datasource: shop}")).text())
+    assertThat(rejected(document("fake: succeed")).text()).contains("does not accept fake tasks");
+    assertThat(rejected(document("{sql: x, datasource: shop}")).text())
         .startsWith("tasks.hello.datasource: data source \"shop\" does not exist");
-    assertThat(refused(document("command: [echo, '${params.day}']")).text())
+    assertThat(rejected(document("command: [echo, '${params.day}']")).text())
         .startsWith("params: the job needs the parameter \"day\"");
   }
 
@@ -100,8 +100,8 @@ final class RunServiceTest {
         .setDocument(JobDocument.newBuilder().setText(text).setName("hello").setDirectory("/jobs"));
   }
 
-  private ServiceException refused(RunRequest.Builder request) {
-    return refused(() -> service.submits().run(CALLER, request.build()));
+  private ServiceException rejected(RunRequest.Builder request) {
+    return rejected(() -> service.submits().run(CALLER, request.build()));
   }
 
   @Test
@@ -137,7 +137,7 @@ final class RunServiceTest {
     GetRequest byToken = GetRequest.newBuilder().setRun(token).build();
     assertThat(service.runs().get(CALLER, byToken).getId()).isEqualTo(second.getId());
     GetRequest unknown = GetRequest.newBuilder().setRun("nobody").build();
-    assertThat(refused(() -> service.runs().get(CALLER, unknown)).code().id())
+    assertThat(rejected(() -> service.runs().get(CALLER, unknown)).code().id())
         .isEqualTo("SB-RUN-404");
   }
 
@@ -156,7 +156,7 @@ final class RunServiceTest {
             Durations.MAX_VALUE,
             Durations.MIN_VALUE)) {
       request.getSpecBuilder().setTimeout(bad);
-      assertThat(refused(() -> service.submits().run(CALLER, request.build())).text())
+      assertThat(rejected(() -> service.submits().run(CALLER, request.build())).text())
           .startsWith("spec.timeout");
     }
   }
@@ -281,7 +281,7 @@ final class RunServiceTest {
     assertThat(page.getEnd()).isTrue();
     assertThat(service.runs().status(CALLER, get(token)).getCode())
         .isEqualTo(JobStatus.Code.UNKNOWN);
-    assertThat(refused(() -> service.runs().status(CALLER, get("r1"))).code().id())
+    assertThat(rejected(() -> service.runs().status(CALLER, get("r1"))).code().id())
         .isEqualTo("SB-RUN-404");
   }
 
@@ -301,7 +301,7 @@ final class RunServiceTest {
     String token = token();
     engine.forget(FIRST);
     engine.appliedIndex = 1;
-    assertThat(refused(() -> fetch(token)).code().id()).isEqualTo("SB-NODE-503");
+    assertThat(rejected(() -> fetch(token)).code().id()).isEqualTo("SB-NODE-503");
   }
 
   @Test
@@ -333,7 +333,7 @@ final class RunServiceTest {
       Thread.onSpinWait();
     }
     assertThat(
-            refused(() -> service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF))
+            rejected(() -> service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF))
                 .code()
                 .id())
         .isEqualTo("SB-FETCH-429");
@@ -341,7 +341,7 @@ final class RunServiceTest {
     assertThat(waiting.get().getResponsesCount()).isPositive();
     FetchRequest negative = brief.toBuilder().setWait(Durations.fromSeconds(-1)).build();
     assertThat(
-            refused(
+            rejected(
                     () ->
                         service.fetches().fetch(CALLER, negative, new Presence(), Sizing.PROTOBUF))
                 .code()
@@ -395,7 +395,7 @@ final class RunServiceTest {
     } while (!next.isEmpty());
     assertThat(ids).containsExactly("r7", "r6", "r5", "r4", "r3", "r2", "r1");
     ListRequest misspelt = ListRequest.newBuilder().addStates("RUNING").build();
-    assertThat(refused(() -> service.runs().list(CALLER, misspelt, Sizing.PROTOBUF)).text())
+    assertThat(rejected(() -> service.runs().list(CALLER, misspelt, Sizing.PROTOBUF)).text())
         .contains("Did you mean \"RUNNING\"?");
   }
 
@@ -442,7 +442,7 @@ final class RunServiceTest {
   void logsOfAnUnknownTaskSuggestAnExistingOne() {
     token();
     LogsRequest request = LogsRequest.newBuilder().setRun("r1").setTask("T").build();
-    assertThat(refused(() -> service.fetches().logs(CALLER, request)).text())
+    assertThat(rejected(() -> service.fetches().logs(CALLER, request)).text())
         .contains("Did you mean \"t\"?");
   }
 
@@ -465,7 +465,7 @@ final class RunServiceTest {
     return service.fetches().fetch(CALLER, request, new Presence(), Sizing.PROTOBUF);
   }
 
-  private static ServiceException refused(ThrowingCallable call) {
+  private static ServiceException rejected(ThrowingCallable call) {
     return catchThrowableOfType(ServiceException.class, call);
   }
 

@@ -70,7 +70,7 @@ final class WebhookServiceTest {
     }
 
     @Override
-    public Optional<String> refusal() {
+    public Optional<String> rejection() {
       return Optional.empty();
     }
   }

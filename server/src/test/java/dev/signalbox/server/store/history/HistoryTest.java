@@ -295,7 +295,7 @@ class HistoryTest {
   }
 
   @Test
-  void aNewerFormatIsRefused() throws Exception {
+  void aNewerFormatIsRejected() throws Exception {
     History.open(dir, SMALL).close();
     try (var connection = Sqlite.writer(dir.resolve("00000001.db"));
         var statement = connection.createStatement()) {

@@ -129,7 +129,7 @@ final class GrpcServerTest extends GrpcFixture {
       assertThat(response.getItems(i).hasError()).isEqualTo(i % 10 == 0);
     }
     batch.addRequests(request("one-more"));
-    assertRefused(
+    assertRejected(
         Status.Code.INVALID_ARGUMENT, "SB-REQUEST-400", () -> client.runMany(batch.build()));
   }
 
@@ -195,35 +195,35 @@ final class GrpcServerTest extends GrpcFixture {
 
   @Test
   void failedCallsAreErrorsWithTheirCode() {
-    assertRefused(Status.Code.NOT_FOUND, "SB-RUN-404", () -> client.get(get("r99")));
-    assertRefused(Status.Code.INVALID_ARGUMENT, "SB-REQUEST-400", () -> client.get(get("a b")));
-    assertRefused(Status.Code.INVALID_ARGUMENT, "SB-TOKEN-400", () -> client.get(get("sb1_AAAA")));
+    assertRejected(Status.Code.NOT_FOUND, "SB-RUN-404", () -> client.get(get("r99")));
+    assertRejected(Status.Code.INVALID_ARGUMENT, "SB-REQUEST-400", () -> client.get(get("a b")));
+    assertRejected(Status.Code.INVALID_ARGUMENT, "SB-TOKEN-400", () -> client.get(get("sb1_AAAA")));
     RunRequest.Builder lost = request("j").toBuilder();
     lost.getSpecBuilder().setQueue("nowhere");
-    assertRefused(Status.Code.NOT_FOUND, "SB-QUEUE-404", () -> client.run(lost.build()));
+    assertRejected(Status.Code.NOT_FOUND, "SB-QUEUE-404", () -> client.run(lost.build()));
     RunRequest once = request("j").toBuilder().setRequestId("a").build();
     assertThat(client.run(once).getExisting()).isFalse();
     assertThat(client.run(once).getExisting()).isTrue();
     RunRequest other = request("k").toBuilder().setRequestId("a").build();
-    assertRefused(Status.Code.ALREADY_EXISTS, "SB-REQUEST-409", () -> client.run(other));
+    assertRejected(Status.Code.ALREADY_EXISTS, "SB-REQUEST-409", () -> client.run(other));
     engine.submitFailure = new LogException(LogException.Kind.DISK_FULL, "SB-DISK-507: no space");
-    assertRefused(
+    assertRejected(
         Status.Code.RESOURCE_EXHAUSTED, "SB-DISK-507: no space", () -> client.run(request("j")));
     engine.submitFailure =
         new LogException(LogException.Kind.OVERLOADED, "SB-LIMIT-429: 3 runs are live");
-    assertRefused(
+    assertRejected(
         Status.Code.RESOURCE_EXHAUSTED, "SB-LIMIT-429: 3 runs", () -> client.run(request("j")));
     engine.submitFailure = new IllegalStateException("secret");
-    assertRefused(Status.Code.INTERNAL, "SB-INTERNAL-500", () -> client.run(request("j")));
+    assertRejected(Status.Code.INTERNAL, "SB-INTERNAL-500", () -> client.run(request("j")));
     engine.submitFailure = null;
-    engine.refusal = "SB-DISK-507: no space";
-    assertRefused(Status.Code.RESOURCE_EXHAUSTED, "SB-DISK-507", () -> client.run(request("j")));
+    engine.rejection = "SB-DISK-507: no space";
+    assertRejected(Status.Code.RESOURCE_EXHAUSTED, "SB-DISK-507", () -> client.run(request("j")));
     assertThat(client.getServerInfo(GetServerInfoRequest.getDefaultInstance()).getAccepting())
         .isFalse();
   }
 
   @Test
-  void malformedMessagesAreRefusedAndTheServerGoesOn() {
+  void malformedMessagesAreRejectedAndTheServerGoesOn() {
     Random random = new Random(Long.getLong("signalbox.seed", 11));
     byte[] good = request("j").toByteArray();
     for (int i = 0; i < 250; i++) {
@@ -231,7 +231,7 @@ final class GrpcServerTest extends GrpcFixture {
       for (int j = random.nextInt(6); j >= 0; j--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
-      assertCleanRefusalOrSuccess(bytes);
+      assertCleanRejectionOrSuccess(bytes);
     }
     StatusRuntimeException large = call(new byte[5 * 1024 * 1024]);
     assertThat(large.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
@@ -257,15 +257,15 @@ final class GrpcServerTest extends GrpcFixture {
     try (GrpcServer narrow = start(new Gate(ServiceLimits.DEFAULT, inbound).open())) {
       ManagedChannel there = channel(narrow);
       var calls = SignalboxGrpc.newBlockingStub(there).withDeadlineAfter(30, TimeUnit.SECONDS);
-      assertRefused(Status.Code.INVALID_ARGUMENT, "SB-SPEC-400", () -> calls.run(large));
+      assertRejected(Status.Code.INVALID_ARGUMENT, "SB-SPEC-400", () -> calls.run(large));
       await(() -> inbound.held() == 0);
       var fetching = SignalboxGrpc.newFutureStub(there).fetch(heavy);
       await(() -> inbound.held() > 200_000);
-      assertRefused(Status.Code.RESOURCE_EXHAUSTED, "SB-NODE-429", () -> calls.run(large));
+      assertRejected(Status.Code.RESOURCE_EXHAUSTED, "SB-NODE-429", () -> calls.run(large));
       assertThat(calls.run(request("small")).getToken()).isNotEmpty();
       fetching.cancel(true);
       await(() -> inbound.held() == 0);
-      assertRefused(Status.Code.INVALID_ARGUMENT, "SB-SPEC-400", () -> calls.run(large));
+      assertRejected(Status.Code.INVALID_ARGUMENT, "SB-SPEC-400", () -> calls.run(large));
       there.shutdownNow();
     }
   }
@@ -277,7 +277,7 @@ final class GrpcServerTest extends GrpcFixture {
     }
   }
 
-  private void assertCleanRefusalOrSuccess(byte[] bytes) {
+  private void assertCleanRejectionOrSuccess(byte[] bytes) {
     StatusRuntimeException e = call(bytes);
     String text = String.valueOf(e.getStatus().getDescription());
     assertThat(text).doesNotContain("\tat ", "java.lang.", "Exception:");
@@ -369,7 +369,7 @@ final class GrpcServerTest extends GrpcFixture {
     assertThat(waiting.get(10, TimeUnit.SECONDS).getToken()).isEqualTo(job.getToken());
   }
 
-  private static void assertRefused(Status.Code code, String text, Runnable call) {
+  private static void assertRejected(Status.Code code, String text, Runnable call) {
     StatusRuntimeException e = catchThrowableOfType(StatusRuntimeException.class, call::run);
     assertThat(e.getStatus().getCode()).isEqualTo(code);
     assertThat(e.getStatus().getDescription()).startsWith(text).doesNotContain("secret");

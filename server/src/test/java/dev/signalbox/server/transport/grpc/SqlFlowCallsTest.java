@@ -59,7 +59,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
     write(new Frame.Log(StreamKind.STDERR, more.getBytes(StandardCharsets.UTF_8)));
     engine.end(FIRST, 0, Outcome.exited(1), false);
     engine.finish(FIRST, RunState.FAILED, "task program: exit code 1");
-    Status failed = refused(() -> client.fetch(request));
+    Status failed = rejected(() -> client.fetch(request));
     assertThat(failed.getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
     assertThat(failed.getDescription()).startsWith(text).endsWith("\u8868…");
   }
@@ -69,27 +69,27 @@ final class SqlFlowCallsTest extends GrpcFixture {
     gate.open();
     FetchRequest request = submit("select 1");
     engine.finish(FIRST, RunState.CANCELLED, "enough");
-    Status cancelled = refused(() -> client.fetch(request));
+    Status cancelled = rejected(() -> client.fetch(request));
     assertThat(cancelled.getCode()).isEqualTo(Status.Code.CANCELLED);
     assertThat(cancelled.getDescription()).isEqualTo("SB-SQLFLOW-499: r1 CANCELLED: enough");
   }
 
   @Test
   void invalidRequestIsRejectedLikeOtherCalls() {
-    Status starting = refused(() -> submit("select 1"));
+    Status starting = rejected(() -> submit("select 1"));
     assertThat(starting.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     gate.open();
-    Status empty = refused(() -> submit("  "));
+    Status empty = rejected(() -> submit("  "));
     assertThat(empty.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(empty.getDescription()).startsWith("SB-SPEC-400");
     Status forged =
-        refused(
+        rejected(
             () ->
                 client.fetch(
                     FetchRequest.newBuilder().setJob(Job.newBuilder().setId("sb1_x")).build()));
     assertThat(forged.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(forged.getDescription()).startsWith("SB-TOKEN-400");
-    Status bytes = refused(() -> call(SQLFlowGrpc.getFetchMethod(), new byte[] {10, 127, 0, -1}));
+    Status bytes = rejected(() -> call(SQLFlowGrpc.getFetchMethod(), new byte[] {10, 127, 0, -1}));
     assertThat(bytes.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(bytes.getDescription()).startsWith("SB-REQUEST-400");
   }
@@ -125,7 +125,7 @@ final class SqlFlowCallsTest extends GrpcFixture {
     engine.write(FIRST, 0, 1, frame);
   }
 
-  private static Status refused(Runnable call) {
+  private static Status rejected(Runnable call) {
     return catchThrowableOfType(StatusRuntimeException.class, call::run).getStatus();
   }
 }

@@ -164,12 +164,12 @@ final class ArrowPagesTest {
   }
 
   @Test
-  void valueThatDoesNotFitIsRefusedAndThePageStaysAsJson() throws Exception {
+  void valueThatDoesNotFitIsRejectedAndThePageStaysAsJson() throws Exception {
     write(head(1, "TINYINT"));
     write(rows(1, 1_000));
-    HttpResponse<byte[]> refused = fetch(ArrowStream.MEDIA_TYPE);
-    assertThat(refused.statusCode()).isEqualTo(422);
-    assertThat(new String(refused.body(), UTF_8))
+    HttpResponse<byte[]> rejected = fetch(ArrowStream.MEDIA_TYPE);
+    assertThat(rejected.statusCode()).isEqualTo(422);
+    assertThat(new String(rejected.body(), UTF_8))
         .startsWith("{\"code\":\"SB-ARROW-422\",\"message\":\"column \\\"n\\\" (TINYINT) is int8");
     HttpResponse<byte[]> json = fetch("application/json");
     assertThat(json.statusCode()).isEqualTo(200);
@@ -185,10 +185,10 @@ final class ArrowPagesTest {
   }
 
   @Test
-  void badTokenIsRefusedInJson() throws Exception {
+  void badTokenIsRejectedInJson() throws Exception {
     token = "sb1_nonsense";
-    HttpResponse<byte[]> refused = fetch(ArrowStream.MEDIA_TYPE);
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(new String(refused.body(), UTF_8)).contains("SB-TOKEN-400");
+    HttpResponse<byte[]> rejected = fetch(ArrowStream.MEDIA_TYPE);
+    assertThat(rejected.statusCode()).isEqualTo(400);
+    assertThat(new String(rejected.body(), UTF_8)).contains("SB-TOKEN-400");
   }
 }

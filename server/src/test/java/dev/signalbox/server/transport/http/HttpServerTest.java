@@ -236,7 +236,7 @@ final class HttpServerTest {
   // ---- rejected requests ----
 
   @Test
-  void foreignHostsAreRefused() throws Exception {
+  void foreignHostsAreRejected() throws Exception {
     for (String foreign :
         List.of(
             "evil.example", "evil.example:" + http.server.port(), "127.0.0.1.evil.example", "")) {
@@ -273,7 +273,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void foreignOriginsAndSitesAreRefused() throws Exception {
+  void foreignOriginsAndSitesAreRejected() throws Exception {
     for (String header :
         List.of(
             "Origin: http://evil.example",
@@ -294,7 +294,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void bodiesThatAreNotJsonAreRefused() throws Exception {
+  void bodiesThatAreNotJsonAreRejected() throws Exception {
     for (String type : List.of("text/plain", "application/x-www-form-urlencoded", "", "json")) {
       Answer answer = http.request("POST", "/v1/runs", "Content-Type: " + type + "\r\n", SPEC);
       assertThat(answer.status()).as(type).isIn(400, 415);
@@ -316,7 +316,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void bodiesOverTheLimitAreRefused() throws Exception {
+  void bodiesOverTheLimitAreRejected() throws Exception {
     String large = "{\"requestId\":\"" + "x".repeat(4 * 1024 * 1024) + "\"}";
     Answer answer = http.post("/v1/runs", large);
     assertThat(answer.json(413).get("code").asText()).isEqualTo("SB-HTTP-413");
@@ -349,7 +349,7 @@ final class HttpServerTest {
   }
 
   @Test
-  void malformedRequestsAreRefusedWithoutAStackTrace() throws Exception {
+  void malformedRequestsAreRejectedWithoutAStackTrace() throws Exception {
     Random random = new Random(Long.getLong("signalbox.seed", 7));
     String token = http.post("/v1/runs", SPEC).json(200).get("token").asText();
     for (int i = 0; i < 250; i++) {

@@ -1,5 +1,5 @@
 /**
- * Code that the build must refuse, one reason a file; the comment at the top of each says which message is expected.
+ * Code that the build must reject, one reason a file; the comment at the top of each says which message is expected.
  */
 @NullMarked
 package dev.signalbox.canaries;

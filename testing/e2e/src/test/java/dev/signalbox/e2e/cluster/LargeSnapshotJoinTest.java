@@ -64,7 +64,7 @@ class LargeSnapshotJoinTest {
     background.close();
     for (TestServer server : servers) {
       server.kill();
-      server.killKeeper();
+      server.killSupervisor();
     }
   }
 

@@ -102,7 +102,7 @@ class RebuiltServerTest {
         servers.get(1).kill();
         Job job = servers.submit(echo("after"), "after");
         assertThat(state(another, job)).isEqualTo(JobStatus.Code.SUCCEEDED);
-        another.killKeeper();
+        another.killSupervisor();
       }
     }
   }
@@ -139,8 +139,8 @@ class RebuiltServerTest {
       second.kill();
       second.restart();
       assertThat(state(second, job)).isEqualTo(JobStatus.Code.SUCCEEDED);
-      first.killKeeper();
-      second.killKeeper();
+      first.killSupervisor();
+      second.killSupervisor();
     }
   }
 

@@ -54,7 +54,7 @@ class ContainerTest {
       Job run = server.api().run(Client.document(job));
       Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
-      server.killKeeper();
+      server.killSupervisor();
       assertThat(containersOf("survivor")).isNotEmpty();
       Thread.sleep(1_000);
       server.restart();

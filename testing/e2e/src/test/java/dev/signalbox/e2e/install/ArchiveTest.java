@@ -170,9 +170,9 @@ class ArchiveTest {
   @Test
   void outgoingConnectionsTrustOnlyThePemBundle() throws Exception {
     assertThat(machine.run("signalbox alerts test trusted").orThrow()).contains("204");
-    Shell.Result refused = machine.run("signalbox alerts test untrusted");
-    assertThat(refused.exitCode()).as(refused.output()).isEqualTo(1);
-    assertThat(refused.output()).containsIgnoringCase("certif");
+    Shell.Result rejected = machine.run("signalbox alerts test untrusted");
+    assertThat(rejected.exitCode()).as(rejected.output()).isEqualTo(1);
+    assertThat(rejected.output()).containsIgnoringCase("certif");
   }
 
   /** Starts a webhook receiver with the named certificate, and returns its URL. */

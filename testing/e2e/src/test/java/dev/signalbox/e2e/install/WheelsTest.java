@@ -48,9 +48,9 @@ class WheelsTest {
       String run = "SIGNALBOX_NO_CACHES=1 ./signalbox ";
       assertThat(machine.run(run + "run 'my env/share/signalbox/examples/weather.sql'").orThrow())
           .contains("2012-07-23", "r1 SUCCEEDED");
-      Shell.Result refused = machine.run(run + "sql -e \"$0\"", NativeStatements.PROGRAM);
-      assertThat(refused.exitCode()).isOne();
-      assertThat(refused.output()).contains("SB-SQL-501", "signalbox-cli[models]");
+      Shell.Result rejected = machine.run(run + "sql -e \"$0\"", NativeStatements.PROGRAM);
+      assertThat(rejected.exitCode()).isOne();
+      assertThat(rejected.output()).contains("SB-SQL-501", "signalbox-cli[models]");
 
       machine.run(PIP + "'signalbox-cli[models]'").orThrow();
       assertThat(
@@ -114,9 +114,9 @@ class WheelsTest {
           .contains("42000");
     }
     for (String command : List.of("list", "server", "worker", "restore nightly.backup")) {
-      Shell.Result refused = onAMac("signalbox " + command);
-      assertThat(refused.output()).startsWith("SB-NODE-506").contains("only on Linux");
-      assertThat(refused.exitCode()).isEqualTo(command.equals("list") ? 3 : 2);
+      Shell.Result rejected = onAMac("signalbox " + command);
+      assertThat(rejected.output()).startsWith("SB-NODE-506").contains("only on Linux");
+      assertThat(rejected.exitCode()).isEqualTo(command.equals("list") ? 3 : 2);
     }
     assertThat(directory.resolve(".signalbox")).doesNotExist();
   }

@@ -9,7 +9,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.LiveFiles;
 import dev.signalbox.e2e.support.MariaDbServer;
 import dev.signalbox.e2e.support.Shell;
-import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.SqlProcesses;
 import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -245,7 +245,7 @@ class SqlFlowTest {
           .hasSize(1);
     }
     // Idle SQL processes are kept for reuse only while the server runs.
-    Await.until("no child is left", () -> SqlChildren.of(temp.resolve("data")).isEmpty());
+    Await.until("no child is left", () -> SqlProcesses.of(temp.resolve("data")).isEmpty());
   }
 
   @ParameterizedTest

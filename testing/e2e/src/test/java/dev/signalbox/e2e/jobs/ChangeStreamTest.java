@@ -14,7 +14,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.api.v1.WatchChangesRequest;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
 import java.net.URI;
@@ -154,7 +154,7 @@ class ChangeStreamTest {
       assertThatThrownBy(() -> stream.forEachRemaining(_ -> {}))
           .hasMessageContaining("this server is stopping");
     } finally {
-      KeeperProcess.kill(second);
+      SupervisorProcesses.kill(second);
     }
   }
 }

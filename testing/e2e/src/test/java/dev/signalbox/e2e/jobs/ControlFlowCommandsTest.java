@@ -36,7 +36,7 @@ class ControlFlowCommandsTest {
   @AfterAll
   void stop() throws IOException {
     server.close();
-    server.killKeeper();
+    server.killSupervisor();
   }
 
   private Launcher.Result cli(String line) throws Exception {

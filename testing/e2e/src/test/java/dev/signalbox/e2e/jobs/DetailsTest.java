@@ -96,7 +96,7 @@ class DetailsTest {
   @AfterAll
   void stop() throws Exception {
     server.close();
-    server.killKeeper();
+    server.killSupervisor();
   }
 
   private static JobDocument.Builder document(String name, String text) {

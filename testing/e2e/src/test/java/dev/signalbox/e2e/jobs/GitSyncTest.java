@@ -120,7 +120,7 @@ class GitSyncTest {
   }
 
   @Test
-  void filesThatTheCheckoutLacksAreRefused() throws Exception {
+  void filesThatTheCheckoutLacksAreRejected() throws Exception {
     git.push(
         """
         printf 'version https://git-lfs.github.com/spec/v1\\n' >large.bin

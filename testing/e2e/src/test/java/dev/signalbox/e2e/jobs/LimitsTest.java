@@ -88,8 +88,8 @@ class LimitsTest {
     }
   }
 
-  private static void assertAnswer(String what, boolean refused, String refusal) {
-    assertThat(refusal).as(what).matches(refused ? "(?s).*SB-SPEC-400.*" : "");
+  private static void assertAnswer(String what, boolean rejected, String rejection) {
+    assertThat(rejection).as(what).matches(rejected ? "(?s).*SB-SPEC-400.*" : "");
   }
 
   private static Set<String> bounds() {

@@ -256,13 +256,13 @@ class LogWindowTest {
         "select case when i < 900000 then i else error('late') end from range(1000000) r(i)";
     String run = finished(Client.sql("late", sql, ""));
 
-    HttpResponse<String> refused =
+    HttpResponse<String> rejected =
         get(
             cluster.get(0),
             run + "/rows:export?result=" + results(cluster.get(0), run).getFirst().getId());
 
-    assertThat(refused.statusCode()).isEqualTo(409);
-    assertThat(refused.body()).contains("SB-OUTPUT-409", "statement 1 failed");
+    assertThat(rejected.statusCode()).isEqualTo(409);
+    assertThat(rejected.body()).contains("SB-OUTPUT-409", "statement 1 failed");
   }
 
   @Test

@@ -34,7 +34,7 @@ class RecoveryCommandsTest {
   @AfterAll
   void stop() throws IOException {
     server.close();
-    server.killKeeper();
+    server.killSupervisor();
   }
 
   private Launcher.Result cli(String line) throws Exception {

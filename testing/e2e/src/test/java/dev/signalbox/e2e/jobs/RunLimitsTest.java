@@ -48,9 +48,9 @@ class RunLimitsTest {
       submit(server, "sleep 600");
       submit(server, "true");
       Await.until("one runs, one waits", () -> list(server).matches("(?s).*etl +1 +1 +1\\n.*"));
-      Launcher.Result refused = queue(server, "delete", "etl");
-      assertThat(refused.exitCode()).isNotZero();
-      assertThat(refused.err()).contains("SB-QUEUE-409");
+      Launcher.Result rejected = queue(server, "delete", "etl");
+      assertThat(rejected.exitCode()).isNotZero();
+      assertThat(rejected.err()).contains("SB-QUEUE-409");
     }
     try (TestServer server = TestServer.embedded(data, "--queues.etl.concurrency", "9")) {
       assertThat(list(server)).containsPattern("etl +1 +1 +1\n");

@@ -191,9 +191,9 @@ class AlertDeliveryTest {
       assertThat(signalbox(server, 1, "alerts", "test", "ops"))
           .isEqualTo("not delivered: HTTP 403\n");
       Path file = Files.writeString(temp.resolve("a.yaml"), "alerts: opps\nscript: exit 0\n");
-      Launcher.Result refused =
+      Launcher.Result rejected =
           Launcher.run("job", "apply", "--server", server.address(), file.toString());
-      assertThat(refused.err()).contains("alert channel \"opps\"", "Did you mean \"ops\"?");
+      assertThat(rejected.err()).contains("alert channel \"opps\"", "Did you mean \"ops\"?");
     }
   }
 }

@@ -47,7 +47,7 @@ class DiskFullTest {
   }
 
   @Test
-  void submissionsAreRefusedAndRunningWorkGoesOnWhenThereIsRoomAgain() throws Exception {
+  void submissionsAreRejectedAndRunningWorkGoesOnWhenThereIsRoomAgain() throws Exception {
     try (TestServer server = TestServer.spawn(disk.root().resolve("data"))) {
       String script = "for i in $(seq 1 100); do echo line $i; sleep 0.1; done";
       Job running = server.api().run(Client.script("running", script));
@@ -110,10 +110,10 @@ class DiskFullTest {
     Path data = disk.root().resolve("data");
     disk.fill();
     String any = "127.0.0.1:0";
-    Launcher.Result refused =
+    Launcher.Result rejected =
         Launcher.run("server", "--data-dir", data.toString(), "--listen", any, "--http", any);
-    assertThat(refused.exitCode()).isEqualTo(1);
-    assertThat(refused.err()).contains("SB-DISK-507: the disk of " + data + " is full");
+    assertThat(rejected.exitCode()).isEqualTo(1);
+    assertThat(rejected.err()).contains("SB-DISK-507: the disk of " + data + " is full");
     disk.free();
 
     try (TestServer server = TestServer.spawn(data)) {

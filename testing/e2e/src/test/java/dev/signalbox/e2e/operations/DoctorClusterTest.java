@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DoctorClusterTest {
   private static final String PASSWORD = "SECRET4711";
-  private static final int PATIENT_S = 60;
+  private static final int LONG_TIMEOUT_S = 60;
 
   private final List<TestServer> others = new ArrayList<>();
   private SecuredServer first;
@@ -63,7 +63,7 @@ class DoctorClusterTest {
     for (TestServer server : others) {
       server.process().destroyForcibly().onExit().join();
       server.close();
-      server.killKeeper();
+      server.killSupervisor();
     }
     first.close();
   }
@@ -94,7 +94,7 @@ class DoctorClusterTest {
   @Order(1)
   void aHealthyClusterHasNoFinding() throws Exception {
     Findings findings =
-        await(PATIENT_S, found -> found.lines().stream().allMatch(line -> line.startsWith("OK")));
+        await(LONG_TIMEOUT_S, found -> found.lines().stream().allMatch(line -> line.startsWith("OK")));
     findings.expect("OK cluster quorum", "3 of 3 voters healthy, tolerates 1 failure");
     for (String id : List.of("n1", id(others.get(0)), id(others.get(1)))) {
       for (String name :
@@ -117,7 +117,7 @@ class DoctorClusterTest {
     Files.delete(password);
 
     await(
-            PATIENT_S,
+            LONG_TIMEOUT_S,
             found -> found.has("WARNING cluster labels") && found.has("WARNING cluster drain"))
         .expect("WARNING cluster policies", "--user server")
         .expect("WARNING cluster labels", run, "gpu", "signalbox workers")
@@ -136,7 +136,7 @@ class DoctorClusterTest {
   @Order(3)
   void aSuspendedSupervisorIsFound() throws Exception {
     String line =
-        await(PATIENT_S, found -> found.has("OK n1 supervisor")).lines().stream()
+        await(LONG_TIMEOUT_S, found -> found.has("OK n1 supervisor")).lines().stream()
             .filter(each -> each.startsWith("OK n1 supervisor"))
             .findFirst()
             .orElseThrow();
@@ -144,7 +144,7 @@ class DoctorClusterTest {
     assertThat(first.node.process().children().map(ProcessHandle::pid)).contains(pid);
     Shell.signal("STOP", pid);
     try {
-      await(PATIENT_S, found -> found.has("FAILED n1 supervisor", "kill -CONT " + pid));
+      await(LONG_TIMEOUT_S, found -> found.has("FAILED n1 supervisor", "kill -CONT " + pid));
     } finally {
       Shell.signal("CONT", pid);
     }
@@ -212,7 +212,7 @@ class DoctorClusterTest {
       server.kill();
     }
     await(
-            PATIENT_S,
+            LONG_TIMEOUT_S,
             found ->
                 found.has("FAILED cluster quorum", "no leader")
                     && found.has("FAILED n1 port", "refused"))

@@ -161,13 +161,13 @@ class FullStateTest {
                 (2025 - n / 2) + (n % 2 == 0 ? "-06-30" : "-12-31")));
   }
 
-  /** Returns the first refusal. */
+  /** Returns the first rejection. */
   private String fill(Filler filler) throws Exception {
     var next = new AtomicInteger();
-    List<Future<String>> refusals = new ArrayList<>();
+    List<Future<String>> rejections = new ArrayList<>();
     try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int client = 0; client < CLIENTS; client++) {
-        refusals.add(
+        rejections.add(
             clients.submit(
                 () -> {
                   HttpResponse<String> response;
@@ -178,7 +178,7 @@ class FullStateTest {
                 }));
       }
     }
-    return refusals.getFirst().get();
+    return rejections.getFirst().get();
   }
 
   private Launcher.Result cli(String... arguments) throws Exception {
@@ -211,10 +211,10 @@ class FullStateTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKENS")
   void aFullNamespaceIsRejectedWhileAnotherWorksAndTheServerRestarts(StateKind kind) throws Exception {
-    String refusal = fill(filler(kind));
+    String rejection = fill(filler(kind));
     boolean reachesCountFirst =
         Set.of(StateKind.BACKFILLS, StateKind.QUEUES, StateKind.POOLS).contains(kind);
-    assertThat(refusal)
+    assertThat(rejection)
         .containsPattern(
             reachesCountFirst
                 ? "SB-BACKFILL-409.*limit of 100|SB-(QUEUE|POOL)-429"

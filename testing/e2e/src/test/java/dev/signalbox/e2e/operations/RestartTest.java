@@ -136,10 +136,10 @@ class RestartTest {
         List<Job> acknowledged = Collections.synchronizedList(new ArrayList<>());
         Thread submitter =
             Thread.ofVirtual().start(() -> submitInParts(server, witness, acknowledged));
-        boolean keeperDies = strike(server, disk, random);
+        boolean supervisorDies = strike(server, disk, random);
         submitter.join();
         for (Job job : List.copyOf(acknowledged)) {
-          if (succeeded(what, server, job, keeperDies)) {
+          if (succeeded(what, server, job, supervisorDies)) {
             succeeded.add(job.getId());
           }
         }
@@ -156,25 +156,25 @@ class RestartTest {
       disk.fill();
     }
     Thread.sleep(random.nextInt(1_200));
-    boolean keeperDies = random.nextInt(3) == 0;
-    if (keeperDies) {
-      server.killKeeper();
+    boolean supervisorDies = random.nextInt(3) == 0;
+    if (supervisorDies) {
+      server.killSupervisor();
     }
-    if (!keeperDies || random.nextBoolean()) {
+    if (!supervisorDies || random.nextBoolean()) {
       server.kill();
       disk.free();
       server.limitOpenFiles(random.nextInt(4) == 0 ? FEW_FILES : 0);
       server.restart();
     }
     disk.free();
-    return keeperDies;
+    return supervisorDies;
   }
 
-  private static boolean succeeded(String what, TestServer server, Job job, boolean keeperDied)
+  private static boolean succeeded(String what, TestServer server, Job job, boolean supervisorDied)
       throws Exception {
     Client.Fetched fetched = Client.fetchAll(server, job.getToken());
     JobStatus end = fetched.last().getJobStatus();
-    if (keeperDied && end.getMessage().contains("SB-EXEC-010")) {
+    if (supervisorDied && end.getMessage().contains("SB-EXEC-010")) {
       return false;
     }
     assertThat(end.getCode())

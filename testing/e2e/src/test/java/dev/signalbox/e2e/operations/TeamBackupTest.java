@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.OutputServiceGrpc;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.S3Server;
@@ -220,7 +220,7 @@ class TeamBackupTest {
       }
       cluster.node.kill();
       for (String each : List.of("one", "two")) {
-        KeeperProcess.kill(temp.resolve(each));
+        SupervisorProcesses.kill(temp.resolve(each));
       }
       for (String each : List.of("one", "two", "alpha/.signalbox", "beta/.signalbox")) {
         Disk.deleteTree(temp.resolve(each));

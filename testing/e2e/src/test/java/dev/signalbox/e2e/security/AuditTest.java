@@ -27,7 +27,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
@@ -367,7 +367,7 @@ final class AuditTest {
       assertThat(first.cli(first.admin, "audit", "export", "--allow-incomplete").out().lines())
           .hasSize(before.getEntriesCount());
     } finally {
-      KeeperProcess.kill(dir.resolve("second"));
+      SupervisorProcesses.kill(dir.resolve("second"));
     }
   }
 }

@@ -169,8 +169,8 @@ class CaReplacementTest {
       c.restart();
       ok(Launcher.run("whoami", "--data-dir", c.dataDir().toString()));
       assertThat(SecuredServer.logOf(c.dataDir()).split("ca_version=2", -1)).hasSizeLessThan(3);
-      b.killKeeper();
-      c.killKeeper();
+      b.killSupervisor();
+      c.killSupervisor();
     }
   }
 

@@ -90,7 +90,7 @@ ca() {
         "1.2.3.4=critical,ASN1:NULL | jobs issuing | unknown critical extension",
         "extendedKeyUsage=serverAuth | jobs root | add the missing issuer"
       })
-  void anUnusableCaIsRefusedWithTheCause(String extension, String files, String cause)
+  void anUnusableCaIsRejectedWithTheCause(String extension, String files, String cause)
       throws Exception {
     sh("ca root; ca issuing root '" + extension + "'; ca jobs issuing");
 

@@ -93,19 +93,19 @@ class HostileInputTest {
   @Test
   @Timeout(180)
   @Tag("exhaustive")
-  void moreLargeRunsThanMemoryHoldsAreRefusedUntilSomeHaveEnded() throws Exception {
+  void moreLargeRunsThanMemoryHoldsAreRejectedUntilSomeHaveEnded() throws Exception {
     try (TestServer server = TestServer.spawnOn("-Xmx128m", temp.resolve("data"))) {
       RunRequest large = Client.script("large", "exec sleep 4001 #" + "x".repeat(1_000_000));
       List<String> runs = new ArrayList<>();
-      StatusRuntimeException refusal = null;
-      while (refusal == null && runs.size() < 200) {
+      StatusRuntimeException rejection = null;
+      while (rejection == null && runs.size() < 200) {
         try {
           runs.add(server.api().run(large).getId());
         } catch (StatusRuntimeException e) {
-          refusal = e;
+          rejection = e;
         }
       }
-      assertThat(refusal).hasMessageContaining("RESOURCE_EXHAUSTED: SB-LIMIT-429");
+      assertThat(rejection).hasMessageContaining("RESOURCE_EXHAUSTED: SB-LIMIT-429");
       for (String run : runs) {
         server.api().cancel(CancelRequest.newBuilder().setRun(run).build());
       }
@@ -118,7 +118,7 @@ class HostileInputTest {
   @Test
   @Timeout(180)
   @Tag("exhaustive")
-  void moreLargeBodiesAtOnceThanMemoryHoldsAreRefused() throws Exception {
+  void moreLargeBodiesAtOnceThanMemoryHoldsAreRejected() throws Exception {
     try (TestServer server = TestServer.spawnOn("-Xmx256m", temp.resolve("data"));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       int port = Integer.parseInt(server.httpAddress().replaceAll(".*:", ""));
@@ -241,7 +241,7 @@ class HostileInputTest {
       socket.setSoTimeout(100_000);
       try {
         write(socket.getOutputStream(), port, random);
-      } catch (IOException refused) {
+      } catch (IOException rejected) {
         // The server responded and closed the connection before reading the whole request.
       }
       String answer = answer(socket);

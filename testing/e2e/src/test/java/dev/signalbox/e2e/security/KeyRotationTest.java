@@ -26,7 +26,7 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
@@ -60,7 +60,7 @@ class KeyRotationTest {
   void stop() throws IOException {
     for (TestServer server : servers) {
       server.close();
-      KeeperProcess.kill(server.dataDir());
+      SupervisorProcesses.kill(server.dataDir());
     }
   }
 

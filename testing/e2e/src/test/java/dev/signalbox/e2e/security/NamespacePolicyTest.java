@@ -79,7 +79,7 @@ class NamespacePolicyTest {
   }
 
   @Test
-  void aSubJobIsCheckedAgainstItsOwnNamespaceWhenItStarts() throws Exception {
+  void aNestedJobIsCheckedAgainstItsOwnNamespaceWhenItStarts() throws Exception {
     server.allowTasks("outer");
     server.allowTasks("inner");
     runs.apply("inner", "part", TRUE);

@@ -42,7 +42,7 @@ import dev.signalbox.api.v1.WriteBlobRequest;
 import dev.signalbox.api.v1.WriteBlobResponse;
 import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
@@ -132,7 +132,7 @@ class NamespaceRolesTest {
   }
 
   @Test
-  void aSubJobOfAnotherNamespaceNeedsTheRunnerRoleThereAtAnyDepth() throws Exception {
+  void aNestedJobOfAnotherNamespaceNeedsTheRunnerRoleThereAtAnyDepth() throws Exception {
     admin.apply("finance/pay", "script: 'true'");
     String inner = "tasks: {pay: {job: finance/pay}}\n";
     assertNeeds("runner in finance", () -> etl.apply("etl/inner", inner));
@@ -488,7 +488,7 @@ class NamespaceRolesTest {
                   .toStringUtf8())
           .contains("hello");
     } finally {
-      KeeperProcess.kill(temp.resolve("second"));
+      SupervisorProcesses.kill(temp.resolve("second"));
     }
   }
 

@@ -108,8 +108,8 @@ class NodeIdentitiesTest {
       assertThat(SecuredServer.logOf(c.dataDir())).contains("revoked");
       assertThatThrownBy(() -> revoke(a, "n1")).hasMessageContaining("no quorum");
       assertThat(runOn(a, "b")).isEqualTo("SUCCEEDED");
-      b.killKeeper();
-      c.killKeeper();
+      b.killSupervisor();
+      c.killSupervisor();
     }
   }
 

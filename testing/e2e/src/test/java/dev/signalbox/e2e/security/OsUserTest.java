@@ -146,7 +146,7 @@ class OsUserTest {
   }
 
   @Test
-  void theServersOwnUidIsRefusedUnderAnyName() throws Exception {
+  void theServersOwnUidIsRejectedUnderAnyName() throws Exception {
     try (var _ = worker("same", CAPABILITIES)) {
       server.setPolicy(policy("same", Integer.toString(WORKER)));
       runs.waitsBecause(

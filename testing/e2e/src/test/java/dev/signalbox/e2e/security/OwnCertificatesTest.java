@@ -102,7 +102,7 @@ class OwnCertificatesTest {
             "the worker is ready",
             () -> SecuredServer.logOf(temp.resolve("w")).contains("ready worker="));
       }
-      server.killKeeper();
+      server.killSupervisor();
     }
   }
 
@@ -153,7 +153,7 @@ class OwnCertificatesTest {
       } finally {
         proxy.destroyForcibly().waitFor();
       }
-      server.killKeeper();
+      server.killSupervisor();
     }
   }
 

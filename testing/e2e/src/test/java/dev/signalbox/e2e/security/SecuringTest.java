@@ -138,8 +138,8 @@ class SecuringTest {
             SignalboxGrpc.newBlockingStub(old.channel(second.address(), old.admin))
                 .getCluster(GetClusterRequest.getDefaultInstance());
         assertThat(cluster.getMembersList()).hasSize(2);
-        first.killKeeper();
-        second.killKeeper();
+        first.killSupervisor();
+        second.killSupervisor();
       }
     }
   }
@@ -178,7 +178,7 @@ class SecuringTest {
       Launcher.Result worker =
           cli("worker", "--data-dir", "w", "--join", open.address(), "--join-token", token);
       assertThat(worker.err()).contains("SB-TLS-495", "omit --join-token");
-      open.killKeeper();
+      open.killSupervisor();
     }
   }
 
@@ -193,7 +193,7 @@ class SecuringTest {
         Launcher.Result result = cli("list", "--data-dir", stopped.dataDir().toString());
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.err()).contains("SB-CLUSTER-413", "not running");
-        stopped.killKeeper();
+        stopped.killSupervisor();
       }
     }
   }
@@ -218,7 +218,7 @@ class SecuringTest {
       assertThat(Shell.run(rest).output()).isEqualTo("{\"runs\":[]}");
       assertThat(ThreeServers.info(local).getAccepting()).isTrue();
       assertThat(SecuredServer.logOf(dataDir)).doesNotContain("no-authentication");
-      local.killKeeper();
+      local.killSupervisor();
     }
   }
 }

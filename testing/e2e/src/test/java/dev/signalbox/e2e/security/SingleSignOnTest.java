@@ -23,7 +23,7 @@ import dev.signalbox.api.v1.WhoAmIRequest;
 import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
 import dev.signalbox.e2e.support.TestServer;
@@ -99,7 +99,7 @@ final class SingleSignOnTest {
         TestServer _ = second;
         HttpClient _ = toKeycloak;
         HttpClient _ = toCluster) {
-      KeeperProcess.kill(dir.resolve("second"));
+      SupervisorProcesses.kill(dir.resolve("second"));
     }
   }
 

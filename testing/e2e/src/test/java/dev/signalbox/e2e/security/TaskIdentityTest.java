@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MockCloud;
 import dev.signalbox.e2e.support.PolicyRuns;
@@ -48,7 +48,7 @@ class TaskIdentityTest {
   void stop() throws IOException {
     cloud.close();
     server.close();
-    KeeperProcess.kill(server.dataDir());
+    SupervisorProcesses.kill(server.dataDir());
   }
 
   private String cli(String... arguments) throws Exception {

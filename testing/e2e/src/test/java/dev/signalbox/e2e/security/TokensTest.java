@@ -63,7 +63,7 @@ class TokensTest {
   @AfterAll
   void stop() throws Exception {
     second.kill();
-    second.killKeeper();
+    second.killSupervisor();
     first.close();
   }
 

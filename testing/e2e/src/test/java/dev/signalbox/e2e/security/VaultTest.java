@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.job.Identity;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.LiveFiles;
 import dev.signalbox.e2e.support.PolicyRuns;
@@ -128,7 +128,7 @@ class VaultTest {
       each.close();
     }
     for (String node : List.of("1", "2", "3", "w")) {
-      KeeperProcess.kill(temp.resolve("nodes/" + node));
+      SupervisorProcesses.kill(temp.resolve("nodes/" + node));
     }
   }
 

@@ -123,7 +123,7 @@ class DataSourceTest {
   }
 
   @Test
-  void anUnknownDataSourceIsRefusedAtOnce() throws Exception {
+  void anUnknownDataSourceIsRejectedAtOnce() throws Exception {
     try (TestServer server = server()) {
       assertThatThrownBy(() -> server.api().run(Client.sql("x", "select 1", "shpo")))
           .isInstanceOf(StatusRuntimeException.class)

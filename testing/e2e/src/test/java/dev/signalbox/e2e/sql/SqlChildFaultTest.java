@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Shell;
-import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.SqlProcesses;
 import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,6 +108,6 @@ class SqlChildFaultTest {
   }
 
   private List<ProcessHandle> children() throws IOException {
-    return SqlChildren.of(temp.resolve("data"));
+    return SqlProcesses.of(temp.resolve("data"));
   }
 }

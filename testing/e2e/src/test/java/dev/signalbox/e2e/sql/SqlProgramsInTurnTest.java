@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.SqlProcesses;
 import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ class SqlProgramsInTurnTest {
   }
 
   private long onlyChild() throws Exception {
-    List<ProcessHandle> children = SqlChildren.of(temp.resolve("data"));
+    List<ProcessHandle> children = SqlProcesses.of(temp.resolve("data"));
     assertThat(children).hasSize(1);
     return children.getFirst().pid();
   }

@@ -224,6 +224,6 @@ public final class SecuredServer implements AutoCloseable {
     channels.forEach(ManagedChannel::shutdownNow);
     http.shutdownNow();
     node.close();
-    KeeperProcess.kill(node.dataDir());
+    SupervisorProcesses.kill(node.dataDir());
   }
 }

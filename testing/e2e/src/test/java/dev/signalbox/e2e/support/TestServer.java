@@ -137,8 +137,8 @@ public final class TestServer implements AutoCloseable {
   }
 
   /** Kills the process that starts and watches this server's tasks. */
-  public void killKeeper() throws IOException {
-    KeeperProcess.kill(dataDir);
+  public void killSupervisor() throws IOException {
+    SupervisorProcesses.kill(dataDir);
   }
 
   /** Sends a signal such as STOP or CONT. */
@@ -261,6 +261,6 @@ public final class TestServer implements AutoCloseable {
       process.destroyForcibly().onExit().join();
     }
     close();
-    killKeeper();
+    killSupervisor();
   }
 }

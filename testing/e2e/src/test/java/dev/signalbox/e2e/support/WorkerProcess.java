@@ -70,6 +70,6 @@ public final class WorkerProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     process.destroyForcibly().onExit().join();
-    KeeperProcess.kill(dataDir);
+    SupervisorProcesses.kill(dataDir);
   }
 }

@@ -3,7 +3,7 @@ package dev.signalbox.e2e.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -63,7 +63,7 @@ final class LocalUiTest {
     } finally {
       ui.destroyForcibly().waitFor();
       stopServer(data);
-      KeeperProcess.kill(data);
+      SupervisorProcesses.kill(data);
     }
   }
 

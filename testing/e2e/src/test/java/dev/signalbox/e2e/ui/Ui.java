@@ -190,6 +190,6 @@ final class Ui implements AutoCloseable {
   @Override
   public void close() throws IOException {
     server.close();
-    server.killKeeper();
+    server.killSupervisor();
   }
 }

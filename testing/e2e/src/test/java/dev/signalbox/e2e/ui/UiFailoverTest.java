@@ -15,7 +15,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.e2e.cluster.LoadBalancerTest;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.KeeperProcess;
+import dev.signalbox.e2e.support.SupervisorProcesses;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Ports;
 import dev.signalbox.e2e.support.SecuredServer;
@@ -81,8 +81,8 @@ final class UiFailoverTest {
         assertThat(CHROMIUM.problems()).isEmpty();
       } finally {
         nginx.destroyForcibly().waitFor();
-        KeeperProcess.kill(dir.resolve("b"));
-        KeeperProcess.kill(dir.resolve("c"));
+        SupervisorProcesses.kill(dir.resolve("b"));
+        SupervisorProcesses.kill(dir.resolve("c"));
       }
     }
   }

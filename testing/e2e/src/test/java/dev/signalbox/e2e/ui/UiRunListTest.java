@@ -280,13 +280,13 @@ class UiRunListTest {
     List<String> runs = cancelled("again", 3);
     Page page = ui.open("runs?name=again&state=CANCELLED");
     CHROMIUM.expectFailedRequests("/v1/runs");
-    var refusal =
+    var rejection =
         new Route.FulfillOptions().setStatus(429).setBody("{\"message\": \"" + MARKUP + "\"}");
     page.route(
         "**/v1/runs",
         route -> {
           if (String.valueOf(route.request().postData()).contains('"' + runs.get(1) + '"')) {
-            route.fulfill(refusal);
+            route.fulfill(rejection);
           } else {
             route.resume();
           }

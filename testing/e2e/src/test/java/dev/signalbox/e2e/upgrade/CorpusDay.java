@@ -36,14 +36,14 @@ final class CorpusDay {
   void first() throws Exception {
     server.post("secrets", Map.of("name", "token", "value", CorpusServer.SECRET));
     server.post("pools", Map.of("name", "database", "slots", 2));
-    List<String> refusals = new ArrayList<>();
+    List<String> rejections = new ArrayList<>();
     for (CorpusJob job : jobs) {
       HttpResponse<String> response = apply(job, job.text());
       if (response.statusCode() != 200) {
-        refusals.add(job.name() + ": " + response.body());
+        rejections.add(job.name() + ": " + response.body());
       }
     }
-    assertThat(refusals).isEmpty();
+    assertThat(rejections).isEmpty();
     play(1);
   }
 

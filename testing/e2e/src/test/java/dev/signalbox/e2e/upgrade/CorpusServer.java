@@ -85,6 +85,6 @@ final class CorpusServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     server.stop();
-    server.killKeeper();
+    server.killSupervisor();
   }
 }

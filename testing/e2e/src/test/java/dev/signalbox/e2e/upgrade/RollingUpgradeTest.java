@@ -60,7 +60,7 @@ class RollingUpgradeTest {
   void stopServers() throws Exception {
     for (TestServer server : servers) {
       server.kill();
-      server.killKeeper();
+      server.killSupervisor();
     }
   }
 

@@ -41,7 +41,7 @@ public final class ScriptedArmada implements AutoCloseable {
   /** The number of the last message that may be delivered. See {@link #hold}. */
   private long heardUpTo = Long.MAX_VALUE;
 
-  private @Nullable Status refusal;
+  private @Nullable Status rejection;
 
   private ScriptedArmada() {}
 
@@ -136,8 +136,8 @@ public final class ScriptedArmada implements AutoCloseable {
   }
 
   /** Ends all streams, and rejects new ones with this status. Null accepts them again. */
-  public synchronized void refuse(@Nullable Status why) {
-    refusal = why;
+  public synchronized void reject(@Nullable Status why) {
+    rejection = why;
     cut();
   }
 
@@ -211,8 +211,8 @@ public final class ScriptedArmada implements AutoCloseable {
         if (!request.getWatch()) {
           cursors.add(request.getFromMessageId());
         }
-        if (refusal != null) {
-          observer.onError(refusal.asRuntimeException());
+        if (rejection != null) {
+          observer.onError(rejection.asRuntimeException());
           return;
         }
         streams.add(stream);

@@ -236,7 +236,7 @@ public final class RecoverySimulation {
         new Origin(latest ? job.latest().number() : old.origin().version(), before.id()));
   }
 
-  /** Returns false if the retry is refused. */
+  /** Returns false if the retry is rejected. */
   private boolean submit(Run before, Submission next, Selection selection, double faultRate) {
     List<Run> others =
         cluster.history().stream().filter(run -> !run.id().equals(before.id())).toList();

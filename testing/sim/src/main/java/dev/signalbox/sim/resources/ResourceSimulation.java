@@ -140,7 +140,7 @@ public final class ResourceSimulation {
       }
     }
     for (String namespace : quotas.keySet()) {
-      while (cluster.state().lines().quotas().usage(namespace).runs() < BACKLOG) {
+      while (cluster.state().readyQueues().quotas().usage(namespace).runs() < BACKLOG) {
         submit(namespace);
       }
     }

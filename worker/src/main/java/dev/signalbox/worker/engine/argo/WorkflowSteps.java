@@ -33,7 +33,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
   /** Leaves room for the status: Argo compresses that in a workflow of more than 1 MiB. */
   private static final int SPEC_CHARS_MAX = 640 * 1024;
 
-  private static final Duration CONTROLLER_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public void create(PodSpecs asked, Optional<Adoption> adoption)
@@ -190,7 +190,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     }
     Instant created = Instant.parse(workflow.resource().getMetadata().getCreationTimestamp());
     if (!workflow.status().has("phase")
-        && created.plus(CONTROLLER_PATIENCE).isBefore(Instant.now())) {
+        && created.plus(CONTROLLER_TIMEOUT).isBefore(Instant.now())) {
       return "no Argo controller has picked up the workflow: check that one is running and watches"
           + " this namespace";
     }

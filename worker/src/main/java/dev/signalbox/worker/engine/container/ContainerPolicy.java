@@ -47,17 +47,17 @@ public final class ContainerPolicy {
     for (int depth = root.getNameCount(); depth < source.getNameCount(); depth++) {
       Path next = parent.resolve(source.getName(depth));
       if (!Files.exists(next, LinkOption.NOFOLLOW_LINKS) || Files.isSymbolicLink(next)) {
-        throw refused(source, next + " is missing or is a symbolic link", root);
+        throw rejected(source, next + " is missing or is a symbolic link", root);
       }
       if ((int) Files.getAttribute(parent, "unix:uid") == uid
           || ((int) Files.getAttribute(parent, "unix:mode") & WRITABLE_BY_OTHERS) != 0) {
-        throw refused(source, "a task could replace " + next + " with a symbolic link", root);
+        throw rejected(source, "a task could replace " + next + " with a symbolic link", root);
       }
       parent = next;
     }
   }
 
-  private static FileProblem refused(Path source, String why, Path root) {
+  private static FileProblem rejected(Path source, String why, Path root) {
     return new FileProblem(
         ErrorCode.POLICY_DENIED,
         "cannot mount %s, because %s. Mount %s itself".formatted(source, why, root));

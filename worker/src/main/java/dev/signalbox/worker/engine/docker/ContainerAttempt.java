@@ -17,7 +17,7 @@ import dev.signalbox.worker.engine.container.AttemptThread;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.container.SqlLog;
-import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
+import dev.signalbox.worker.engine.docker.DockerApi.RejectedException;
 import dev.signalbox.worker.engine.process.ValuesReader;
 import dev.signalbox.worker.output.OutputWriter;
 import java.io.IOException;
@@ -150,7 +150,7 @@ final class ContainerAttempt {
         note(Optional.empty());
       }
       return ran;
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       LOG.info("attempt={} action=stop refused=\"{}\"", key, e.getMessage());
       return false;
     }
@@ -211,7 +211,7 @@ final class ContainerAttempt {
     ContainerState state = found.get();
     if (!state.started()) {
       if (!state.error().isEmpty()) {
-        throw ContainerMaker.refused(state.error());
+        throw ContainerMaker.rejected(state.error());
       }
       return start();
     }
@@ -282,8 +282,8 @@ final class ContainerAttempt {
       boolean first;
       try {
         first = tools.docker().start(container);
-      } catch (RefusedException e) {
-        throw ContainerMaker.refused(e.words());
+      } catch (RejectedException e) {
+        throw ContainerMaker.rejected(e.words());
       }
       synchronized (this) {
         if (thread.requestedStop().isPresent()) {
@@ -393,8 +393,8 @@ final class ContainerAttempt {
           .file(container, ContainerConfig.valuesFile(key), Outcome.VALUES_BYTES_MAX + 1)
           .map(file -> ValuesReader.withValues(outcome, file, secrets()))
           .orElse(outcome);
-    } catch (RefusedException e) {
-      return ValuesReader.refused(e.words());
+    } catch (RejectedException e) {
+      return ValuesReader.rejected(e.words());
     }
   }
 

@@ -5,7 +5,7 @@ import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.Collected;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.CannotRunException;
-import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
+import dev.signalbox.worker.engine.docker.DockerApi.RejectedException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
       Path archive = pack(upload);
       try {
         docker.unpack(container, archive);
-      } catch (RefusedException e) {
+      } catch (RejectedException e) {
         throw new CannotRunException(
             ErrorCode.FILE_COPY_FAILED,
             "cannot copy files to " + upload.target() + ": " + e.words());
@@ -46,7 +46,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
       try (HttpExchange archive =
           docker.archive(container, workspace.workdirAsSeen() + "/" + root)) {
         workspace.receive(root, archive.body());
-      } catch (RefusedException e) {
+      } catch (RejectedException e) {
         if (!e.notFound()) {
           return Collected.failed(
               ErrorCode.FILE_COPY_FAILED.message("cannot copy " + root + ": " + e.words()));

@@ -10,7 +10,7 @@ import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.RegistryLogin;
-import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
+import dev.signalbox.worker.engine.docker.DockerApi.RejectedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -46,8 +46,8 @@ record ContainerMaker(
   private void unpack(byte[] tar) throws IOException, CannotRunException {
     try {
       docker.unpack(container, tar);
-    } catch (RefusedException e) {
-      throw refused(e.words());
+    } catch (RejectedException e) {
+      throw rejected(e.words());
     }
   }
 
@@ -58,9 +58,9 @@ record ContainerMaker(
     }
     try {
       return tryCreate();
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       if (!e.notFound()) {
-        throw refused(e.words());
+        throw rejected(e.words());
       }
       if (asked.pull() != Pull.MISSING) {
         throw new CannotRunException(
@@ -73,8 +73,8 @@ record ContainerMaker(
     pull(asked.image());
     try {
       return tryCreate();
-    } catch (RefusedException e) {
-      throw refused(e.words());
+    } catch (RejectedException e) {
+      throw rejected(e.words());
     }
   }
 
@@ -82,7 +82,7 @@ record ContainerMaker(
     try {
       docker.create(container, ContainerConfig.of(order, owner, docker.isPodman()));
       return true;
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       if (!e.conflict()) {
         throw e;
       }
@@ -134,14 +134,14 @@ record ContainerMaker(
     try {
       docker.pull(image, login);
       return true;
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       problems.add(e.words());
       return false;
     }
   }
 
   /** Converts the daemon's error for a create or start request into an error for users. */
-  static CannotRunException refused(String words) {
+  static CannotRunException rejected(String words) {
     boolean noProgram =
         words.contains("executable file not found")
             || words.toLowerCase(Locale.ROOT).contains("no such file or directory");

@@ -63,11 +63,11 @@ record ContainerState(
     int init = lastError.indexOf(INIT_FAILED);
     if (exitCode == NOT_FOUND && init >= 0) {
       String words = lastError.substring(lastError.indexOf(']', init) + 1).strip();
-      return Outcome.failed(String.valueOf(ContainerMaker.refused(words).getMessage()));
+      return Outcome.failed(String.valueOf(ContainerMaker.rejected(words).getMessage()));
     }
     Matcher podman = PODMAN_INIT_FAILED.matcher(lastError);
     if (exitCode != 0 && podman.find()) {
-      return ContainerMaker.refused(podman.group(1)).outcome();
+      return ContainerMaker.rejected(podman.group(1)).outcome();
     }
     if (outOfMemory && (exitCode != 0 || hasResources)) {
       return OutOfMemory.of(exitCode, memoryBytes);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client for the Docker API. A rejected request throws {@link RefusedException}. Any other {@link
+ * A client for the Docker API. A rejected request throws {@link RejectedException}. Any other {@link
  * IOException} is a connection failure, and the call may be retried.
  */
 final class DockerApi {
@@ -42,11 +42,11 @@ final class DockerApi {
   }
 
   /** The daemon has rejected a request. */
-  static final class RefusedException extends IOException {
+  static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1;
     private final int status;
 
-    RefusedException(int status, String words) {
+    RejectedException(int status, String words) {
       super(words);
       this.status = status;
     }
@@ -116,8 +116,8 @@ final class DockerApi {
     try (HttpExchange exchange = archive(name, path)) {
       return Optional.of(
           Archives.firstFile(exchange.body(), bytesMax)
-              .orElseThrow(() -> new RefusedException(400, path + " is not a regular file")));
-    } catch (RefusedException e) {
+              .orElseThrow(() -> new RejectedException(400, path + " is not a regular file")));
+    } catch (RejectedException e) {
       if (e.notFound()) {
         return Optional.empty();
       }
@@ -142,7 +142,7 @@ final class DockerApi {
   Optional<ContainerState> inspect(String name) throws IOException {
     try (HttpExchange exchange = open(request("GET", "/containers/" + name + "/json"))) {
       return Optional.of(ContainerState.of(read(exchange))).filter(state -> !state.removed());
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       if (e.notFound()) {
         return Optional.empty();
       }
@@ -176,7 +176,7 @@ final class DockerApi {
   void remove(String name) throws IOException {
     try {
       call(removal(name));
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       // A conflict means that a removal is already in progress.
       if (!e.notFound() && !e.conflict()) {
         throw e;
@@ -225,7 +225,7 @@ final class DockerApi {
       while (steps.hasNextValue()) {
         String error = steps.nextValue().path("error").asText();
         if (!error.isEmpty()) {
-          throw new RefusedException(500, error);
+          throw new RejectedException(500, error);
         }
       }
     }
@@ -262,7 +262,7 @@ final class DockerApi {
     // 502 to 504 are transient: the daemon is shutting down, or a proxy cannot reach it.
     throw status >= 502 && status <= 504
         ? new IOException(message)
-        : new RefusedException(status, message);
+        : new RejectedException(status, message);
   }
 
   /** The daemon answers with JSON, but a proxy before it may send HTML or text. */

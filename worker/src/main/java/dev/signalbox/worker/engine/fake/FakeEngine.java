@@ -44,7 +44,7 @@ public final class FakeEngine implements Engine {
     try {
       place.start(order.key(), order.output(), FakeScript.parse(fake.script()).steps());
     } catch (FakeScriptException e) {
-      place.refuse(order.key(), order.output(), String.valueOf(e.getMessage()));
+      place.reject(order.key(), order.output(), String.valueOf(e.getMessage()));
     }
   }
 

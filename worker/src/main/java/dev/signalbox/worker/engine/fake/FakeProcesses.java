@@ -116,7 +116,7 @@ public final class FakeProcesses {
     attempts.putIfAbsent(key, new Attempt(key, output, steps, nowMs));
   }
 
-  synchronized void refuse(AttemptKey key, Path output, String message) {
+  synchronized void reject(AttemptKey key, Path output, String message) {
     if (!attempts.containsKey(key)) {
       Attempt attempt = new Attempt(key, output, List.of(), nowMs);
       attempts.put(key, attempt);

@@ -36,7 +36,7 @@ final class PodAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(PodAttempt.class);
 
   /** How often a forbidden call is tried, which takes half a minute. */
-  private static final int REFUSALS_MAX = 25;
+  private static final int REJECTIONS_MAX = 25;
 
   /** The interval between polls for a step's pod, which is far less than a pod's start-up. */
   private static final long STEP_POLL_MS = 200;
@@ -174,7 +174,7 @@ final class PodAttempt {
 
   /** Retries while Kubernetes is unavailable, or a quota is exhausted. */
   private Outcome withRetries(PodOutput output, Work work) throws InterruptedException {
-    int refusals = 0;
+    int rejections = 0;
     Backoff backoff = AttemptThread.newBackoff();
     while (!thread.isClosed()) {
       try {
@@ -185,9 +185,9 @@ final class PodAttempt {
         waits(String.valueOf(e.getMessage()), output);
         thread.pause(AttemptThread.RETRY_MS_MAX);
       } catch (KubernetesClientException | IllegalStateException | IOException e) {
-        Optional<Outcome> refused = refusal(e);
-        if (refused.isPresent() && ++refusals == REFUSALS_MAX) {
-          return refused.get();
+        Optional<Outcome> rejected = rejection(e);
+        if (rejected.isPresent() && ++rejections == REJECTIONS_MAX) {
+          return rejected.get();
         }
         // Closing the client also causes these exceptions.
         if (!thread.isClosed()) {
@@ -203,7 +203,7 @@ final class PodAttempt {
   }
 
   /** The end of the attempt if this error persists. */
-  private Optional<Outcome> refusal(Exception error) {
+  private Optional<Outcome> rejection(Exception error) {
     if (!(error instanceof KubernetesClientException e)) {
       return Optional.empty();
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The settings that the Pod Security Standard {@code restricted} requires. They would break images
- * that need root, so only pods that a namespace has refused get them.
+ * that need root, so only pods that a namespace has rejected get them.
  */
 public final class PodSecurity {
   /** The user {@code nonroot} of the SQL image. */
@@ -22,7 +22,7 @@ public final class PodSecurity {
 
   private PodSecurity() {}
 
-  /** Whether the API server has refused a pod under that standard. */
+  /** Whether the API server has rejected a pod under that standard. */
   public static boolean isViolation(KubernetesClientException e) {
     return Pods.words(e).contains("violates PodSecurity \"restricted");
   }

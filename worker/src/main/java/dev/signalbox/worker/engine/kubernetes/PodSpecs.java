@@ -214,7 +214,7 @@ public record PodSpecs(
     if (network.equals("host")) {
       pod.editSpec().withHostNetwork(true).endSpec();
     } else if (!network.isEmpty()) {
-      throw refused("network", network, "host, or omit it");
+      throw rejected("network", network, "host, or omit it");
     }
   }
 
@@ -256,7 +256,7 @@ public record PodSpecs(
         Owner.task(order.key().task()));
   }
 
-  private static CannotRunException refused(String field, String value, String instead) {
+  private static CannotRunException rejected(String field, String value, String instead) {
     return new CannotRunException(
         ErrorCode.CONTAINER_REJECTED,
         "Kubernetes does not support %s \"%s\"; use %s".formatted(field, value, instead));
@@ -267,7 +267,7 @@ public record PodSpecs(
       return;
     }
     if (!user.matches("[0-9]{1,9}(:[0-9]{1,9})?")) {
-      throw refused("user", user, "numeric ids, such as 1000:1000");
+      throw rejected("user", user, "numeric ids, such as 1000:1000");
     }
     String[] ids = user.split(":", -1);
     var context = main.editOrNewSecurityContext().withRunAsUser(Long.valueOf(ids[0]));

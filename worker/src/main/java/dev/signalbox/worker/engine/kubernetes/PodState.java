@@ -61,7 +61,7 @@ record PodState(
   private static final Set<String> TAKEN_AWAY =
       Set.of("Evicted", "Preempting", "NodeLost", "NodeShutdown", "Terminated", "NodeAffinity");
 
-  /** A kubelet has refused a pod that was scheduled to it. */
+  /** A kubelet has rejected a pod that was scheduled to it. */
   private static final Pattern REJECTED =
       Pattern.compile("OutOf.+|UnexpectedAdmissionError|.+(Affinity|Alignment)Error|NodePorts");
 

@@ -206,7 +206,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Whether the namespace would refuse this pod for not meeting {@code restricted}. */
+  /** Whether the namespace would reject this pod for not meeting {@code restricted}. */
   public boolean needsRestriction(Pod pod) {
     try {
       pods().resource(pod).dryRun().create();
@@ -344,8 +344,8 @@ public final class Pods implements AutoCloseable {
 
   static void failIfExecIsForbidden(KubernetesClientException e) throws CannotRunException {
     if (e.getCode() == FORBIDDEN
-        || (e.getCause() instanceof WebSocketHandshakeException refused
-            && refused.getResponse().code() == FORBIDDEN)) {
+        || (e.getCause() instanceof WebSocketHandshakeException rejected
+            && rejected.getResponse().code() == FORBIDDEN)) {
       throw new CannotRunException(
           ErrorCode.CONTAINER_REJECTED,
           "files and large results need pods/exec, which Kubernetes denies to"

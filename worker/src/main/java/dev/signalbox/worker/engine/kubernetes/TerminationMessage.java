@@ -35,13 +35,13 @@ record TerminationMessage(String text, int bytesMax) {
   Outcome addTo(Outcome outcome, List<String> secrets) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= bytesMax) {
-      return ValuesReader.refused(
+      return ValuesReader.rejected(
           "a pod must write less than "
               + bytesMax
               + " bytes of outputs: write large data to a file, and output the file's name");
     }
     return text.indexOf(REPLACEMENT) >= 0
-        ? ValuesReader.refused("they are not valid UTF-8")
+        ? ValuesReader.rejected("they are not valid UTF-8")
         : ValuesReader.withValues(outcome, bytes, secrets);
   }
 }

@@ -3,7 +3,7 @@ package dev.signalbox.worker.engine.probe;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
-import dev.signalbox.worker.engine.probe.Look.Seen;
+import dev.signalbox.worker.engine.probe.ProbeCheck.Seen;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,12 +13,12 @@ final class Probe {
   private static final Logger LOG = LoggerFactory.getLogger(Probe.class);
 
   private final AttemptKey key;
-  private final Look look;
+  private final ProbeCheck look;
   private final ProbeLog log;
   private final AttemptListener listener;
   private boolean ended;
 
-  Probe(AttemptKey key, Look look, ProbeLog log, AttemptListener listener) {
+  Probe(AttemptKey key, ProbeCheck look, ProbeLog log, AttemptListener listener) {
     this.key = key;
     this.look = look;
     this.log = log;

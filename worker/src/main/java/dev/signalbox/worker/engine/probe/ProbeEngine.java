@@ -125,37 +125,37 @@ public final class ProbeEngine implements Engine {
     return restrictedHttp;
   }
 
-  private static Look.Seen checkTime(String time) {
+  private static ProbeCheck.Seen checkTime(String time) {
     OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
     if (dueMs.isEmpty()) {
-      return Look.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z");
+      return ProbeCheck.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z");
     }
     return System.currentTimeMillis() < dueMs.getAsLong()
-        ? Look.Seen.notYet("waiting until " + time)
-        : Look.Seen.there(time + " has passed", Map.of());
+        ? ProbeCheck.Seen.notYet("waiting until " + time)
+        : ProbeCheck.Seen.there(time + " has passed", Map.of());
   }
 
-  private Look lookFor(Action action, NamespacePolicy policy) {
+  private ProbeCheck lookFor(Action action, NamespacePolicy policy) {
     if (!(action instanceof Action.Probe wait)) {
       return () -> checkTime(action instanceof Action.Until(String time) ? time : "");
     }
     try {
       if (!wait.url().isEmpty()) {
         return policy.runsAsServer()
-            ? new UrlLook(http(), wait)
-            : new RemoteUrlLook(URI.create(wait.url()), new UrlLook(restrictedHttp(), wait));
+            ? new UrlCheck(http(), wait)
+            : new RemoteUrlCheck(URI.create(wait.url()), new UrlCheck(restrictedHttp(), wait));
       }
       Path file = Path.of(wait.file());
       if (!file.isAbsolute()) {
-        return () -> Look.Seen.never(file + " is not an absolute path");
+        return () -> ProbeCheck.Seen.never(file + " is not an absolute path");
       }
       String user = policy.runsAsServer() ? "" : policy.user();
-      return PatternLook.isPattern(wait.file())
-          ? new PatternLook(file, user)
-          : FileLook.as(user, file);
+      return PatternCheck.isPattern(wait.file())
+          ? new PatternCheck(file, user)
+          : FileCheck.as(user, file);
     } catch (IllegalArgumentException e) {
       // Omit the exception's message, which has the full URL and may contain secrets.
-      return () -> Look.Seen.never(wait.subject() + " is neither a path nor a URL");
+      return () -> ProbeCheck.Seen.never(wait.subject() + " is neither a path nor a URL");
     }
   }
 

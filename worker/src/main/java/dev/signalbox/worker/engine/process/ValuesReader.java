@@ -67,7 +67,7 @@ public record ValuesReader(
     } catch (NoSuchFileException e) {
       return outcome;
     } catch (IOException e) {
-      return refused(e.toString());
+      return rejected(e.toString());
     }
   }
 
@@ -75,7 +75,7 @@ public record ValuesReader(
   public static Outcome withValues(Outcome outcome, byte[] file, List<String> secrets) {
     try {
       if (file.length > Outcome.VALUES_BYTES_MAX) {
-        return refused(
+        return rejected(
             "the task wrote more than "
                 + Outcome.VALUES_BYTES_MAX
                 + " bytes of outputs: write large data to a file, and output the file's name");
@@ -89,9 +89,9 @@ public record ValuesReader(
               .toList();
       return read(outcome, lines, secrets);
     } catch (CharacterCodingException e) {
-      return refused("they are not valid UTF-8");
+      return rejected("they are not valid UTF-8");
     } catch (IllegalArgumentException e) {
-      return refused(String.valueOf(e.getMessage()));
+      return rejected(String.valueOf(e.getMessage()));
     }
   }
 
@@ -107,22 +107,22 @@ public record ValuesReader(
       }
       String masked = secrets.isEmpty() ? line : Mask.hide(line, secrets);
       if (name.equals("state")) {
-        return refused("\"state\" is reserved for the task's state: use another name");
+        return rejected("\"state\" is reserved for the task's state: use another name");
       }
       if (!Bounds.isVariable(name) || line.indexOf('\0') >= 0) {
-        return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME=VALUE");
+        return rejected("\"" + Bounds.cut(masked, 60) + "\" is not NAME=VALUE");
       }
       if (json && !JsonArray.isJson(text)) {
-        return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON");
+        return rejected("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON");
       }
       TypedValue value = json ? TypedValue.ofJson(text) : TypedValue.untyped(text);
       if (value.text().indexOf('\0') >= 0) {
-        return refused("a string contains a NUL character");
+        return rejected("a string contains a NUL character");
       }
       // Every viewer can read outputs, and a masked value would mislead the tasks that get it.
       if (!masked.equals(line)
           || secrets.stream().anyMatch(secret -> json && isIn(value, secret))) {
-        return refused(
+        return rejected(
             "the output \"%s\" contains the value of a secret. Give the secret to the later task instead, or use a variable if it is not secret"
                 .formatted(Mask.hide(name, secrets)));
       }
@@ -147,7 +147,7 @@ public record ValuesReader(
   }
 
   /** Returns the outcome for an attempt whose task outputs are invalid. */
-  public static Outcome refused(String why) {
+  public static Outcome rejected(String why) {
     return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }
 }

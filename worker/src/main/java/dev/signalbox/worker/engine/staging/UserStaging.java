@@ -47,7 +47,7 @@ record UserStaging(Workspace workspace, UserDirectory directory) {
       byte[] file = directory.readValues(Outcome.VALUES_BYTES_MAX + 1);
       return ValuesReader.withValues(outcome, file, secrets);
     } catch (IOException e) {
-      return ValuesReader.refused(String.valueOf(e.getMessage()));
+      return ValuesReader.rejected(String.valueOf(e.getMessage()));
     }
   }
 }

@@ -57,7 +57,7 @@ final class StepLimitTest implements Runs {
   }
 
   @Test
-  void aRunThatTheCrdCannotHoldIsRefusedBeforeItHasAWorkflow() throws Exception {
+  void aRunThatTheCrdCannotHoldIsRejectedBeforeItHasAWorkflow() throws Exception {
     assertThatThrownBy(() -> begin(199)).hasMessageStartingWith("SB-ARGO-413");
     assertThat(created).isFalse();
     begin(198);

@@ -452,7 +452,7 @@ final class DockerEngineTest extends ProgramContract {
   }
 
   @Test
-  void filesThatTheDaemonRefusesFailTheAttempt() {
+  void filesThatTheDaemonRejectsFailTheAttempt() {
     container =
         new Container(
             DockerDaemon.IMAGE,

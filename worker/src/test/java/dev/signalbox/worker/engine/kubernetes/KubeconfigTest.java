@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A kubeconfig means what it means to kubectl, or is refused with the reason. */
+/** A kubeconfig means what it means to kubectl, or is rejected with the reason. */
 @Tag("slow")
 final class KubeconfigTest {
   private static final String PLUGIN =

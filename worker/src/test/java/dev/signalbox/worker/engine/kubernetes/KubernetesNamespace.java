@@ -72,7 +72,7 @@ public class KubernetesNamespace implements BeforeEachCallback, AfterEachCallbac
     pods().withGracePeriod(1).delete();
   }
 
-  /** Makes the namespace refuse pods that do not meet the Pod Security Standard restricted. */
+  /** Makes the namespace reject pods that do not meet the Pod Security Standard restricted. */
   public final void enforceRestricted() {
     kubectl("label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted");
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AttemptFilesTest {
   private static final AttemptKey KEY = new AttemptKey(new RunId(1), "task", 1, 1);
-  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
   @TempDir Path directory;
 
@@ -27,7 +27,7 @@ final class AttemptFilesTest {
 
     files.remove(KEY);
 
-    long endNs = System.nanoTime() + PATIENCE_NS;
+    long endNs = System.nanoTime() + TIMEOUT_NS;
     while (Files.exists(files.path(KEY)) && System.nanoTime() - endNs < 0) {
       Thread.onSpinWait();
     }

@@ -68,7 +68,7 @@ public final class MemberRpc implements RpcType {
   }
 
   /** Answers what another member's {@link Rpc} has sent. */
-  static byte[] answer(RatisNode node, byte[] request) throws IOException {
+  static byte[] answer(RatisMember node, byte[] request) throws IOException {
     RaftServer server = node.server();
     if (request.length == 0 || request[0] < 0 || request[0] >= Kind.values().length) {
       throw new IOException("no message of Raft");
@@ -102,7 +102,7 @@ public final class MemberRpc implements RpcType {
    * Answers the usual message: an append in the current term. Ratis handles it in memory, and
    * writes the entries on its own threads. Empty for any other message.
    */
-  static Optional<CompletionStage<byte[]>> appendWithoutBlocking(RatisNode node, byte[] request) {
+  static Optional<CompletionStage<byte[]>> appendWithoutBlocking(RatisMember node, byte[] request) {
     if (request.length == 0 || request[0] != Kind.APPEND.ordinal()) {
       return Optional.empty();
     }

@@ -31,15 +31,15 @@ public final class OfflineLog {
   }
 
   public boolean hasOtherMembers() throws IOException {
-    return RatisNode.group(RatisConfig.single(dir)).getPeers().size() > 1;
+    return RatisMember.group(RatisConfig.single(dir)).getPeers().size() > 1;
   }
 
   /** Applies the newest snapshot and every entry after it, committed or not. */
   public void replay(Applier applier) throws IOException {
     DiskFormat.open(Files.createDirectories(dir)).close();
     RatisConfig config = RatisConfig.single(dir);
-    Path snapshotDir = RatisNode.snapshotDir(config);
-    SegmentCheck.Extent extent = SegmentCheck.recover(RatisNode.current(config), snapshotDir);
+    Path snapshotDir = RatisMember.snapshotDir(config);
+    SegmentCheck.Extent extent = SegmentCheck.recover(RatisMember.current(config), snapshotDir);
     SnapshotStore snapshots = new SnapshotStore(snapshotDir);
     snapshots.open();
     long after = snapshots.restore(applier).map(TermIndex::getIndex).orElse(-1L);
@@ -49,7 +49,7 @@ public final class OfflineLog {
           "the log in %s lacks entries after %d. Use another server, or restore a backup"
               .formatted(dir, after));
     }
-    for (Path segment : SegmentCheck.files(RatisNode.current(config))) {
+    for (Path segment : SegmentCheck.files(RatisMember.current(config))) {
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
       int at = SegmentRecord.FILE_HEADER_BYTES;
       for (SegmentRecord record; (record = SegmentRecord.at(bytes, at)) != null; ) {
@@ -74,10 +74,10 @@ public final class OfflineLog {
     // Use a term that elections never reach, so that the old cluster's leaders are ignored.
     long term = Instant.now().getEpochSecond();
     RatisConfig config = RatisConfig.single(next);
-    SnapshotStore snapshots = new SnapshotStore(RatisNode.snapshotDir(config));
+    SnapshotStore snapshots = new SnapshotStore(RatisMember.snapshotDir(config));
     snapshots.open();
     snapshots.write(TermIndex.valueOf(term, index), snapshot);
-    VoteFile.write(Files.createDirectories(RatisNode.current(config)), term);
+    VoteFile.write(Files.createDirectories(RatisMember.current(config)), term);
     Disk.syncTree(next);
     if (Files.exists(dir)) {
       Files.move(dir, previous, StandardCopyOption.ATOMIC_MOVE);

@@ -32,7 +32,7 @@ final class RatisGroup implements Group {
   private final AtomicInteger blockingCalls = new AtomicInteger();
 
   private final String self;
-  private final Supplier<@Nullable RatisNode> node;
+  private final Supplier<@Nullable RatisMember> node;
   private volatile @Nullable Converted converted;
 
   /** Caches the members of an immutable configuration, because nearly every call needs them. */
@@ -41,7 +41,7 @@ final class RatisGroup implements Group {
   /**
    * @param node the open server, null while there is none
    */
-  RatisGroup(String self, Supplier<@Nullable RatisNode> node) {
+  RatisGroup(String self, Supplier<@Nullable RatisMember> node) {
     this.self = self;
     this.node = node;
   }
@@ -91,7 +91,7 @@ final class RatisGroup implements Group {
   @Override
   @SuppressWarnings("ReferenceEquality") // Ratis's equals ignores the addresses.
   public Members stored() {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null) {
       return NOBODY;
     }
@@ -117,14 +117,14 @@ final class RatisGroup implements Group {
 
   @Override
   public Optional<Member> leader() {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     RaftPeerId leader = open == null ? null : open.division().getInfo().getLeaderId();
     return leader == null ? Optional.empty() : members().find(leader.toString());
   }
 
   @Override
   public CompletionStage<Void> change(Members wanted) {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null) {
       return CompletableFuture.failedStage(
           new LogException(Kind.NOT_LEADER, "the log is not open"));
@@ -143,7 +143,7 @@ final class RatisGroup implements Group {
 
   @Override
   public CompletionStage<Void> handOver(Member next) {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null) {
       return CompletableFuture.failedStage(
           new LogException(Kind.NOT_LEADER, "the log is not open"));
@@ -167,7 +167,7 @@ final class RatisGroup implements Group {
 
   @Override
   public CompletionStage<Void> confirmLeadership() {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null || !open.division().getInfo().isLeader()) {
       return CompletableFuture.failedStage(
           new LogException(Kind.NOT_LEADER, "this server is not the leader"));
@@ -178,7 +178,7 @@ final class RatisGroup implements Group {
 
   @Override
   public List<Progress> progress() {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null) {
       return List.of();
     }
@@ -202,7 +202,7 @@ final class RatisGroup implements Group {
 
   @Override
   public Position position() {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     // Ratis has no log to ask until its server has started.
     if (open == null || !open.division().getInfo().isAlive()) {
       return Group.super.position();
@@ -214,7 +214,7 @@ final class RatisGroup implements Group {
 
   @Override
   public byte[] receive(byte[] request) throws IOException {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     if (open == null) {
       throw new IOException("the log is not open");
     }
@@ -228,7 +228,7 @@ final class RatisGroup implements Group {
 
   @Override
   public Optional<CompletionStage<byte[]>> receiveWithoutBlocking(byte[] request) {
-    RatisNode open = node.get();
+    RatisMember open = node.get();
     return open == null || blockingCalls.get() > 0
         ? Optional.empty()
         : MemberRpc.appendWithoutBlocking(open, request);

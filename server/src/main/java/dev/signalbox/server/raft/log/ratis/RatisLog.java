@@ -78,7 +78,7 @@ public final class RatisLog implements Log {
     this.applier = applier;
     this.gate = gate;
     this.format = format;
-    this.snapshots = new SnapshotStore(RatisNode.snapshotDir(config));
+    this.snapshots = new SnapshotStore(RatisMember.snapshotDir(config));
     this.snapshotter = new Snapshotter(snapshots, gate);
     this.group = new RatisGroup(config.membership().self(), this::node);
   }
@@ -115,7 +115,7 @@ public final class RatisLog implements Log {
    */
   public void start() throws IOException {
     snapshots.open();
-    SegmentCheck.Extent extent = RatisNode.check(config);
+    SegmentCheck.Extent extent = RatisMember.check(config);
     SnapshotTrigger trigger =
         new SnapshotTrigger(
             config.snapshots(),
@@ -123,9 +123,9 @@ public final class RatisLog implements Log {
             System::nanoTime);
     Opening next = new Opening();
     opening = next;
-    RatisNode node =
-        RatisNode.create(
-            new RatisNode.Wiring(config, applier, next, snapshots, gate),
+    RatisMember node =
+        RatisMember.create(
+            new RatisMember.Wiring(config, applier, next, snapshots, gate),
             new StateMachineBridge.Opened(extent.first(), trigger),
             group.relocations());
     // Set this before the start, because a leader may append at once.
@@ -144,7 +144,7 @@ public final class RatisLog implements Log {
     return group;
   }
 
-  @Nullable RatisNode node() {
+  @Nullable RatisMember node() {
     Opening current = opening;
     return current == null ? null : current.node;
   }
@@ -157,7 +157,7 @@ public final class RatisLog implements Log {
     }
     Proposal proposal = new Proposal(entry, local, appliedIndex);
     if (state == State.CLOSED || state == State.FAILED) {
-      return refused(Kind.CLOSED, "the log is closed");
+      return rejected(Kind.CLOSED, "the log is closed");
     }
     return switch (origin) {
       case CLIENT -> appendForClient(proposal);
@@ -166,14 +166,14 @@ public final class RatisLog implements Log {
   }
 
   private CompletionStage<Void> appendForClient(Proposal proposal) {
-    Optional<String> refusal = gate.refusal();
-    if (refusal.isPresent() || !fits(proposal)) {
-      return refused(
+    Optional<String> rejection = gate.rejection();
+    if (rejection.isPresent() || !fits(proposal)) {
+      return rejected(
           Kind.DISK_FULL,
-          refusal.orElse(ErrorCode.DISK_FULL.message("the disk has no room for " + proposal)));
+          rejection.orElse(ErrorCode.DISK_FULL.message("the disk has no room for " + proposal)));
     }
     if (state == State.HEALING) {
-      return refused(Kind.NOT_LEADER, "the log is being reopened");
+      return rejected(Kind.NOT_LEADER, "the log is being reopened");
     }
     return submit(proposal);
   }
@@ -183,7 +183,7 @@ public final class RatisLog implements Log {
       return submit(proposal);
     }
     if (!waiting.enter(proposal)) {
-      return refused(Kind.OVERLOADED, "too many entries wait for space on the disk");
+      return rejected(Kind.OVERLOADED, "too many entries wait for space on the disk");
     }
     scheduleCare();
     return proposal.result();
@@ -194,13 +194,13 @@ public final class RatisLog implements Log {
   }
 
   private CompletionStage<Void> submit(Proposal proposal) {
-    RatisNode node = node();
+    RatisMember node = node();
     if (node == null) {
-      return refused(Kind.NOT_LEADER, "the log is being opened");
+      return rejected(Kind.NOT_LEADER, "the log is being opened");
     }
     long bytes = proposal.entry().length;
     if (!roomUnderWay(proposal)) {
-      return refused(Kind.OVERLOADED, "too many entries are in progress");
+      return rejected(Kind.OVERLOADED, "too many entries are in progress");
     }
     underWay.incrementAndGet();
     underWayBytes.addAndGet(bytes);
@@ -220,7 +220,7 @@ public final class RatisLog implements Log {
         && underWayBytes.get() + proposal.entry().length <= UNDER_WAY_BYTES_MAX;
   }
 
-  private static CompletionStage<Void> refused(Kind kind, String why) {
+  private static CompletionStage<Void> rejected(Kind kind, String why) {
     return CompletableFuture.failedStage(new LogException(kind, why));
   }
 
@@ -245,15 +245,15 @@ public final class RatisLog implements Log {
    * includes the entry being applied. A failed snapshot is retried until the log closes.
    */
   public void requestSnapshot() {
-    RatisNode node = node();
+    RatisMember node = node();
     if (node != null) {
       snapshotter.request(node);
     }
   }
 
   @Override
-  public Optional<String> refusal() {
-    return gate.refusal();
+  public Optional<String> rejection() {
+    return gate.rejection();
   }
 
   /** Completes if the log is damaged or the applier has thrown. The server must then stop. */
@@ -391,7 +391,7 @@ public final class RatisLog implements Log {
 
   @Override
   public void close() {
-    RatisNode node = node();
+    RatisMember node = node();
     if (state == State.OPEN && node != null) {
       snapshotter.writeFinal(node);
       if (!group.alone()) {
@@ -416,11 +416,11 @@ public final class RatisLog implements Log {
 
   /** Handles the events of one Raft server instance. Each reopening creates a new one. */
   private final class Opening implements StateMachineBridge.Events {
-    private volatile @Nullable RatisNode node;
+    private volatile @Nullable RatisMember node;
     private volatile boolean hasLed;
 
     void close() {
-      RatisNode open = node;
+      RatisMember open = node;
       if (open != null) {
         open.close();
       }

@@ -121,7 +121,7 @@ final class SnapshotReceiver {
     }
   }
 
-  /** Waits for the current chunk and refuses later ones, so that the directory can be reopened. */
+  /** Waits for the current chunk and rejects later ones, so that the directory can be reopened. */
   synchronized void close() {
     closed = true;
   }

@@ -26,17 +26,17 @@ final class Snapshotter {
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  void writeLater(RatisNode node, StateCopy copy) {
+  void writeLater(RatisMember node, StateCopy copy) {
     schedule(() -> write(node, copy), 0);
   }
 
   /** See {@link RatisLog#requestSnapshot}. */
-  void request(RatisNode node) {
+  void request(RatisMember node) {
     schedule(() -> writeRequested(node), 0);
   }
 
   /** Stops the server from applying entries, and queues a snapshot of its final state. */
-  void writeFinal(RatisNode node) {
+  void writeFinal(RatisMember node) {
     try {
       node.bridge().copyFinalState().ifPresent(copy -> writeLater(node, copy));
     } catch (RuntimeException e) {
@@ -44,7 +44,7 @@ final class Snapshotter {
     }
   }
 
-  private void writeRequested(RatisNode node) {
+  private void writeRequested(RatisMember node) {
     boolean written = false;
     try {
       // The copy waits for the entry that is being applied, so it includes that entry.
@@ -60,7 +60,7 @@ final class Snapshotter {
   }
 
   /** Returns whether the store now has this snapshot or a newer one. */
-  private boolean write(RatisNode node, StateCopy copy) {
+  private boolean write(RatisMember node, StateCopy copy) {
     SnapshotTrigger trigger = node.bridge().trigger();
     long index = copy.at().getIndex();
     if (index <= store.latestIndex()) {

@@ -73,7 +73,7 @@ final class StateMachineBridge extends BaseStateMachine {
   private volatile long configurationTerm;
   private volatile long deposedTerm = -1;
 
-  StateMachineBridge(RatisNode.Wiring wiring, GroupFile group, Opened opened) {
+  StateMachineBridge(RatisMember.Wiring wiring, GroupFile group, Opened opened) {
     this.checks = new LeadershipChecks(wiring.config().membership().self(), this::voterSets);
     this.followers = new Followers(checks, Followers.AFTER_NOTICE_DELAY);
     this.applier = wiring.applier();
@@ -303,9 +303,9 @@ final class StateMachineBridge extends BaseStateMachine {
     events.leading(true);
     try {
       applier.leading(term);
-    } catch (RuntimeException | Error refused) {
+    } catch (RuntimeException | Error rejected) {
       detached = true;
-      events.applierFailed(refused);
+      events.applierFailed(rejected);
       return;
     }
     if (term <= deposedTerm) {

@@ -55,13 +55,13 @@ final class DiskFullTest {
       appendOne(log, Origin.CLIENT, 1).get(10, TimeUnit.SECONDS);
 
       disk.usable = 60L << 20;
-      await(() -> log.refusal().isPresent());
+      await(() -> log.rejection().isPresent());
       RatisLogTest.assertKind(
           log.append(SumApplier.entry(99), Origin.CLIENT, null), LogException.Kind.DISK_FULL);
       appendOne(log, Origin.INTERNAL, 2).get(10, TimeUnit.SECONDS);
 
       disk.usable = 1 << 20;
-      await(() -> !log.refusal().orElse("").contains("60.0 MiB"));
+      await(() -> !log.rejection().orElse("").contains("60.0 MiB"));
       List<CompletableFuture<Void>> waiting = new ArrayList<>();
       for (int i = 3; i <= 50; i++) {
         waiting.add(appendOne(log, Origin.INTERNAL, i));
@@ -73,7 +73,7 @@ final class DiskFullTest {
       waiting.add(appendOne(log, Origin.INTERNAL, 51));
       CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new)).get(10, TimeUnit.SECONDS);
       assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(51));
-      await(() -> log.refusal().isEmpty());
+      await(() -> log.rejection().isEmpty());
       appendOne(log, Origin.CLIENT, 52).get(10, TimeUnit.SECONDS);
       assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(52));
     }
@@ -87,7 +87,7 @@ final class DiskFullTest {
         LogFixture.start(RatisConfig.single(dir.resolve("raft")), new SumApplier(), disk)) {
       await(log::leading);
       disk.usable = 0;
-      await(() -> log.refusal().isPresent());
+      await(() -> log.rejection().isPresent());
       waiting = appendOne(log, Origin.INTERNAL, 1);
     }
     RatisLogTest.assertKind(waiting, LogException.Kind.CLOSED);
@@ -101,7 +101,7 @@ final class DiskFullTest {
       await(log::leading);
       append(log, 1, 3);
       disk.usable = 0;
-      await(() -> log.refusal().isPresent());
+      await(() -> log.rejection().isPresent());
     }
     assertThat(LogFixture.snapshots(config)).isEmpty();
     SumApplier applier = new SumApplier();
@@ -110,13 +110,13 @@ final class DiskFullTest {
   }
 
   @Test
-  void tooManyWaitingEntriesAreRefused() throws Exception {
+  void tooManyWaitingEntriesAreRejected() throws Exception {
     Disk disk = new Disk();
     try (RatisLog log =
         LogFixture.start(RatisConfig.single(dir.resolve("raft")), new SumApplier(), disk)) {
       await(log::leading);
       disk.usable = 0;
-      await(() -> log.refusal().isPresent());
+      await(() -> log.rejection().isPresent());
       for (int i = 0; i < 4096; i++) {
         assertThat(appendOne(log, Origin.INTERNAL, i)).isNotDone();
       }
@@ -194,7 +194,7 @@ final class DiskFullTest {
 
   /** Appends one entry; false if the disk is too full, which may happen after the first check. */
   private static boolean accepts(RatisLog log, long number) throws Exception {
-    if (log.refusal().isPresent()) {
+    if (log.rejection().isPresent()) {
       return false;
     }
     try {

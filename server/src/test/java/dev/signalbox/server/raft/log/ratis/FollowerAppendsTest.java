@@ -34,7 +34,7 @@ final class FollowerAppendsTest {
 
   private final CompletableFuture<Void> disk = new CompletableFuture<>();
   private final RatisLog log;
-  private final RatisNode node;
+  private final RatisMember node;
 
   FollowerAppendsTest(@TempDir Path dir) throws IOException {
     CodeInjectionForTesting.put(LOG_WRITER, (_, _, _) -> disk.join() == null);

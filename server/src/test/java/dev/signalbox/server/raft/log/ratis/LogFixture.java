@@ -71,7 +71,7 @@ final class LogFixture {
   }
 
   static Path current(RatisConfig config) {
-    return RatisNode.snapshotDir(config).resolveSibling("current");
+    return RatisMember.snapshotDir(config).resolveSibling("current");
   }
 
   static List<String> segments(RatisConfig config) throws IOException {
@@ -79,7 +79,7 @@ final class LogFixture {
   }
 
   static List<String> snapshots(RatisConfig config) throws IOException {
-    return names(RatisNode.snapshotDir(config), "");
+    return names(RatisMember.snapshotDir(config), "");
   }
 
   private static List<String> names(Path dir, String prefix) throws IOException {

@@ -80,7 +80,7 @@ final class RatisLogTest {
   }
 
   @Test
-  void largestEntryPassesAndALargerOneIsRefusedAtOnce() throws Exception {
+  void largestEntryPassesAndALargerOneIsRejectedAtOnce() throws Exception {
     SumApplier applier = SumApplier.withoutSnapshots();
     try (RatisLog log = open(config(), applier)) {
       append(log, 1, 5, Log.ENTRY_BYTES_MAX);
@@ -96,7 +96,7 @@ final class RatisLogTest {
   }
 
   @Test
-  void closedLogRefusesAsCertainlyNotAppended() throws Exception {
+  void closedLogRejectsAsCertainlyNotAppended() throws Exception {
     RatisLog log = open(config(), new SumApplier());
     log.close();
     assertKind(log.append(SumApplier.entry(1), Origin.CLIENT, null), LogException.Kind.CLOSED);
@@ -122,7 +122,7 @@ final class RatisLogTest {
   }
 
   @Test
-  void secondOpeningOfTheSameDirectoryIsRefused() throws Exception {
+  void secondOpeningOfTheSameDirectoryIsRejected() throws Exception {
     try (RatisLog log = open(config(), new SumApplier())) {
       assertThat(log.leading()).isTrue();
       assertThatThrownBy(() -> LogFixture.start(config(), new SumApplier()))
@@ -132,7 +132,7 @@ final class RatisLogTest {
   }
 
   @Test
-  void newerDiskFormatIsRefused() throws Exception {
+  void newerDiskFormatIsRejected() throws Exception {
     open(config(), new SumApplier()).close();
     Files.writeString(config().dir().resolve(DiskFormat.FILE), "2\n");
     assertThatThrownBy(() -> LogFixture.start(config(), new SumApplier()))
@@ -142,7 +142,7 @@ final class RatisLogTest {
   }
 
   @Test
-  void missingVersionBesideDataIsRefused() throws Exception {
+  void missingVersionBesideDataIsRejected() throws Exception {
     open(config(), new SumApplier()).close();
     Files.delete(config().dir().resolve(DiskFormat.FILE));
     assertThatThrownBy(() -> LogFixture.start(config(), new SumApplier()))

@@ -171,7 +171,7 @@ final class SegmentCheckTest {
   }
 
   @Test
-  void missingSegmentIsRefused() throws Exception {
+  void missingSegmentIsRejected() throws Exception {
     open(config, SumApplier.withoutSnapshots()).close();
     open(config, SumApplier.withoutSnapshots()).close();
     Files.delete(LogFixture.current(config).resolve("log_21-21"));

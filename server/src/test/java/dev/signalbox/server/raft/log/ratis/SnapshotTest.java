@@ -93,7 +93,7 @@ final class SnapshotTest {
   }
 
   @Test
-  void withoutAnyUsableSnapshotAShortenedLogIsRefused() throws Exception {
+  void withoutAnyUsableSnapshotAShortenedLogIsRejected() throws Exception {
     RatisConfig config = everyEntries(10);
     try (RatisLog log = open(config, new SumApplier())) {
       appendWithSnapshots(log, 6, 10, 2 << 20);
@@ -242,7 +242,7 @@ final class SnapshotTest {
 
   private static List<Path> snapshotDirs(RatisConfig config) throws IOException {
     return LogFixture.snapshots(config).stream()
-        .map(name -> RatisNode.snapshotDir(config).resolve(name))
+        .map(name -> RatisMember.snapshotDir(config).resolve(name))
         .toList();
   }
 

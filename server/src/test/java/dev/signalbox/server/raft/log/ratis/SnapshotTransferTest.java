@@ -135,7 +135,7 @@ final class SnapshotTransferTest {
   @Test
   void chunkThatOutlivesItsLogLeavesTheDirectoryAlone() throws Exception {
     open("n2");
-    RatisNode closed = Objects.requireNonNull(log("n2").node());
+    RatisMember closed = Objects.requireNonNull(log("n2").node());
     stop("n2");
     Path transfer = Files.createDirectories(transferDir().resolve("snapshot-1"));
     var late =
@@ -176,7 +176,7 @@ final class SnapshotTransferTest {
   }
 
   @Test
-  void damagedSnapshotWithoutALogIsRefused() throws Exception {
+  void damagedSnapshotWithoutALogIsRejected() throws Exception {
     leaveLearnerBehind();
     stop("n1");
     Path installed = copyNewestSnapshotToLearner();
@@ -251,18 +251,18 @@ final class SnapshotTransferTest {
   }
 
   private Path newestSnapshot() throws IOException {
-    return RatisNode.snapshotDir(config("n1"))
+    return RatisMember.snapshotDir(config("n1"))
         .resolve(LogFixture.snapshots(config("n1")).getLast());
   }
 
   private Path copyNewestSnapshotToLearner() throws IOException {
-    Path copy = RatisNode.snapshotDir(config("n2")).resolve(newestSnapshot().getFileName());
+    Path copy = RatisMember.snapshotDir(config("n2")).resolve(newestSnapshot().getFileName());
     LogFixture.copy(newestSnapshot(), copy);
     return copy;
   }
 
   private Path transferDir() {
-    return RatisNode.snapshotDir(config("n2")).resolveSibling("tmp");
+    return RatisMember.snapshotDir(config("n2")).resolveSibling("tmp");
   }
 
   private void awaitRejection(String reason) throws InterruptedException {

@@ -1,0 +1,11 @@
+package dev.signalbox.cli.local;
+
+import java.nio.file.Path;
+
+/** Starts a data directory's server in the background. */
+public interface ServerStarter {
+  StartedServer start(Path dataDir);
+
+  /** The server's log file. */
+  Path log(Path dataDir);
+}

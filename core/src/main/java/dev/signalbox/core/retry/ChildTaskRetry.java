@@ -1,0 +1,110 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A retry of some child tasks, such as dbt models. Their task runs again, with a list of the
+ * children to reuse or leave out.
+ * @param chosen empty if the retry names no child
+ * @param downstream whether to also run their downstream children and all unfinished ones
+ */
+public record ChildTaskRetry(Run before, List<ChildTasks.Found> chosen, boolean downstream) {
+  public static ChildTaskRetry of(Run before, List<String> names, boolean downstream) {
+    return new ChildTaskRetry(
+        before,
+        names.stream().flatMap(name -> ChildTasks.find(before, name).stream()).toList(),
+        downstream);
+  }
+
+  /** The tasks of the chosen children. */
+  public List<String> tasks() {
+    return chosen.stream().map(each -> before.taskSpec(each.task()).name()).distinct().toList();
+  }
+
+  /** False for repeating tasks, because each repetition starts from scratch. */
+  public boolean isPossible(FeatureLevel level) {
+    return level.has(Feature.DBT_GRAPH)
+        && chosen.stream()
+            .allMatch(each -> before.taskSpec(each.task()).get(TaskOption.REPEAT).isNone());
+  }
+
+  /**
+   * Replaces each chosen task in the plan with its children that will run. More children may run if
+   * the project was edited.
+   */
+  public List<String> inPlaceOfTask(List<String> planned) {
+    return planned.stream()
+        .flatMap(
+            name ->
+                tasks().contains(name)
+                    ? running().stream().map(child -> name + "." + child)
+                    : Stream.of(name))
+        .toList();
+  }
+
+  private Set<String> running() {
+    Set<String> names =
+        chosen.stream()
+            .map(each -> each.child().name())
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    // Children are in the order of their dependencies.
+    for (ChildTask child : before.task(chosen.getFirst().task()).children()) {
+      if (downstream
+          ? (child.state() != TaskState.SUCCEEDED
+              || child.isOutdated()
+              || !Collections.disjoint(names, child.needs()))
+          : child.subject().filter(names::contains).isPresent()) {
+        names.add(child.name());
+      }
+    }
+    return names;
+  }
+
+  /** Adds the selection of children to the planned retry of their parent task. */
+  public Submission addTo(Submission planned) {
+    Reuse reuse = planned.origin().reuse();
+    return (chosen.isEmpty() || reuse == null)
+        ? planned
+        : planned.withOrigin(
+            planned
+                .origin()
+                .withReuse(
+                    reuse.withCheckpoint(tasks().getFirst(), items(chosen.getFirst().task()))));
+  }
+
+  private List<String> items(int task) {
+    Set<String> running = running();
+    List<String> items = new ArrayList<>(List.of("chosen:"));
+    if (before.task(task).state() == TaskState.SUCCEEDED) {
+      items.add("recorded:");
+    }
+    ChildTasks.done(before, task).stream().filter(ChildTasks::isProgress).forEach(items::add);
+    for (ChildTask child : before.task(task).children()) {
+      boolean succeeded = child.state() == TaskState.SUCCEEDED;
+      if (!running.contains(child.name())) {
+        if (succeeded) {
+          items.add(child.fingerprint());
+        }
+        if (!downstream) {
+          items.add((succeeded ? "keep:" : "skip:") + child.name());
+        }
+      }
+    }
+    return items;
+  }
+}

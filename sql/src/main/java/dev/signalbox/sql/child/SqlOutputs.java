@@ -1,0 +1,115 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Check;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.sql.database.RejectedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Collects a program's task outputs: its result columns named {@code values.NAME}. Several rows
+ * become a list; see {@link OutputColumn}.
+ */
+final class SqlOutputs {
+  private static final String PREFIX = "values.";
+  private static final List<String> ANNOUNCEMENTS =
+      List.of("signalbox_update", "signalbox_update:", "signalbox_event", "signalbox_event:");
+
+  /**
+   * A data check's column list is omitted if the task outputs would exceed this size, which is safe
+   * for pods.
+   */
+  private static final int COLUMNS_BYTES_MAX = 2_500;
+
+  private final String file;
+  private final Map<String, String> values = new TreeMap<>();
+
+  /** @param file the task's outputs file, which takes {@code NAME=VALUE} lines */
+  SqlOutputs(String file) {
+    this.file = file;
+  }
+
+  /** The columns of a result that are task outputs. */
+  List<OutputColumn> columns(List<Column> columns, String statement) {
+    List<OutputColumn> gathered = new ArrayList<>(0);
+    for (int i = 0; i < columns.size(); i++) {
+      // Data checks use unquoted aliases for portability, so the database may change their case.
+      String plain = columns.get(i).name().toLowerCase(Locale.ROOT);
+      if (plain.startsWith(Check.COUNT_OUTPUT)) {
+        gathered.add(new OutputColumn(i, plain, statement));
+      } else if (plain.startsWith(Check.COLUMNS_OUTPUT)) {
+        describe(plain, columns.subList(0, i));
+      } else if (columns.get(i).name().startsWith(PREFIX)) {
+        String name = columns.get(i).name().substring(PREFIX.length());
+        gathered.add(new OutputColumn(i, name, statement));
+      }
+    }
+    return gathered;
+  }
+
+  private void describe(String output, List<Column> columns) {
+    String json =
+        JsonArray.of(
+            columns.stream().flatMap(each -> Stream.of(each.name(), each.type())).toList());
+    if (Bounds.bytes(json) + values.values().stream().mapToInt(Bounds::bytes).sum()
+        <= COLUMNS_BYTES_MAX) {
+      values.put(output, json);
+    }
+  }
+
+  /** Records the columns of a complete result. */
+  void put(List<OutputColumn> columns) {
+    for (OutputColumn column : columns) {
+      column.putInto(values);
+      // Dataset updates and events accumulate, even across a program's pods, so each gets a unique
+      // name.
+      for (String name : ANNOUNCEMENTS) {
+        String text = values.remove(name);
+        if (text != null) {
+          String typed = name.endsWith(":") ? ":" : "";
+          values.put(
+              "%s_%04x%x%s".formatted(name.replace(":", ""), values.size(), text.hashCode(), typed),
+              text);
+        }
+      }
+    }
+  }
+
+  Map<String, String> values() {
+    return Map.copyOf(values);
+  }
+
+  void replace(Map<String, String> outputs) {
+    values.clear();
+    values.putAll(outputs);
+  }
+
+  void putAll(Map<String, String> outputs) {
+    values.putAll(outputs);
+  }
+
+  /** Writes the task outputs. Called after the program has succeeded. */
+  void write() throws RejectedException {
+    if (values.isEmpty()) {
+      return;
+    }
+    List<String> lines = new ArrayList<>(values.size());
+    values.forEach((name, value) -> lines.add(name + "=" + value));
+    try {
+      Files.write(Path.of(file), lines);
+    } catch (IOException e) {
+      throw new RejectedException(
+          ErrorCode.TASK_OUTPUTS_INVALID, "cannot write the task's outputs: " + e);
+    }
+  }
+}
