@@ -10,6 +10,7 @@
   <modules>
     <module>core</module>
     <module>api</module>
+    <module>lib/spi</module>
     <module>lib/rows</module>
     <module>lib/arrow</module>
     <module>lib/files</module>
@@ -19,11 +20,18 @@
     <module>lib/jobfile</module>
     <module>sql</module>
     <module>copy</module>
-    <module>ml</module>
     <module>worker</module>
-    <module>lib/armada</module>
     <module>server</module>
     <module>cli</module>
+    <module>extensions/armada</module>
+    <module>extensions/importers</module>
+    <module>extensions/kubernetes</module>
+    <module>extensions/ml</module>
+    <module>extensions/s3</module>
+    <module>extensions/secrets</module>
+    <module>extensions/sqlflow</module>
+    <module>extensions/sso</module>
+    <module>extensions</module>
     <module>testing/fake-armada</module>
     <module>testing/sim</module>
     <module>testing/checks</module>
@@ -143,6 +151,7 @@
       <dependency><groupId>com.exceptionfactory.jagged</groupId><artifactId>jagged-x25519</artifactId><version>1.0.0</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>secretsmanager</artifactId><version>2.59.7</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId><version>11.39.1</version></dependency>
       <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><version>9.2.1</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
@@ -166,9 +175,10 @@
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-fake-armada</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-cli</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -9,7 +9,7 @@ do_fmt() { maven -q spotless:apply "$@"; }
 do_clean() {
   [[ ! -d target/up ]] || do_down
   aot_cancel
-  rm -rf target ./*/target {lib,testing}/*/target
+  rm -rf target ./*/target {extensions,lib,testing}/*/target
 }
 
 do_build() { # [--first-use | --lint]
@@ -26,11 +26,11 @@ do_build() { # [--first-use | --lint]
 build_linted() {
   local target status=0
   # With its markers, Maven would not unpack the web libraries into the classes again.
-  rm -rf target/linted {.,lib,testing}/*/target/{classes,test-classes,lint,dependency-maven-plugin-markers}
+  rm -rf target/linted {.,extensions,lib,testing}/*/target/{classes,test-classes,lint,dependency-maven-plugin-markers}
   # A module that fails has no classes, so the next lint continues with it.
   # This compile is long enough to repay the optimizing compiler.
   MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" with_error_prone build_all || status=1
-  for target in {.,lib,testing}/*/target; do
+  for target in {.,extensions,lib,testing}/*/target; do
     mkdir "$target/lint" &&
       find "$target" -maxdepth 1 \( -name '*classes' -o -name generated-sources -o -name protobuf-maven-plugin \) -exec cp -a {} "$target/lint" \; || return 1
   done
@@ -71,7 +71,7 @@ build_on_demand() {
 }
 
 build_programs() {
-  build_begin && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,ml -am || return 1
+  build_begin && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,extensions -am || return 1
   echo '[INFO] Building Signalbox class paths: target/dist'
   dist_assemble && sources_commit "$root/target/sources.next"
 }
@@ -155,7 +155,7 @@ build_with_tests() { # PHASE [MAVEN ARGS...]
 build_is_current() { is_built_since target/built; }
 
 is_built_since() { # MARKER
-  [[ -f $1 && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {lib,testing}/*/{pom.xml,src} python/signalbox/src/signalbox/*.py* python/airflow-provider/src/signalbox_airflow/{,*/}*.py .mvn build -newer "$1" -print -quit) ]]
+  [[ -f $1 && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src {extensions,lib,testing}/*/pom.xml {extensions,lib,testing}/*/src python/signalbox/src/signalbox/*.py* python/airflow-provider/src/signalbox_airflow/{,*/}*.py .mvn build -newer "$1" -print -quit) ]]
 }
 
 project_version() { sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml; }
@@ -184,25 +184,36 @@ build_lock() {
 
 # What Maven leaves in */target/lib becomes startable: a class path for each program, and the stamp, which is written last.
 dist_assemble() {
-  local version pair module program
+  local version
   version=$(project_version)
   mkdir -p "$dist/cp" "$dist/lib" && dist_preserve || return 1
-  for pair in cli:cli server:server worker:keeper sql:sql-program; do
-    module=${pair%%:*} program=${pair#*:}
-    dist_copy "$module"/target/lib/* || return 1
-    printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
-  done
-  # Copies and extended SQL. The SQL process loads these classes only for a program that uses them.
-  for module in copy ml; do
-    dist_copy "$module"/target/lib/* || return 1
-    printf '%s:@LIB@/signalbox-%s-%s.jar:%s\n' "$(cat "$dist/cp/sql-program")" "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/sql-program" || return 1
-  done
+  dist_class_path cli cli -- cli spi &&
+    dist_class_path server server -- server spi &&
+    dist_class_path keeper worker -- &&
+    dist_class_path sql-program sql copy -- sql || return 1
   # Left by a build of another version.
   find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1
   dist_upgrade_classes picocli || return 1
   # The class paths have the order of the jars and the versions of the libraries. launch.sh has the JVM flags.
   cat "$dist"/cp/* build/{launch.sh,UpgradeClassVersion.java} "$dist"/lib/signalbox-*.jar | dist_hash >"$dist/stamp.new" || return 1
   [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register && dist_prepare_texts
+}
+
+# A program's class path has its modules, then the extensions that implement an interface below one of the packages.
+dist_class_path() { # PROGRAM MODULE... -- PACKAGE...
+  local program=$1 modules=() module package file jars=''
+  while shift && [[ $1 != -- ]]; do modules+=("$1"); done
+  shift
+  for package; do
+    for file in extensions/*/src/main/resources/META-INF/services/dev.signalbox."$package".*; do
+      [[ ! -f $file ]] || modules+=("${file%%/src/*}")
+    done
+  done
+  for module in "${modules[@]}"; do
+    dist_copy "$module"/target/lib/* || return 1
+    jars+="@LIB@/signalbox-${module##*/}-$(project_version).jar:$(cat "$module/target/class-path"):"
+  done
+  tr : '\n' <<<"$jars" | awk 'NF && !seen[$0]++' | paste -sd: - >"$dist/cp/$program"
 }
 
 # The help and the other texts that the launcher prints without a JVM; see print_prepared.

@@ -184,8 +184,8 @@ dist_notices() {
 # The plugin omits the timestamp because pom.xml sets project.build.outputTimestamp.
 dist_sbom() { # DIR
   local log=$packages/sbom.log libraries
-  libraries=$(printf 'signalbox-%s,' api armada arrow core files jobfile python rows tabular wire)
-  maven -Dmaven.test.skip=true -pl cli,server,ml -am org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeAggregateBom \
+  libraries=$(printf 'signalbox-%s,' api arrow core extensions files jobfile python rows spi tabular wire)
+  maven -Dmaven.test.skip=true -pl cli,server,extensions -am org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeAggregateBom \
     "-DexcludeArtifactId=${libraries%,}" -Dinclude{Provided,System,Test}Scope=false -DincludeBomSerialNumber=false \
     -DprojectType=application -DoutputReactorProjects=false -Dcyclonedx.skipAttach=true \
     -DoutputFormat=json -DoutputName=sbom.cdx "-DoutputDirectory=$1" >"$log" 2>&1 ||

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
@@ -48,14 +49,13 @@
         <targetPath>python-project</targetPath>
         <excludes><exclude>.env</exclude><exclude>.venv/</exclude><exclude>.signalbox/</exclude></excludes>
       </resource>
-      <!-- The importer of Airflow DAGs, and the shim that it gives their jobs. -->
-      <resource>
-        <directory>../python/airflow-provider/src/signalbox_airflow</directory>
-        <targetPath>airflow/signalbox_airflow</targetPath>
-        <includes><include>importer/*.py</include><include>shim/*.py</include><include>__init__.py</include><include>_airflow.py</include><include>_database.py</include><include>_imported.py</include><include>_timetables.py</include></includes>
-      </resource>
     </resources>
     <plugins>
+      <!-- The tests of extensions use its fixtures. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>tests</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
       <!-- What runs: this jar and all it needs, in target/dist. -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>
     </plugins>

@@ -7,8 +7,8 @@
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
-    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-wire</artifactId></dependency>
@@ -32,49 +32,14 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId></dependency>
     <dependency><groupId>com.exceptionfactory.jagged</groupId><artifactId>jagged-x25519</artifactId></dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
-      <exclusions>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId>
-      <exclusions>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId><artifactId>secretsmanager</artifactId>
-      <exclusions>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Only the compiler needs it, and another library's jar has the same name. The exclusions keep it out of the SBOM. -->
-    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId><scope>provided</scope></dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId>
-      <exclusions>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>annotations</artifactId></exclusion>
-      </exclusions>
-    </dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
   </dependencies>
   <build>
     <resources>
@@ -82,6 +47,11 @@
       <resource><directory>../web/src</directory><targetPath>web</targetPath></resource>
     </resources>
     <plugins>
+      <!-- The tests of extensions use its fixtures. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><id>tests</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
       <!-- What runs: this jar and all it needs, in target/dist. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>

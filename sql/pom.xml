@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version><classifier>${duckdb.classifier}</classifier></dependency>
     <dependency><groupId>com.github.jsqlparser</groupId><artifactId>jsqlparser</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-c-data</artifactId></dependency>

@@ -9,15 +9,14 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-copy</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-ml</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-extensions</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
   </dependencies>
 </project>

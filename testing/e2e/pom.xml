@@ -33,6 +33,9 @@
     <!-- Not used by any class here: the tests run the built program, so it has to be built before. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <!-- For servers and commands that run in a test's JVM. -->
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-extensions</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-kubernetes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -10,5 +10,6 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-importers</artifactId><version>${project.version}</version><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,5 +1,9 @@
 package dev.signalbox.server;
 
+import java.util.List;
+import java.util.ArrayList;
+import dev.signalbox.server.extension.ApiExtension;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.state.State;
@@ -12,10 +16,10 @@ import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.cluster.MembershipCheck;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.cluster.SignOff;
-import dev.signalbox.server.compat.armada.ArmadaPeers;
-import dev.signalbox.server.compat.armada.ArmadaServices;
-import dev.signalbox.server.compat.sqlflow.SqlFlowLimits;
-import dev.signalbox.server.compat.sqlflow.SqlFlowService;
+import dev.signalbox.armada.server.ArmadaPeers;
+import dev.signalbox.armada.server.ArmadaServices;
+import dev.signalbox.sqlflow.SqlFlowLimits;
+import dev.signalbox.sqlflow.SqlFlowService;
 import dev.signalbox.server.ops.Operations;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.ServerContext;
@@ -96,7 +100,7 @@ public final class Server implements AutoCloseable {
   private final Security security;
   private final SubmissionRules rules;
   private final Services services;
-  private final ArmadaServices armada;
+  private final List<ApiExtension.Handlers> extensions = new ArrayList<>();
   private final Operations operations;
   private volatile String grpcAddress = "";
   private volatile String httpAddress = "";
@@ -189,12 +193,14 @@ public final class Server implements AutoCloseable {
     var backend = Services.Backend.of(cluster, store, context.blocking());
     services = Services.of(backend, new TokenCodec(dataDir.key()), rules, this::facts);
     security = new Security(context, keys, cluster, store.history());
-    armada = ArmadaServices.open(config.armada(), dataDir.root(), new ArmadaPeers(others));
-    context.closing().add("armada", armada);
+    openExtensions(new ApiExtension.Host(context, others, services, security.store()));
     operations = new Operations(context, cluster, store, security, worker);
   }
 
-  private <T extends AutoCloseable> T opened(String name, T resource) {
+  private void openExtensions(ApiExtension.Host host) throws IOException {
+ for (ApiExtension extension : Extensions.all(ApiExtension.class)) { extensions.add(extension.open(host)); } }
+
+ private <T extends AutoCloseable> T opened(String name, T resource) {
     context.closing().add(name, resource);
     return resource;
   }
@@ -235,7 +241,6 @@ public final class Server implements AutoCloseable {
     var workers =
         new WorkerCalls(cluster, store.outputs(), rules::open, credentials, context.blocking());
     context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);
-    var sqlFlowIds = new SqlFlowJobIds(dataDir.key());
     security.observe(listeners.dispatcher());
     security.observe(services);
     listeners.dispatcher().readThrough(raft.replica().barrier());
@@ -246,9 +251,7 @@ public final class Server implements AutoCloseable {
           members.register(table);
           store.register(table);
           security.register(table);
-          new SqlFlowService(services, SqlFlowLimits.DEFAULT, sqlFlowIds, context.blocking())
-              .register(table);
-          armada.register(table);
+          extensions.forEach(each -> each.register(table));
           workers.register(table);
           operations.register(table);
           return new Api(services, table);
@@ -262,7 +265,6 @@ public final class Server implements AutoCloseable {
     var syncs = new SyncReports(services.jobs(), security::audit, context.blocking());
     worker.connect(credentials);
     worker.connect(cluster, store, services.submits(), syncs, context.blocking());
-    context.metrics().add(armada::metrics);
     context.metrics().add(services.webhooks()::metrics);
     operations.watch(raft.applier(), services.cluster());
   }
@@ -326,7 +328,7 @@ public final class Server implements AutoCloseable {
     gate.open();
     listeners.serving();
     closing.add("waiting readers", replica.wakeups()::close);
-    closing.add("readers of Armada", armada::wake);
+    closing.add("calls of extensions", () -> extensions.forEach(ApiExtension.Handlers::endWaits));
     raft.startTimers(context.ticker());
     store.start();
     operations.startBackups();

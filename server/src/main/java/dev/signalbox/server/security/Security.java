@@ -31,7 +31,7 @@ import dev.signalbox.server.security.identity.StoreService;
 import dev.signalbox.server.security.ratelimit.RateLimitService;
 import dev.signalbox.server.security.ratelimit.RateLimiter;
 import dev.signalbox.server.security.rotation.KeyRotation;
-import dev.signalbox.server.security.sso.SsoService;
+import dev.signalbox.sso.SsoService;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.job.SubmissionRules;
 import java.io.IOException;
@@ -120,7 +120,9 @@ public final class Security {
     return broker;
   }
 
-  public ServerKeys keys() {
+  public AuthStore store() { return store; }
+
+public ServerKeys keys() {
     return keys;
   }
 
@@ -139,7 +141,7 @@ public final class Security {
   public void register(OperationTable table) {
     new AuthService(store, cluster.admin(), keys.node()).register(table);
     new TokenService(new Tokens(store)).register(table);
-    new SsoService(store, key, listen.publicUrl()).register(table);
+    
     new JoinCalls(cluster, store, keys.node(), key, rotation::share).register(table);
     new RateLimitService(store).register(table);
     issuer.register(table);

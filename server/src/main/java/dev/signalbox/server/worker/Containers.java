@@ -1,5 +1,9 @@
 package dev.signalbox.server.worker;
 
+import java.util.concurrent.CompletableFuture;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.spi.Extensions;
+import dev.signalbox.kubernetes.WorkflowRuns;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.RunId;
@@ -8,12 +12,12 @@ import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.service.common.Suspensions;
-import dev.signalbox.worker.engine.argo.Workflows;
+import dev.signalbox.kubernetes.argo.Workflows;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.docker.DockerEngine;
-import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
-import dev.signalbox.worker.engine.kubernetes.Pods;
-import dev.signalbox.worker.engine.kubernetes.Workload;
+import dev.signalbox.kubernetes.pod.KubernetesEngine;
+import dev.signalbox.kubernetes.pod.Pods;
+import dev.signalbox.kubernetes.pod.Workload;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.engine.staging.StagingEngine;
 import dev.signalbox.worker.session.EngineKinds;
@@ -44,18 +48,12 @@ public final class Containers {
     String cluster = cluster(dataDir.workerKey().getBytes(StandardCharsets.US_ASCII));
     addDocker(worker, supervisors, cluster, SqlContainers.NONE);
     if (config.worker().kubernetes().isPresent()) {
-      KubernetesEngine.Config engine = kubernetes(SqlContainers.NONE, run -> false);
-      Pods pods = new Pods(engine.place(), cluster);
-      worker.with(
-          List.of(EngineKinds.POD),
-          staging.around(
-              EngineKinds.POD,
-              listener -> new KubernetesEngine(engine, pods, pods.single(), listener)));
+Extensions.require(PodExtension.class).addToWorker(new PodExtension.Host(config, dataDir, cluster, worker, staging));
     }
   }
 
   /** Adds the engines of a server's own worker, which also runs SQL and Argo workflows. */
-  Suspensions addTo(Worker worker, Supervisors supervisors, WorkflowRuns runs) throws IOException {
+  Suspensions addTo(Worker worker, Supervisors supervisors, CompletableFuture<ServerPort> server, DataSources sources) throws IOException {
     SqlContainers sql =
         new SqlContainers(config.sql().memory().value(), config.sql().outputMax().value());
 
@@ -63,18 +61,10 @@ public final class Containers {
     if (config.worker().kubernetes().isEmpty()) {
       return Suspensions.NONE;
     }
-    KubernetesEngine.Config engine = kubernetes(sql, run -> runs.end(run).isPresent());
     // Servers and workers adopt each other's pods, so pod names derive from their shared key.
     String shared = MemberKey.ofWorkers(dataDir.key()).proof();
-    Pods pods = new Pods(engine.place(), cluster(shared.getBytes(StandardCharsets.US_ASCII)));
-    Optional<Workflows> argo = config.engines().argo().map(of -> new Workflows(of, pods, runs));
-    Workload.Kind workflows = argo.isPresent() ? argo.get() : pods.single();
-    worker.with(
-        List.of(EngineKinds.POD),
-        staging.around(
-            EngineKinds.POD, listener -> new KubernetesEngine(engine, pods, workflows, listener)));
-    return argo.map(all -> new Suspensions(all::suspend, all::isSuspended))
-        .orElse(Suspensions.NONE);
+    String cluster = cluster(shared.getBytes(StandardCharsets.US_ASCII));
+return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(config, dataDir, cluster, worker, staging), sql, server, sources);
   }
 
   private void addDocker(Worker worker, Supervisors supervisors, String cluster, SqlContainers sql)
@@ -94,16 +84,7 @@ public final class Containers {
     }
   }
 
-  private KubernetesEngine.Config kubernetes(SqlContainers sql, Predicate<RunId> runHasEnded)
-      throws IOException {
-    return new KubernetesEngine.Config(
-        config.worker().kubernetes().orElseThrow(),
-        dataDir.member(),
-        dataDir.dir("worker"),
-        config.outputMax().value(),
-        sql,
-        runHasEnded);
-  }
+
 
   /** The worker's labels, including one for each configured container engine. */
   public static List<String> labels(ServerConfig.WorkerConfig worker) {

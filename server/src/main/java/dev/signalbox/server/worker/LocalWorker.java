@@ -1,5 +1,6 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.kubernetes.WorkflowRuns;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.machine.Command;
@@ -150,7 +151,7 @@ public final class LocalWorker implements AutoCloseable {
                     listener -> new SqlEngine(sqlPlaces, child, databases, supervisors, listener)));
     suspensions =
         new Containers(config, dataDir, staging)
-            .addTo(worker, supervisors, new WorkflowRuns(server, sources));
+            .addTo(worker, supervisors, server, sources);
     port = JobTestWorker.around(worker, config, orders, this::close);
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());

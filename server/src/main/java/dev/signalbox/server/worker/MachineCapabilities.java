@@ -1,5 +1,6 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
@@ -11,7 +12,7 @@ import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.worker.session.CapabilityChecks;
 import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.docker.DockerProbe;
-import dev.signalbox.worker.engine.kubernetes.KubernetesProbe;
+import dev.signalbox.kubernetes.pod.KubernetesProbe;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.user.OsUser;
 import dev.signalbox.worker.user.Subprocess;
@@ -136,16 +137,6 @@ public final class MachineCapabilities {
       var _ = DockerProbe.ping(config.worker().docker().orElseThrow(missing));
       return "";
     }
-    boolean argo = name.equals(Engines.ARGO);
-    KubernetesProbe.Facts facts =
-        KubernetesProbe.ask(config.worker().kubernetes().orElseThrow(missing), argo);
-    if (argo && !facts.hasWorkflows()) {
-      return "Argo Workflows is not installed";
-    }
-    // Only this permission is essential. "signalbox doctor" reports other missing ones.
-    String needed = argo ? "create workflows" : "create pods";
-    return (argo ? facts.deniedForArgo() : facts.denied()).contains(needed)
-        ? "no permission to " + needed
-        : "";
+    return Extensions.require(PodExtension.class).problem(config.worker().kubernetes().orElseThrow(missing), name.equals(Engines.ARGO));
   }
 }

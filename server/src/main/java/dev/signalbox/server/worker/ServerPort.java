@@ -10,7 +10,7 @@ import dev.signalbox.worker.session.WorkerContext;
  * The server components that its own worker calls. They are supplied late, because the worker is
  * created before the Raft log is opened.
  */
-record ServerPort(
+public record ServerPort(
     Replica replica,
     Store store,
     WorkerContext.Copies copies,

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.sql.database.RejectedException;
@@ -80,14 +81,14 @@ final class ChainStage {
       throws SQLException, IOException {
     Path input = files.resolve(env.getOrDefault(RunStage.INPUT_VARIABLE, ""));
     if (stage.kind() == RunStage.Kind.EXPORT) {
-      return TableFiles.load().exportRows(statement, input, context);
+      return Extensions.require(TableFiles.class).exportRows(statement, input, context);
     }
     List<Path> outputs =
         Stream.of(env.getOrDefault(RunStage.OUTPUT_VARIABLE, "").split(",", -1))
             .filter(name -> !name.isEmpty())
             .map(files::resolve)
             .toList();
-    long rows = TableFiles.load().importTables(statement, outputs, context);
+    long rows = Extensions.require(TableFiles.class).importTables(statement, outputs, context);
     // Delete the exchanged files, or every later task of the run would receive them.
     Files.deleteIfExists(input);
     for (Path output : outputs) {

@@ -45,10 +45,5 @@ public interface ExtendedSql {
    */
   long run(ExtendedStatement statement, Context context) throws SQLException, IOException;
 
-  static ExtendedSql load() throws ReflectiveOperationException {
-    return Class.forName("dev.signalbox.ml.ModelStatements")
-        .asSubclass(ExtendedSql.class)
-        .getConstructor()
-        .newInstance();
-  }
+
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.spi.Extensions;
+import java.util.ServiceConfigurationError;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
@@ -102,8 +104,7 @@ final class ExtendedStatements {
 
   private static ExtendedSql load() throws RejectedException {
     try {
-      return ExtendedSql.load();
-    } catch (ReflectiveOperationException | LinkageError e) {
+      return Extensions.require(ExtendedSql.class); } catch (IllegalStateException | ServiceConfigurationError | LinkageError e) {
       throw new RejectedException(
           ErrorCode.SQL_EXTENDED_UNAVAILABLE,
           "this installation cannot run extended statements such as TO TRAIN, because"

@@ -18,14 +18,5 @@ public interface TableFiles {
   long importTables(ExtendedStatement.Run statement, List<Path> files, ExtendedSql.Context context)
       throws SQLException, IOException;
 
-  static TableFiles load() {
-    try {
-      return Class.forName("dev.signalbox.ml.run.CsvFiles")
-          .asSubclass(TableFiles.class)
-          .getConstructor()
-          .newInstance();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the ml module was there when the program was checked", e);
-    }
-  }
+
 }

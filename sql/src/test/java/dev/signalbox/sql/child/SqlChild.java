@@ -205,7 +205,7 @@ public final class SqlChild {
     for (String path : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (path.endsWith("/classes")
           || path.matches(
-              ".*/(signalbox-(core|rows|sql|copy|tabular)|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client"
+              ".*/(signalbox-(core|rows|spi|sql|copy|tabular)|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client"
                   + "|arrow|flatbuffers|slf4j-api|commons-codec"
                   // The libraries of ml, when its tests use this class.
                   + "|xgboost4j_2.12|kryo|reflectasm|objenesis|minlog|commons-logging|ortools|jna"

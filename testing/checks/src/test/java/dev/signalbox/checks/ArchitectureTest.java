@@ -1,5 +1,9 @@
 package dev.signalbox.checks;
 
+import java.util.Objects;
+import java.io.File;
+import java.util.function.Function;
+import dev.signalbox.s3.S3Extension;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -50,28 +54,27 @@ final class ArchitectureTest {
           Map.entry("core", List.of()),
           Map.entry("api", List.of()),
           Map.entry("rows", List.of("core")),
-          Map.entry("armada", List.of("core", "api")),
+          Map.entry("spi", List.of("core")),
           Map.entry("arrow", List.of("core", "rows", "api")),
           Map.entry("jobfile", List.of("core")),
-          Map.entry("sql", List.of("core", "rows")),
+          Map.entry("sql", List.of("core", "rows", "spi")),
           Map.entry("tabular", List.of("core", "rows")),
           Map.entry("copy", List.of("core", "rows", "sql", "tabular")),
-          Map.entry("ml", List.of("core", "rows", "sql", "tabular", "copy")),
+          
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
           Map.entry("python", List.of("core")),
           Map.entry("worker", List.of("core", "rows", "files", "python")),
           Map.entry(
               "cli",
-              List.of("core", "rows", "api", "arrow", "files", "jobfile", "python", "sql", "wire")),
+              List.of("core", "rows", "api", "arrow", "files", "jobfile", "python", "spi", "sql", "wire")),
           Map.entry(
               "server",
               List.of(
                   "core",
                   "rows",
                   "api",
-                  "armada",
-                  "arrow",
+                  "spi", "arrow",
                   "files",
                   "jobfile",
                   "sql.split",
@@ -114,10 +117,47 @@ final class ArchitectureTest {
           "store",
           "service",
           "security",
-          "compat",
-          "worker",
+          "extension", "worker",
           "ops",
           "transport");
+
+  /** The directories of {@code extensions}, which are also the names of their packages. */
+  static Stream<String> extensions() {
+    return Stream.of(Objects.requireNonNull(Repository.root().resolve("extensions").toFile().listFiles()))
+        .filter(directory -> new File(directory, "pom.xml").exists())
+        .map(File::getName)
+        .sorted();
+  }
+
+  private static ArchRule isUsedOnlyByItself(String extension) {
+    return noClasses().that().resideOutsideOfPackage(ROOT + extension + "..").should().dependOnClassesThat().resideInAPackage(ROOT + extension + "..");
+  }
+
+  @ParameterizedTest
+  @MethodSource("extensions")
+  void neitherTheKernelNorAnotherExtensionUsesAnExtension(String extension) {
+    isUsedOnlyByItself(extension).check(product());
+  }
+
+  private static ArchRule usesNoLibraryOfAnExtension() {
+    return noClasses().that().resideOutsideOfPackages(extensions().map(name -> ROOT + name + "..").toArray(String[]::new))
+        .should().dependOnClassesThat()
+        .resideInAnyPackage("io.fabric8..", "software.amazon..", "com.nimbusds.oauth2..", "com.nimbusds.openid..", "ml.dmlc..", "org.tribuo..", "com.google.ortools..");
+  }
+
+  @Test
+  void theKernelUsesNoLibraryOfAnExtension() {
+    usesNoLibraryOfAnExtension().check(product());
+  }
+
+  private interface UsesAnExtension extends Function<S3Extension, com.nimbusds.oauth2.sdk.Message> {}
+
+  @Test
+  void canaryOfExtensionsTrips() {
+    JavaClasses one = new ClassFileImporter().importClasses(UsesAnExtension.class);
+    assertThat(isUsedOnlyByItself("s3").evaluate(one).hasViolation()).isTrue();
+    assertThat(usesNoLibraryOfAnExtension().evaluate(one).hasViolation()).isTrue();
+  }
 
   static Stream<String> layers() {
     return LAYERS.stream();
@@ -361,7 +401,7 @@ final class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @MethodSource("modules")
+  @MethodSource({"modules", "extensions"})
   void packagesHaveNoCycles(String module) {
     slices()
         .matching(ROOT + module + ".(**)")
@@ -379,7 +419,7 @@ final class ArchitectureTest {
             .distinct()
             .sorted()
             .toList();
-    assertThat(seen).isSubsetOf(MAY_USE.keySet()).contains("core", "server", "worker");
+    assertThat(seen).isSubsetOf(Stream.concat(modules(), extensions()).toList()).contains("core", "server", "worker").containsAll(extensions().toList());
   }
 
   static Stream<Class<?>> impure() {

@@ -13,7 +13,7 @@ import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.JobFile;
-import dev.signalbox.jobfile.crontab.Crontab;
+import dev.signalbox.importers.crontab.Crontab;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.sql.extended.Checker;
 import dev.signalbox.sql.extended.ExtendedException;

@@ -1,5 +1,9 @@
 package dev.signalbox.cli.command.importer;
 
+import dev.signalbox.spi.Extensions;
+import dev.signalbox.importers.AirflowImport;
+import dev.signalbox.importers.CrontabFiles;
+import dev.signalbox.importers.OptimusFiles;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.NamespaceOption;
@@ -9,8 +13,8 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Times;
-import dev.signalbox.jobfile.optimus.OptimusImport;
-import dev.signalbox.jobfile.optimus.OptimusImport.Imported;
+import dev.signalbox.importers.optimus.OptimusImport;
+import dev.signalbox.importers.optimus.OptimusImport.Imported;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.Map;
@@ -67,8 +71,7 @@ public final class ImportCommand extends CommandGroup {
                       + " Default: auto, which detects the format.")
           String format,
       @Mixin HelpOption help) {
-    boolean complete = new CrontabFiles(context).convert(file, format, directory);
-    return complete ? ExitCode.SUCCEEDED : ExitCode.FAILED;
+    return Extensions.require(ImportExtension.class).crontab(context, file, format, directory);
   }
 
   @Command(
@@ -116,7 +119,7 @@ public final class ImportCommand extends CommandGroup {
           String start,
       @Mixin HelpOption help) {
 
-    return importOptimus(project, into, plugins, start);
+    return Extensions.require(ImportExtension.class).optimus(context, project, into, plugins, start);
   }
 
   @Command(
@@ -140,32 +143,12 @@ public final class ImportCommand extends CommandGroup {
         "  signalbox job resume nightly --skip-missed"
       })
   int airflow(
-      @Mixin AirflowImport options, @Mixin NamespaceOption namespace, @Mixin TargetOptions target)
+      @Mixin AirflowOptions options, @Mixin NamespaceOption namespace, @Mixin TargetOptions target)
       throws InterruptedException {
-    return options.run(context, namespace.given(context), target);
+    return Extensions.require(ImportExtension.class).airflow(context, options, namespace.given(context), target);
   }
 
-  /** Parses the value of {@code --start} to milliseconds since the epoch. */
-  static long startMs(String start) {
-    return Times.parse(start, ZoneOffset.UTC)
-        .orElseThrow(
-            () ->
-                CliException.invalid(
-                    "--start",
-                    start,
-                    "a date or time, such as 2026-01-31 or 2026-01-31T12:00:00Z"));
-  }
 
-  private int importOptimus(String project, String into, String plugins, String start) {
-    long startMs = start.isEmpty() ? context.clock().millis() / 1_000 * 1_000 : startMs(start);
-    OptimusFiles files = new OptimusFiles(context.terminal(), context.directory());
-    Imported imported =
-        OptimusImport.read(
-            files.read(project), plugins.isEmpty() ? Map.of() : files.read(plugins), startMs);
-    if (imported.jobs().isEmpty() && imported.problems().isEmpty()) {
-      throw CliException.usage(ErrorCode.CLI_FILE_NOT_FOUND, "no job.yaml was found in " + project);
-    }
-    files.write(imported, into);
-    return imported.problems().isEmpty() ? ExitCode.SUCCEEDED : ExitCode.FAILED;
-  }
+
+
 }

@@ -1,3 +1,5 @@
-/** {@code signalbox import}: writes job files for Airflow DAGs, Optimus projects and crontabs. */
-@org.jspecify.annotations.NullMarked
+/** The options and help of {@code signalbox import}. An extension converts the jobs. */
+@NullMarked
 package dev.signalbox.cli.command.importer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,10 @@
 package dev.signalbox.cli.command.sync;
 
+import dev.signalbox.cli.command.importer.ImportExtension;
+import dev.signalbox.spi.Extensions;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
-import dev.signalbox.cli.command.importer.CommitImport;
+import dev.signalbox.importers.CommitImport;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.source.CommitFiles;
 import dev.signalbox.cli.source.JobFiles;
@@ -124,17 +126,18 @@ public record SyncTask(ProcessContext context, GitSync sync) {
     CommitFiles files = CommitFiles.in(checkout, JobRules.in(context.environment()), this::log);
     try {
       if (importsDags()) {
-        new CommitImport(
+        var settings = new ImportExtension.SyncSettings(
                 context.variable(AIRFLOW_PYTHON, ""),
                 context.variable(AIRFLOW_VERSION, ""),
                 since,
                 !context.variable(ACCEPT_PROBLEMS, "").isEmpty())
-            .run(inCheckout, sync.path(), namespace, this::log);
-        files.addGenerated(checkout.resolve(CommitImport.JOBS));
+            ;
+Extensions.require(ImportExtension.class).airflowCommit(inCheckout, settings, sync.path(), namespace, this::log);
+        files.addGenerated(checkout.resolve(ImportExtension.SYNCED_JOBS));
       }
       return JobFiles.confined(
           inCheckout,
-          new JobFiles.Checkout(importsDags() ? CommitImport.JOBS : sync.path(), files),
+          new JobFiles.Checkout(importsDags() ? ImportExtension.SYNCED_JOBS : sync.path(), files),
           namespace,
           this::store,
           this::log);

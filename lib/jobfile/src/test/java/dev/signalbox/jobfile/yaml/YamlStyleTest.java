@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile.yaml;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.jobfile.optimus.OptimusFields;
+import dev.signalbox.importers.optimus.OptimusFields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,11 +99,16 @@ class YamlStyleTest {
     document.put("within", Map.of("list", List.of("a, b", text), "text", text));
     String written = YamlStyle.dump(document);
     Problems problems = new Problems();
-    OptimusFields read =
-        OptimusFields.of(new YamlReader(problems).read(written).orElseThrow(AssertionError::new));
+    YamlNode read = new YamlReader(problems).read(written).orElseThrow(AssertionError::new);
     assertThat(problems.all()).as(written).isEmpty();
-    assertThat(read.texts()).as(written).containsEntry("top", text);
-    assertThat(read.map("within").texts()).as(written).containsEntry("text", text);
-    assertThat(read.map("within").list("list")).containsExactly("a, b", text);
+    assertThat(texts(read)).as(written).isEqualTo(document);
+  }
+
+  private static Object texts(YamlNode node) {
+    return switch (node) {
+      case YamlNode.Scalar scalar -> scalar.isNull() ? scalar : scalar.text();
+      case YamlNode.Sequence list -> list.items().stream().map(YamlStyleTest::texts).toList();
+      case YamlNode.Mapping map -> map.entries().stream().collect(Collectors.toMap(entry -> entry.key().text(), entry -> texts(entry.value())));
+    };
   }
 }

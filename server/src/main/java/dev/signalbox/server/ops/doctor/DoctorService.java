@@ -185,7 +185,7 @@ public record DoctorService(Self self, Archiver archiver, Cluster cluster) {
     EngineChecks.startSupervisor(probes, config, self.supervisorPid());
     EngineChecks.startContainers(probes, config, true);
     new DataSourceChecks(config, true).start(probes);
-    EngineChecks.startArmada(probes, config);
+    EngineChecks.startExtensions(probes, config);
     probes.start("archive", "Check the bucket, and the setting s3.endpoint.", archiver::check);
     return Checks.on(self.id(), probes.results());
   }

@@ -164,7 +164,7 @@ public final class MachineCheck {
       if (DataSourceChecks.isUnsetVariable(password)) {
         return Optional.of(DataSourceChecks.withoutVariable("armada", "Armada", password));
       }
-      EngineChecks.startArmada(probes, config);
+      EngineChecks.startExtensions(probes, config);
     }
     return Optional.empty();
   }

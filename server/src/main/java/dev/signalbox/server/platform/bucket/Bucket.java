@@ -1,5 +1,7 @@
 package dev.signalbox.server.platform.bucket;
 
+import dev.signalbox.spi.Extensions;
+import dev.signalbox.s3.S3Bucket;
 import dev.signalbox.server.platform.config.BucketUrl;
 import dev.signalbox.server.platform.config.S3Config;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import java.util.Optional;
 public interface Bucket extends AutoCloseable {
   /** Loads the S3 client, but sends no request. */
   static Bucket connect(S3Config config, BucketUrl url) throws IOException {
-    return new S3Bucket(config, url);
+    return Extensions.require(BucketExtension.class).connect(config, url);
   }
 
   /** A stored object. */

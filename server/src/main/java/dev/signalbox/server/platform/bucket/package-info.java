@@ -1,7 +1,4 @@
-/**
- * The client of an S3-compatible bucket. Only {@code S3Bucket} uses the AWS SDK, so a server
- * without a bucket does not load it. Must not know what is stored.
- */
+/** The interface to an object store, which an extension implements. Must not know what is stored. */
 @NullMarked
 package dev.signalbox.server.platform.bucket;
 

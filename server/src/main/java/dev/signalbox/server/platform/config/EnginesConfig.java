@@ -4,7 +4,7 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.worker.engine.argo.Workflows;
+import dev.signalbox.kubernetes.argo.Workflows;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * The default engines for tasks that name none, and the Argo settings.
  * @param argo empty if this server creates no Argo workflows
  */
-public record EnginesConfig(DefaultEngines defaults, Optional<Workflows.Config> argo) {
+public record EnginesConfig(DefaultEngines defaults, Optional<ArgoConfig> argo) {
   private static final String NONE = "none";
 
   static EnginesConfig from(Settings settings, boolean hasKubernetes) {
@@ -29,7 +29,7 @@ public record EnginesConfig(DefaultEngines defaults, Optional<Workflows.Config> 
     }
     return new EnginesConfig(
         new DefaultEngines(cluster, queues),
-        hasArgo ? Optional.of(new Workflows.Config(image, url)) : Optional.empty());
+        hasArgo ? Optional.of(new ArgoConfig(image, url)) : Optional.empty());
   }
 
   private static String engine(String text, boolean hasArgo) {

@@ -9,7 +9,7 @@ import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.platform.tls.TlsDirectory;
 import dev.signalbox.worker.engine.docker.DockerCliConfig;
 import dev.signalbox.worker.engine.docker.DockerHost;
-import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
+import dev.signalbox.kubernetes.pod.KubernetesEngine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -138,7 +138,7 @@ public record ServerConfig(
       List<String> envPass,
       List<String> labels,
       Optional<DockerHost> docker,
-      Optional<KubernetesEngine.Place> kubernetes,
+      Optional<KubernetesConfig> kubernetes,
       Map<String, Long> resources) {
     public WorkerConfig {
       labels = List.copyOf(labels);
@@ -254,7 +254,7 @@ public record ServerConfig(
         ResourceSettings.from(settings));
   }
 
-  private static Optional<KubernetesEngine.Place> kubernetes(Settings settings) {
+  private static Optional<KubernetesConfig> kubernetes(Settings settings) {
     String namespace = settings.one("kubernetes.namespace", "none", ServerConfig::podNamespace);
     Optional<Path> config = settings.one("kubernetes.config", "auto", ServerConfig::fileOrAuto);
     Optional<Path> pod = settings.one("kubernetes.pod", "auto", ServerConfig::fileOrAuto);
@@ -267,7 +267,7 @@ public record ServerConfig(
     }
     return namespace.equals("none")
         ? Optional.empty()
-        : Optional.of(new KubernetesEngine.Place(config, namespace, pod, named));
+        : Optional.of(new KubernetesConfig(config, namespace, pod, named));
   }
 
   private static String podNamespace(String text) {

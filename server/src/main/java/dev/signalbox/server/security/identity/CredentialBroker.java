@@ -1,5 +1,8 @@
 package dev.signalbox.server.security.identity;
 
+import dev.signalbox.spi.Extensions;
+import dev.signalbox.secrets.AwsSecretsClient;
+import dev.signalbox.secrets.VaultClient;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.core.access.SecretLocation;
 import dev.signalbox.core.access.TaskSecrets;
@@ -270,10 +273,7 @@ public final class CredentialBroker {
 
   private static StoreClient connect(SecretStore store) {
     try {
-      return switch (store.product()) {
-        case SecretStore.Vault vault -> new VaultClient(store, vault);
-        case SecretStore.Aws aws -> new AwsSecretsClient(store, aws);
-      };
+      return Extensions.require(SecretStoreExtension.class).connect(store);
     } catch (GeneralSecurityException | IOException e) {
       throw IssuerService.invalid(
           "cannot use the CA of the store " + store.name() + ": " + e.getMessage());

@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.identity;
 
+import dev.signalbox.server.platform.tls.SecureUrls;
 import com.google.protobuf.Duration;
 import dev.signalbox.api.v1.DiscoveryDocument;
 import dev.signalbox.api.v1.IdentityServiceGrpc;
@@ -12,7 +13,7 @@ import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.server.security.sso.Urls;
+import dev.signalbox.sso.Urls;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.List;
 import java.util.Optional;
@@ -86,7 +87,7 @@ public final class IssuerService {
               request.hasRotateEvery()
                   ? ms(request.getRotateEvery())
                   : before.map(IdentityIssuer::rotateEveryMs).orElse(ROTATE_MS);
-          if (!Urls.isSecureBase(url) || url.contains("/.well-known")) {
+          if (!SecureUrls.isSecureBase(url) || url.contains("/.well-known")) {
             throw invalid(
                 "the issuer must be an https URL such as https://signalbox.example.com, without a query or /.well-known");
           }

@@ -11,7 +11,7 @@ import dev.signalbox.core.text.Quoting;
 import java.time.Duration;
 
 /** Reads from one external store. Thread-safe. */
-interface StoreClient {
+public interface StoreClient {
   Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** A value that is a number keeps its digits. */
@@ -30,11 +30,11 @@ interface StoreClient {
       this.temporary = temporary;
     }
 
-    static StoreException unavailable(String reason) {
+    public static StoreException unavailable(String reason) {
       return new StoreException(reason, true);
     }
 
-    static StoreException rejected(String reason) {
+    public static StoreException rejected(String reason) {
       return new StoreException(reason, false);
     }
 

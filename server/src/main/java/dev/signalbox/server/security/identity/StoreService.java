@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.identity;
 
+import dev.signalbox.server.platform.tls.SecureUrls;
 import dev.signalbox.api.v1.ListSecretStoresRequest;
 import dev.signalbox.api.v1.ListSecretStoresResponse;
 import dev.signalbox.api.v1.SecretStoreSettings;
@@ -11,7 +12,7 @@ import dev.signalbox.core.job.Identity;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.server.security.sso.Urls;
+import dev.signalbox.sso.Urls;
 import dev.signalbox.server.service.secret.SecretStores;
 import java.security.cert.CertificateException;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public record StoreService(AuthStore store) {
     boolean vault = kind.equals(VAULT);
     String address = request.getAddress().replaceFirst("/+$", "");
     require(
-        (!vault && address.isEmpty()) || Urls.isSecureBase(address),
+        (!vault && address.isEmpty()) || SecureUrls.isSecureBase(address),
         "the address must be an https URL such as https://vault.example.com:8200, or http on this machine");
     String audience = or(request.getAudience(), vault ? VAULT : "sts.amazonaws.com");
     require(Identity.isAudience(audience), "give " + Identity.AUDIENCE_FORM);

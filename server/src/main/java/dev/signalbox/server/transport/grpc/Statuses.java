@@ -1,6 +1,6 @@
 package dev.signalbox.server.transport.grpc;
 
-import dev.signalbox.server.compat.sqlflow.ProgramEnded;
+import dev.signalbox.server.rpc.ProgramEnded;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.Status;

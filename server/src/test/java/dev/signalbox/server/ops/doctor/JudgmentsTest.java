@@ -13,7 +13,7 @@ import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.server.platform.config.Address;
 import dev.signalbox.wire.doctor.Checks;
-import dev.signalbox.worker.engine.kubernetes.KubernetesProbe;
+import dev.signalbox.kubernetes.pod.KubernetesProbe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,23 +130,9 @@ class JudgmentsTest {
     assertThat(check.getSummary()).contains("w2");
   }
 
-  private static List<Check.Status> kubernetes(KubernetesProbe.Facts facts, boolean argo) {
-    return EngineChecks.kubernetes(facts, "jobs", argo).stream().map(Check::getStatus).toList();
-  }
 
-  @Test
-  void aMissingPermissionFailsUnlessOnlyFilesNeedIt() {
-    List<String> none = List.of();
-    List<String> one = List.of("get pods");
-    assertThat(kubernetes(new KubernetesProbe.Facts("v1", none, none, none, false), false))
-        .containsExactly(OK);
-    assertThat(kubernetes(new KubernetesProbe.Facts("v1", one, none, none, true), true))
-        .containsExactly(FAILED, OK);
-    assertThat(kubernetes(new KubernetesProbe.Facts("v1", none, one, one, true), true))
-        .containsExactly(WARNING, FAILED);
-    assertThat(kubernetes(new KubernetesProbe.Facts("v1", none, none, none, false), true))
-        .containsExactly(OK, FAILED);
-  }
+
+
 
   private static Check directory(String mode, int format, Optional<Path> foreign) {
     var facts = new DirectoryChecks.Facts(DATA, "signalbox", mode, "" + format, "", foreign);

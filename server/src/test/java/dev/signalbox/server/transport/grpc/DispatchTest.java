@@ -1,5 +1,6 @@
 package dev.signalbox.server.transport.grpc;
 
+import dev.signalbox.server.service.Services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,7 +40,7 @@ final class DispatchTest extends GrpcFixture {
   private final CountDownLatch handling = new CountDownLatch(1);
 
   @Override
-  void registerMore(OperationTable table) {
+  protected void registerMore(OperationTable table, Services service) {
     table.blocking(
         MembersGrpc.getPositionMethod(),
         (caller, request) -> PositionResponse.getDefaultInstance());
@@ -121,14 +122,9 @@ final class DispatchTest extends GrpcFixture {
   }
 
   @Test
-  void sqlFlowAndHealthChecksAreSeen() throws Exception {
+  void healthChecksAreSeen() throws Exception {
     health(channel, "");
     assertThat(calls.next()).isEqualTo("grpc.health.v1.Health/Check grpc anonymous cluster[] OK");
-
-    gate.open();
-    var program = dev.signalbox.api.sqlflow.Request.newBuilder().setSql("select 1").build();
-    SQLFlowGrpc.newBlockingStub(channel).run(program).forEachRemaining(response -> {});
-    assertThat(calls.next()).isEqualTo("proto.SQLFlow/Run grpc anonymous namespace[] OK");
   }
 
   @Test

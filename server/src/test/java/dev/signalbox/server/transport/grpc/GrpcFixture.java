@@ -1,8 +1,8 @@
 package dev.signalbox.server.transport.grpc;
 
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.server.compat.sqlflow.SqlFlowLimits;
-import dev.signalbox.server.compat.sqlflow.SqlFlowService;
+import dev.signalbox.sqlflow.SqlFlowLimits;
+import dev.signalbox.sqlflow.SqlFlowService;
 import dev.signalbox.server.platform.tls.Binding;
 import dev.signalbox.server.platform.tls.ServerTls;
 import dev.signalbox.server.rpc.Gate;
@@ -36,24 +36,22 @@ import org.junit.jupiter.api.AfterEach;
  * A real gRPC server backed by a fake replica, and a channel to it. It rejects users' calls until
  * the test opens the gate.
  */
-abstract class GrpcFixture {
-  static final RunId FIRST = new RunId(1);
+public abstract class GrpcFixture {
+  protected static final RunId FIRST = new RunId(1);
 
-  final FakeReplica engine = new FakeReplica();
-  final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  final Gate gate = new Gate(ServiceLimits.DEFAULT);
-  final RecordedCalls calls = new RecordedCalls();
-  final GrpcServer server = start(gate);
-  final ManagedChannel channel = channel(server);
+  protected final FakeReplica engine = new FakeReplica();
+  protected final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  protected final Gate gate = new Gate(ServiceLimits.DEFAULT);
+  protected final RecordedCalls calls = new RecordedCalls();
+  protected final GrpcServer server = start(gate);
+  protected final ManagedChannel channel = channel(server);
 
   /** Starts another gRPC server on the same fake replica. */
-  final GrpcServer start(Gate at) {
+  protected final GrpcServer start(Gate at) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Services service = engine.service(ServiceLimits.DEFAULT, threads);
     OperationTable table = service.operations();
-    new SqlFlowService(service, SqlFlowLimits.DEFAULT, new SqlFlowJobIds(new byte[32]), threads)
-        .register(table);
-    registerMore(table);
+    registerMore(table, service);
     try {
       return GrpcServer.start(
           new Binding(address, new ServerTls()),
@@ -66,27 +64,27 @@ abstract class GrpcFixture {
   }
 
   /** Runs before the fields of a subclass are set. */
-  void registerMore(OperationTable table) {}
+  protected void registerMore(OperationTable table, Services service) {}
 
-  static ManagedChannel channel(GrpcServer to) {
+  protected static ManagedChannel channel(GrpcServer to) {
     return NettyChannelBuilder.forAddress("127.0.0.1", to.port()).usePlaintext().build();
   }
 
   @AfterEach
-  void stop() {
+  protected void stop() {
     engine.wakeups().close();
     channel.shutdownNow();
     server.close();
     threads.close();
   }
 
-  static ServingStatus health(ManagedChannel at, String service) {
+  protected static ServingStatus health(ManagedChannel at, String service) {
     HealthCheckRequest health = HealthCheckRequest.newBuilder().setService(service).build();
     return HealthGrpc.newBlockingStub(at).check(health).getStatus();
   }
 
   /** Calls with bytes that are sent as they are. */
-  final void call(MethodDescriptor<?, ?> method, byte[] bytes) {
+  protected final void call(MethodDescriptor<?, ?> method, byte[] bytes) {
     MethodDescriptor.Marshaller<byte[]> raw =
         new MethodDescriptor.Marshaller<>() {
           @Override

@@ -1,6 +1,6 @@
 package dev.signalbox.e2e.containers;
 
-import dev.signalbox.worker.engine.argo.StandInArgo;
+import dev.signalbox.kubernetes.argo.StandInArgo;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the Argo contract on a real Kubernetes with a fake Argo controller. */

@@ -62,7 +62,7 @@ class OptimusTest {
         Shell.run(
             "set -e; cd \"$0\"; project=$1; PATH=$2:$PATH\n" + environment + lines,
             temp.toString(),
-            Launcher.root().resolve("lib/jobfile/src/test/resources/optimus").toString(),
+            Launcher.root().resolve("extensions/importers/src/test/resources/optimus").toString(),
             Launcher.root().resolve("bin").toString());
     assertThat(result.exitCode()).as(lines + "\n" + result.output()).isZero();
     return result.output();

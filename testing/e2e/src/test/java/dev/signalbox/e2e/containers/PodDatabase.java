@@ -1,7 +1,7 @@
 package dev.signalbox.e2e.containers;
 
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

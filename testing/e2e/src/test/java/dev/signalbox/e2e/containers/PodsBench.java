@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.TestServer;
-import dev.signalbox.worker.engine.argo.RealArgo;
+import dev.signalbox.kubernetes.argo.RealArgo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

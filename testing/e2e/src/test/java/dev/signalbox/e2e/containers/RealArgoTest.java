@@ -1,6 +1,6 @@
 package dev.signalbox.e2e.containers;
 
-import dev.signalbox.worker.engine.argo.RealArgo;
+import dev.signalbox.kubernetes.argo.RealArgo;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 

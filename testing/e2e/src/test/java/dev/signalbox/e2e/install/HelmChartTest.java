@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.worker.engine.container.HostPrograms;
-import dev.signalbox.worker.engine.kubernetes.KubernetesNamespace;
-import dev.signalbox.worker.engine.kubernetes.SharesCluster;
+import dev.signalbox.kubernetes.pod.KubernetesNamespace;
+import dev.signalbox.kubernetes.pod.SharesCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.rbac.Role;

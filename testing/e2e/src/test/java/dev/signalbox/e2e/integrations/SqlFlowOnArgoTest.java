@@ -2,8 +2,8 @@ package dev.signalbox.e2e.integrations;
 
 import dev.signalbox.e2e.containers.ArgoContract;
 import dev.signalbox.e2e.support.TestServer;
-import dev.signalbox.worker.engine.argo.RealArgo;
-import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.kubernetes.argo.RealArgo;
+import dev.signalbox.kubernetes.pod.KubernetesCluster;
 import dev.signalbox.worker.engine.tck.Recorder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;

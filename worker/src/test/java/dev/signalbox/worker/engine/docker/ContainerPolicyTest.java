@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.worker.engine.container.RestrictedOrders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +18,7 @@ import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.ContainerPolicy;
-import dev.signalbox.worker.engine.kubernetes.PodSpecs;
+import dev.signalbox.kubernetes.pod.PodSpecs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
@@ -31,37 +32,16 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ContainerPolicyTest {
-  @TempDir Path temp;
+class ContainerPolicyTest extends RestrictedOrders {
 
-  private AttemptOrder order(TaskSpec task) throws IOException {
-    List<String> none = List.of();
-    var policy =
-        new NamespacePolicy(
-            "etl", "61001:61002", List.of("*"), List.of(temp.toString()), none, none, none);
-    var key = new AttemptKey(new RunId(1), "a", 1, 1);
-    return ContainerPolicy.apply(
-        new AttemptOrder(key, "etl/job", task, Map.of(), temp).withPolicy(policy));
-  }
 
-  private static TaskSpec command() {
-    return TaskSpec.of("a", new Action.Command(List.of("true")));
-  }
 
-  private static TaskSpec mounting(Path source) {
-    List<String> mounts = List.of(source + ":/data");
-    return command()
-        .withContainer(
-            new Container("image", Container.Pull.MISSING, List.of(), "", "", mounts, 0, 0));
-  }
 
-  private static PodSpec pod(AttemptOrder order) throws CannotRunException {
-    var owner = new PodSpecs.Owner("cluster", "worker");
-    return new PodSpecs(order, "pod", owner, Pod::new, List.of(), Optional.empty())
-        .withDefaultImage("image")
-        .pod()
-        .getSpec();
-  }
+
+
+
+
+
 
   @Test
   void dockerRunsAsThePolicysUser() throws Exception {
@@ -71,20 +51,9 @@ class ContainerPolicyTest {
     assertThat(config.at("/HostConfig/SecurityOpt/0").asText()).isEqualTo("no-new-privileges");
   }
 
-  @Test
-  void aPodRunsAsThePolicysUserWithoutAServiceAccountToken() throws Exception {
-    PodSpec pod = pod(order(mounting(temp).withRunsOn("kubernetes")));
-    SecurityContext main = pod.getContainers().getLast().getSecurityContext();
-    assertThat(main.getRunAsUser()).isEqualTo(61_001);
-    assertThat(main.getAllowPrivilegeEscalation()).isFalse();
-    assertThat(pod.getAutomountServiceAccountToken()).isFalse();
-  }
 
-  @Test
-  void anArgoStepWithTheDefaultImageKeepsTheUser() throws Exception {
-    PodSpec pod = pod(order(command().withRunsOn("argo")));
-    assertThat(pod.getContainers().getLast().getSecurityContext().getRunAsUser()).isEqualTo(61_001);
-  }
+
+
 
   @Test
   void aSubdirectoryIsMountedOnlyIfNoLinkCanLeadElsewhere() throws Exception {

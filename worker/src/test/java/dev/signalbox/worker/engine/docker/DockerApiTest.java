@@ -1,8 +1,13 @@
 package dev.signalbox.worker.engine.docker;
 
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.Headers;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.worker.engine.kubernetes.FakeApiServer;
+import dev.signalbox.kubernetes.pod.FakeApiServer;
 import org.junit.jupiter.api.Test;
 
 /** Tests responses from a proxy in front of the daemon. */
@@ -10,11 +15,12 @@ final class DockerApiTest {
   @Test
   void anErrorInHtmlIsARejectionWithItsText() throws Exception {
     String page = "<html><body><h1>Forbidden</h1>\nDenied by a rule.</body></html>";
-    try (var proxy = new FakeApiServer(exchange -> FakeApiServer.reply(exchange, 403, page))) {
-      DockerApi docker = new DockerApi(DockerHost.parse("tcp://" + proxy.address()));
+    HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", HttpHandlers.of(403, new Headers(), page));
+ proxy.start();
+ try { DockerApi docker = new DockerApi(DockerHost.parse("tcp://127.0.0.1:" + proxy.getAddress().getPort()));
       assertThatThrownBy(() -> docker.start("c"))
           .isInstanceOf(DockerApi.RejectedException.class)
           .hasMessage("status 403: Forbidden Denied by a rule.");
-    }
+    } finally { proxy.stop(0); }
   }
 }

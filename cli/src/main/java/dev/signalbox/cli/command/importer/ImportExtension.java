@@ -1,0 +1,35 @@
+package dev.signalbox.cli.command.importer;
+
+import java.util.function.Consumer;
+import java.io.IOException;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.terminal.CliException;
+import java.nio.file.Path;
+
+/** Converts the jobs of other schedulers to job files. Invalid input throws a {@code CliException}. */
+public interface ImportExtension {
+  /** The directory in a git sync's checkout that gets the job files. */
+  String SYNCED_JOBS = ".signalbox-imported";
+
+  /**
+   * How a git sync imports DAGs.
+   *
+   * @param version 2 or 3, or empty to detect it from the project
+   * @param start the cutover time
+   * @param acceptProblems whether to deploy although some features are not translated
+   */
+  record SyncSettings(String python, String version, String start, boolean acceptProblems) {}
+
+  /** Runs {@code signalbox import crontab}, and returns its exit code. */
+  int crontab(ProcessContext context, String file, String format, Path directory);
+
+  /** Runs {@code signalbox import optimus}, and returns its exit code. */
+  int optimus(ProcessContext context, String project, String into, String plugins, String start);
+
+  /** Runs {@code signalbox import airflow}, and returns its exit code. */
+  int airflow(ProcessContext context, AirflowOptions options, String namespace, TargetOptions target) throws InterruptedException;
+
+  /** Writes the job files for a commit's DAGs into its checkout, which is the context's directory. */
+  void airflowCommit(ProcessContext context, SyncSettings settings, String dags, String namespace, Consumer<String> log) throws IOException, InterruptedException;
+}

@@ -1,0 +1,93 @@
+package dev.signalbox.importers;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of the Python module {@code signalbox_airflow.importer}.
+ *
+ * @param problems what was not translated
+ * @param notes what was translated, but behaves differently
+ * @param shim the file {@link #SHIM} in Base64; empty if no job needs it
+ */
+record AirflowTranslation(
+    List<Dag> jobs, List<Finding> problems, List<Finding> notes, List<Need> needs, String shim) {
+  /** The program in the output directory that runs the tasks which need Airflow. */
+  static final String SHIM = "airflow-shim.pyz";
+
+  /** A job file, and the files that it is derived from, relative to the output directory. */
+  record Dag(
+      String id, String file, String text, int tasks, int nativeTasks, List<String> sources) {}
+
+  /**
+   * A problem or note. The DAG and the task may be empty. If a file fails to load, {@code dag}
+   * names that file.
+   */
+  record Finding(String dag, String task, String message) {}
+
+  enum Kind {
+    SECRET,
+    VARIABLE,
+    POOL
+  }
+
+  /**
+   * A secret, variable or pool that the jobs expect in their namespace, with its value if an export
+   * had it.
+   */
+  record Need(Kind kind, String name, String source, List<String> dags, @Nullable String value) {
+    /** Omits the value, which may be a password. */
+    @Override
+    public String toString() {
+      return kind.name().toLowerCase(Locale.ROOT) + " " + name;
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} if a required field is missing. */
+  static AirflowTranslation of(JsonNode json) {
+    return new AirflowTranslation(
+        list(json, "jobs", AirflowTranslation::dag),
+        list(json, "problems", AirflowTranslation::finding),
+        list(json, "notes", AirflowTranslation::finding),
+        list(json, "needs", AirflowTranslation::need),
+        json.path("shim").asText(""));
+  }
+
+  private static <T> List<T> list(JsonNode json, String field, Function<JsonNode, T> item) {
+    List<T> all = new ArrayList<>();
+    json.required(field).forEach(each -> all.add(item.apply(each)));
+    return List.copyOf(all);
+  }
+
+  private static Dag dag(JsonNode json) {
+    return new Dag(
+        json.required("dag").asText(),
+        json.required("file").asText(),
+        json.required("text").asText(),
+        json.path("tasks").asInt(),
+        json.path("native").asInt(),
+        json.path("sources").valueStream().map(JsonNode::asText).toList());
+  }
+
+  private static Finding finding(JsonNode json) {
+    return new Finding(
+        json.path("dag").asText(""),
+        json.path("task").asText(""),
+        json.required("message").asText());
+  }
+
+  private static Need need(JsonNode json) {
+    JsonNode value = json.path("value");
+    String text = value.isTextual() ? value.asText() : value.toString();
+    return new Need(
+        Kind.valueOf(json.required("kind").asText().toUpperCase(Locale.ROOT)),
+        json.required("name").asText(),
+        json.path("source").asText(""),
+        list(json, "dags", JsonNode::asText),
+        json.hasNonNull("value") ? text : null);
+  }
+}

@@ -1,0 +1,3 @@
+/** Converts an Optimus project to job files. Reads no file. */
+@org.jspecify.annotations.NullMarked
+package dev.signalbox.importers.optimus;

@@ -1,0 +1,127 @@
+package dev.signalbox.secrets;
+
+import dev.signalbox.server.security.identity.StoreClient;
+import dev.signalbox.core.auth.SecretStore;
+import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.platform.tls.TrustedRoots;
+import java.io.IOException;
+import java.net.URI;
+import java.security.GeneralSecurityException;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.Credentials;
+
+/**
+ * Reads AWS Secrets Manager as the role that an attempt's token may assume, never as the server.
+ */
+final class AwsSecretsClient implements StoreClient {
+  private static final int SESSION_NAME_CHARS_MAX = 64;
+
+  /** The shortest that STS allows. */
+  private static final int SESSION_SECONDS = 900;
+
+  private final StsClient sts;
+  private final SecretsManagerClient secrets;
+
+  AwsSecretsClient(SecretStore store, SecretStore.Aws settings)
+      throws GeneralSecurityException, IOException {
+    var http = UrlConnectionHttpClient.builder().connectionTimeout(TIMEOUT).socketTimeout(TIMEOUT);
+    if (!store.caCertificates().isEmpty()) {
+      TrustManager[] trust = TrustedRoots.managers(Pem.certificates(store.caCertificates()));
+      http.tlsTrustManagersProvider(() -> trust);
+    }
+    sts = configure(StsClient.builder().httpClientBuilder(http), store, settings).build();
+    secrets =
+        configure(SecretsManagerClient.builder().httpClientBuilder(http), store, settings).build();
+  }
+
+  /** Everything is explicit, so that the SDK reads no profile and asks no metadata service. */
+  private static <B extends AwsClientBuilder<B, ?>> B configure(
+      B builder, SecretStore store, SecretStore.Aws settings) {
+    if (!store.address().isEmpty()) {
+      builder.endpointOverride(URI.create(store.address()));
+    }
+    return builder
+        .region(Region.of(settings.region()))
+        .credentialsProvider(AnonymousCredentialsProvider.create())
+        .defaultsMode(DefaultsMode.STANDARD)
+        .overrideConfiguration(
+            all ->
+                all.defaultProfileFile(ProfileFile.aggregator().build())
+                    .retryStrategy(AwsRetryStrategy.doNotRetry())
+                    .apiCallTimeout(TIMEOUT));
+  }
+
+  @Override
+  public Session login(String role, String token, String name) throws StoreException {
+    String safe = name.replaceAll("[^\\w+=,.@-]", "-");
+    Credentials assumed =
+        call(
+            () ->
+                sts.assumeRoleWithWebIdentity(
+                        request ->
+                            request
+                                .roleArn(role)
+                                .webIdentityToken(token)
+                                .durationSeconds(SESSION_SECONDS)
+                                .roleSessionName(
+                                    safe.substring(
+                                        0, Math.min(safe.length(), SESSION_NAME_CHARS_MAX))))
+                    .credentials());
+    var credentials =
+        StaticCredentialsProvider.create(
+            AwsSessionCredentials.create(
+                assumed.accessKeyId(), assumed.secretAccessKey(), assumed.sessionToken()));
+    return path -> {
+      String value =
+          call(() ->
+                  secrets.getSecretValue(
+                      request ->
+                          request
+                              .secretId(path)
+                              .overrideConfiguration(own -> own.credentialsProvider(credentials))))
+              .secretString();
+      if (value == null) {
+        throw StoreException.rejected("the secret is binary; store it as text");
+      }
+      return value;
+    };
+  }
+
+  private static <T> T call(Supplier<T> request) throws StoreException {
+    try {
+      return request.get();
+    } catch (AwsServiceException e) {
+      String code =
+          Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "status " + e.statusCode());
+      String reason =
+          code
+              + ": "
+              + Objects.requireNonNullElse(
+                  e.awsErrorDetails().errorMessage(), "no reason was given");
+      // STS has two codes for an issuer that it cannot reach.
+      boolean noKeys =
+          code.equals("IDPCommunicationError")
+              || reason.contains("Couldn't retrieve verification key");
+      throw e.statusCode() >= 500 || e.isThrottlingException() || noKeys
+          ? StoreException.unavailable(reason)
+          : StoreException.rejected(reason);
+    } catch (SdkException e) {
+      throw StoreException.unavailable(String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package dev.signalbox.secrets;
+
+import dev.signalbox.server.security.identity.StoreClient;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Throwables;
+import dev.signalbox.core.auth.SecretStore;
+import dev.signalbox.server.platform.tls.Pem;
+import dev.signalbox.server.platform.tls.TrustedRoots;
+import dev.signalbox.wire.ClusterTrust;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** Reads Vault's key/value engines, of version 1 or 2, after a JWT login. Follows no redirects. */
+final class VaultClient implements StoreClient {
+  private static final int RESPONSE_BYTES_MAX = 2 * 1024 * 1024;
+  private static final int NOT_FOUND = 404;
+
+  /** With these, Vault asks for another try: a standby, a replica that is behind, a rate limit. */
+  private static final Set<Integer> TEMPORARY = Set.of(307, 408, 412, 429, 472, 473);
+
+  private final String address;
+  private final SecretStore.Vault settings;
+  private final HttpClient http;
+
+  VaultClient(SecretStore store, SecretStore.Vault settings)
+      throws GeneralSecurityException, IOException {
+    this.address = store.address();
+    this.settings = settings;
+    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (!store.caCertificates().isEmpty()) {
+      builder.sslContext(TrustedRoots.context(Pem.certificates(store.caCertificates())));
+    }
+    http = builder.build();
+  }
+
+  @Override
+  public Session login(String role, String token, String name) throws StoreException {
+    String body = JSON.createObjectNode().put("role", role).put("jwt", token).toString();
+    JsonNode login =
+        send(
+            request("auth/" + settings.authMount() + "/login")
+                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    String vaultToken = login.path("auth").path("client_token").asText();
+    if (!vaultToken.matches("[!-~]+")) {
+      throw StoreException.rejected("the login returned no token");
+    }
+    return new VaultSession(vaultToken);
+  }
+
+  private final class VaultSession implements Session {
+    private final String token;
+
+    VaultSession(String token) {
+      this.token = token;
+    }
+
+    private HttpRequest.Builder authorized(String path) {
+      return request(path).header("X-Vault-Token", token);
+    }
+
+    @Override
+    public String read(String path) throws StoreException {
+      // As in "vault kv get", a path omits the "data/" that version 2 has after its mount.
+      JsonNode mount = send(authorized("sys/internal/ui/mounts/" + path)).path("data");
+      String root = mount.path("path").asText();
+      if (!Set.of("kv", "generic").contains(mount.path("type").asText())
+          || !path.startsWith(root)) {
+        throw StoreException.rejected("the path is not in a key/value engine");
+      }
+      boolean versioned = mount.path("options").path("version").asText().equals("2");
+      if (versioned && path.startsWith(root + "data/")) {
+        try {
+          return read(path, root, true);
+        } catch (StoreException e) {
+          throw e.isTemporary()
+              ? e
+              : StoreException.rejected(
+                  e.getMessage() + "; write the path without \"data/\", as for \"vault kv get\"");
+        }
+      }
+      return read(path, root, versioned);
+    }
+
+    private String read(String path, String root, boolean versioned) throws StoreException {
+      JsonNode data =
+          send(authorized(versioned ? root + "data/" + path.substring(root.length()) : path))
+              .path("data");
+      return (versioned ? data.path("data") : data).toString();
+    }
+
+    /** Revokes the token, or each attempt would leave a lease in Vault. */
+    @Override
+    public void close() {
+      var revoke =
+          authorized("auth/token/revoke-self")
+              .timeout(TIMEOUT)
+              .POST(HttpRequest.BodyPublishers.noBody());
+      var _ = http.sendAsync(revoke.build(), HttpResponse.BodyHandlers.discarding());
+    }
+  }
+
+  private HttpRequest.Builder request(String path) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + "/v1/" + path));
+    return settings.namespace().isEmpty()
+        ? request
+        : request.header("X-Vault-Namespace", settings.namespace());
+  }
+
+  private JsonNode send(HttpRequest.Builder request) throws StoreException {
+    HttpResponse<String> response = exchange(request.build());
+    int status = response.statusCode();
+    JsonNode body;
+    try {
+      body = JSON.readTree(response.body());
+    } catch (JsonProcessingException e) {
+      body = MissingNode.getInstance();
+    }
+    if (status == 200 && body.isObject()) {
+      return body;
+    }
+    String errors =
+        body.path("errors").valueStream().map(JsonNode::asText).collect(Collectors.joining("; "));
+    String reason =
+        errors.isEmpty()
+            ? (status == NOT_FOUND
+                ? "nothing exists at that path, or its latest version is deleted"
+                : "it returned status " + status)
+            : errors
+                .replaceAll("\\d+ errors? occurred:|\\t\\* ", "")
+                .strip()
+                .replaceAll("\\s+", " ");
+    // Vault answers 400 if it cannot fetch the issuer's keys, as during a failover.
+    boolean temporary =
+        status >= 500 || TEMPORARY.contains(status) || reason.contains("fetching keys");
+    throw temporary ? StoreException.unavailable(reason) : StoreException.rejected(reason);
+  }
+
+  private HttpResponse<String> exchange(HttpRequest request) throws StoreException {
+    CompletableFuture<HttpResponse<String>> response =
+        http.sendAsync(
+            request,
+            HttpResponse.BodyHandlers.limiting(
+                HttpResponse.BodyHandlers.ofString(), RESPONSE_BYTES_MAX));
+    try {
+      return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw StoreException.unavailable("it did not respond within " + TIMEOUT.toSeconds() + " s");
+    } catch (ExecutionException e) {
+      throw StoreException.unavailable(
+          ClusterTrust.rejection(e)
+              .map(
+                  why ->
+                      "its certificate is not accepted ("
+                          + why
+                          + "); a private CA needs --store-ca-cert")
+              .orElse(
+                  e.getCause() instanceof ConnectException
+                      ? "cannot connect to " + address
+                      : String.valueOf(Throwables.getRootCause(e).getMessage())));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StoreException.unavailable("the request was interrupted");
+    } finally {
+      response.cancel(true);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.signalbox.sso;
+
+import dev.signalbox.api.v1.GroupRoles;
+import dev.signalbox.api.v1.ListGroupsRequest;
+import dev.signalbox.api.v1.ListGroupsResponse;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.GroupBinding;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.wire.GrantMessages;
+import java.util.Optional;
+
+/** The API calls for the roles of groups. */
+record GroupCalls(AuthStore store) {
+  GroupRoles set(GroupRoles request) {
+    var _ = store.authority();
+    if (!GroupBinding.isName(request.getGroup())) {
+      throw SsoErrors.invalid("a group's name has 1 to 256 characters, and no control characters");
+    }
+    Grants grants;
+    try {
+      grants = GrantMessages.grants(request.getGrantsList());
+    } catch (IllegalArgumentException e) {
+      throw SsoErrors.invalid(String.valueOf(e.getMessage()));
+    }
+    if (grants.isEmpty()) {
+      throw SsoErrors.invalid(
+          "a group needs a role; to remove all, use: signalbox auth group delete");
+    }
+    GroupBinding binding = new GroupBinding(request.getGroup(), grants);
+    store.update(GroupBinding.KIND, binding.group(), _ -> Optional.of(binding));
+    return message(binding);
+  }
+
+  ListGroupsResponse list(ListGroupsRequest request) {
+    var page =
+        store.page(
+            GroupBinding.KIND, request.getPageSize(), request.getPageToken(), GroupCalls::message);
+    return ListGroupsResponse.newBuilder()
+        .addAllGroups(page.items())
+        .setNextPageToken(page.nextToken())
+        .build();
+  }
+
+  GroupRoles delete(String group) {
+    GroupBinding binding =
+        store
+            .now()
+            .get(GroupBinding.KIND, group)
+            .orElseThrow(
+                () ->
+                    AuthErrors.notFound(
+                        "group %s has no roles; see: signalbox auth group list"
+                            .formatted(Quoting.quote(group))));
+    store.update(GroupBinding.KIND, group, _ -> Optional.empty());
+    return message(binding);
+  }
+
+  private static GroupRoles message(GroupBinding binding) {
+    return GroupRoles.newBuilder()
+        .setGroup(binding.group())
+        .addAllGrants(GrantMessages.messages(binding.grants()))
+        .build();
+  }
+}

@@ -1,3 +1,0 @@
-/** Converts a crontab to job files. Reads no file. */
-@org.jspecify.annotations.NullMarked
-package dev.signalbox.jobfile.crontab;

@@ -1,3 +1,0 @@
-/** Converts an Optimus project to job files. Reads no file. */
-@org.jspecify.annotations.NullMarked
-package dev.signalbox.jobfile.optimus;

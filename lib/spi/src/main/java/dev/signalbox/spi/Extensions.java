@@ -1,0 +1,25 @@
+package dev.signalbox.spi;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.Comparator;
+
+
+/**
+ * Finds the implementations of an extension interface on the class path. An implementation is a small class without state, which loads its libraries only when they are used.
+ */
+public final class Extensions {
+  private Extensions() {}
+
+  /** In the order of their class names, which is the same in every program. */
+  public static <T> List<T> all(Class<T> type) {
+    return ServiceLoader.load(type, type.getClassLoader()).stream()
+        .sorted(Comparator.comparing(provider -> provider.type().getName()))
+        .map(ServiceLoader.Provider::get)
+        .toList();
+  }
+
+  /** Returns the implementation of an interface that every complete installation has. */
+  public static <T> T require(Class<T> type) {
+    return all(type).stream().findFirst().orElseThrow(() -> new IllegalStateException("the installation is incomplete: no extension implements " + type.getName()));
+  }
+}

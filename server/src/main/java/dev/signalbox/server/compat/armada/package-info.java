@@ -1,3 +1,0 @@
-/** Connects Armada's Job Service to this server and its cluster. Must not know runs. */
-@org.jspecify.annotations.NullMarked
-package dev.signalbox.server.compat.armada;

@@ -1,0 +1,35 @@
+package dev.signalbox.server.extension;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.cluster.OtherServers;
+import dev.signalbox.server.service.Services;
+import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.server.rpc.OperationTable;
+import java.io.IOException;
+import dev.signalbox.wire.doctor.Probes;
+import dev.signalbox.server.platform.config.ServerConfig;
+
+
+/** Serves API calls. They pass the dispatcher, which authorizes, audits and measures them. */
+public interface ApiExtension {
+  /** The parts of the server that an extension may use. */
+  record Host(ServerContext context, OtherServers others, Services services, AuthStore auth) {}
+
+  /** An extension's part of one server. */
+  interface Handlers {
+    /** Called once, before the ports accept calls. */
+    void register(OperationTable table);
+
+    /** Called when the server begins to stop, so that waiting calls return. */
+    default void endWaits() {}
+  }
+
+  /**
+   * Called while a server starts, before its log is replayed. Add metrics, and resources to close, to the host's context.
+   *
+   * @throws IOException if the configuration cannot be used; the server then does not start
+   */
+  Handlers open(Host host) throws IOException;
+
+  /** Starts the extension's checks for {@code signalbox doctor}. No server need be running. */
+  default void startChecks(Probes probes, ServerConfig config) {}
+}

@@ -1,0 +1,132 @@
+package dev.signalbox.checks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.KeyTable;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The key tables of the reference page are generated. {@code -Dsignalbox.golden=write} rewrites
+ * them.
+ */
+class JobFileReferenceTest {
+  private static final Path PAGE = Path.of("../../docs/reference/job-file.md");
+  private static final Pattern SECTION =
+      Pattern.compile("(?s)(<!-- keys: (\\w+) -->\n).*?(<!-- end -->)");
+
+  private final Map<String, KeyTable<?>> tables = new TreeMap<>();
+
+  JobFileReferenceTest() {
+    collect(JobKeys.TABLE);
+  }
+
+  private void collect(Object schema) {
+    if (schema instanceof KeyTable<?> table) {
+      assertThat(tables.computeIfAbsent(table.name(), _ -> table)).isSameAs(table);
+      table.keys().forEach(key -> collect(key.type().schema()));
+    } else if (schema instanceof Map<?, ?> map) {
+      map.values().forEach(this::collect);
+    } else if (schema instanceof List<?> list) {
+      list.forEach(this::collect);
+    }
+  }
+
+  @Test
+  void everyMapHasASection() throws IOException {
+    assertThat(SECTION.matcher(Files.readString(PAGE)).results().map(found -> found.group(2)))
+        .containsExactlyInAnyOrderElementsOf(tables.keySet());
+  }
+
+  @Test
+  void sectionsAreCurrent() throws IOException {
+    String current =
+        SECTION
+            .matcher(Files.readString(PAGE))
+            .replaceAll(found -> "$1" + Matcher.quoteReplacement(section(found.group(2))) + "$3");
+    if ("write".equals(System.getProperty("signalbox.golden"))) {
+      Files.writeString(PAGE, current);
+    }
+    assertThat(Files.readString(PAGE))
+        .as("rewrite the page with -Dsignalbox.golden=write")
+        .isEqualTo(current);
+  }
+
+  @Test
+  void theTableOfKindsIsCurrent() throws IOException {
+    String current =
+        Files.readString(PAGE)
+            .replaceFirst(
+                "(?s)(<!-- kinds -->\n).*?(<!-- end -->)",
+                "$1" + Matcher.quoteReplacement(kinds()) + "$2");
+    if ("write".equals(System.getProperty("signalbox.golden"))) {
+      Files.writeString(PAGE, current);
+    }
+    assertThat(Files.readString(PAGE)).contains(kinds());
+  }
+
+  /** Kinds that treat all keys alike share a row. */
+  private static String kinds() {
+    Map<String, List<String>> rows = new LinkedHashMap<>();
+    for (TaskKind kind : TaskKind.values()) {
+      String row =
+          names(
+                  key ->
+                      kind.accepts(key)
+                          && !key.name().equals(kind.action())
+                          && !TaskKind.COMMON.contains(key.name()))
+              + " | "
+              + names(
+                  key ->
+                      kind.accepts(key)
+                          && TaskKeys.DEFAULTS.keys().contains(key)
+                          && !kind.inherits(key));
+      rows.computeIfAbsent(row, _ -> new ArrayList<>()).add("`" + kind.title() + "`");
+    }
+    return rows.entrySet().stream()
+        .map(row -> "| " + String.join("; ", row.getValue()) + " | " + row.getKey() + " |\n")
+        .collect(
+            Collectors.joining(
+                "",
+                "Every task accepts "
+                    + names(key -> TaskKind.COMMON.contains(key.name()))
+                    + ".\n\n| kind | further keys | not taken from `defaults` |\n|---|---|---|\n",
+                ""));
+  }
+
+  private static String names(Predicate<Key<TaskSpec, ?>> selected) {
+    return TaskKeys.TABLE.keys().stream()
+        .filter(selected)
+        .map(key -> "`" + key.name() + "`")
+        .collect(Collectors.joining(", "));
+  }
+
+  private String section(String name) {
+    KeyTable<?> table = Objects.requireNonNull(tables.get(name), name);
+    if (!table.equals(TaskKeys.TABLE) && TaskKeys.TABLE.keys().containsAll(table.keys())) {
+      return "`" + String.join("`, `", table.names()) + "`.\n";
+    }
+    return table.keys().stream()
+        .map(
+            key ->
+                "| `%s` | %s | %s |\n".formatted(key.name(), key.type().name(), key.description()))
+        .collect(Collectors.joining("", "| key | type | meaning |\n|---|---|---|\n", ""));
+  }
+}
