@@ -24,6 +24,7 @@
     <module>server</module>
     <module>cli</module>
     <module>extensions/armada</module>
+    <module>extensions/http</module>
     <module>extensions/importers</module>
     <module>extensions/kubernetes</module>
     <module>extensions/ml</module>

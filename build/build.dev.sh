@@ -190,6 +190,7 @@ dist_assemble() {
   dist_class_path cli cli -- cli spi &&
     dist_class_path server server -- server spi &&
     dist_class_path keeper worker -- &&
+    dist_class_path task-program worker -- spi &&
     dist_class_path sql-program sql copy -- sql || return 1
   # Left by a build of another version.
   find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1

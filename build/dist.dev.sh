@@ -136,7 +136,7 @@ dist_program() { # DIR STAMP
   local name
   mkdir -p "$1"/{bin,cp,lib,prepared}
   cp -al "$packages/runtime/java" "$1/runtime"
-  for name in cli server keeper sql-program; do
+  for name in cli server keeper sql-program task-program; do
     echo "$(<"$dist/cp/$name"):@LIB@/signalbox-pem.jar" >"$1/cp/$name"
   done
   # Only the jars on a class path: target/dist/lib also has those of earlier builds.

@@ -1,4 +1,4 @@
-# How each of the four programs is started. Sourced by bin/signalbox and by the launcher of the packages
+# How each program is started. Sourced by bin/signalbox and by the launcher of the packages
 # (build/package/signalbox.sh). Both set root, dist, JDK and JDK_VERSION.
 
 # The launcher of the packages sets this, and defines add_package_flags.
@@ -22,9 +22,10 @@ launch_command() { # ARGS...
   case ${1-} in
     server) shift && launch server "$@" ;;
     worker) launch server "$@" ;;
-    # A server starts these two through the launcher.
+    # A server or worker starts these through the launcher.
     keeper) shift && launch keeper "$@" ;;
     sql-program) shift && launch sql-program "$@" ;;
+    task-program) shift && launch task-program "$@" ;;
     *) launch cli "$@" ;;
   esac
 }
@@ -132,6 +133,10 @@ launch() { # PROGRAM ARGS...
       flags+=(--add-opens=java.base/java.nio=ALL-UNNAMED)
       # Its frames keep the true stdout. What a program writes to /dev/stdout must not get between them: it goes to stderr.
       exec 3>&1 1>&2
+      ;;
+    task-program)
+      class=dev.signalbox.spi.task.TaskProgram more=''
+      flags+=(-XX:TieredStopAtLevel=1 -Xms16m -Xmx256m)
       ;;
   esac
 

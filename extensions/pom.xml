@@ -7,6 +7,7 @@
   <name>Signalbox extensions: the list of those that are shipped</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-importers</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-kubernetes</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-ml</artifactId><version>${project.version}</version></dependency>

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-python</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

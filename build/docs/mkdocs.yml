@@ -52,6 +52,7 @@ nav:
           - guides/expressions.md
           - guides/outcomes.md
           - guides/waiting.md
+          - guides/http.md
           - guides/approvals.md
           - guides/state.md
           - guides/testing.md

@@ -6,6 +6,7 @@
   <name>Signalbox job file: documents to jobs, with places and hints</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-spi</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>org.mnode.ical4j</groupId><artifactId>ical4j</artifactId></dependency>
     <dependency><groupId>com.hubspot.jinjava</groupId><artifactId>jinjava</artifactId></dependency>

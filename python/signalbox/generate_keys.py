@@ -18,9 +18,12 @@ HEAD = '''"""The keys of a job file. generate_keys.py writes this file from the 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
-from typing import Literal, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypedDict
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
 '''
 
 
@@ -69,10 +72,22 @@ def typed_dict(name: str, properties: dict[str, Any], base: str = "TypedDict") -
     return "\n".join(lines) + "\n"
 
 
+def task_types(names: list[str]) -> str:
+    """A method of `task` for each type that an extension declares."""
+    text = '\n\nclass TaskTypes:\n    """The task types of extensions."""\n\n'
+    text += "    _define: Callable[[str, Mapping[str, object]], Any]\n"
+    for name in names:
+        parameters = f"self, settings: {class_name(name)}, /, **keys: Unpack[Options]"
+        text += f"\n    def {name}({parameters}) -> Any:\n"
+        text += f'        return self._define("{name}", {{"{name}": settings, **keys}})\n'
+    return text
+
+
 def source(schema: dict[str, Any]) -> str:
     tables = {"job": schema["properties"]}
     tables.update({name: table["properties"] for name, table in schema["$defs"].items()})
-    options = {key: each for key, each in tables["task"].items() if key not in ACTIONS}
+    types = [key for key, each in tables["task"].items() if "x-outputs" in each]
+    options = {key: each for key, each in tables["task"].items() if key not in (*ACTIONS, *types)}
     options["name"] = {"type": "string"}
     own = ("params", "for-each", "into", "setup", "parallel", "retry", "wait", "separate")
     text = HEAD
@@ -81,6 +96,7 @@ def source(schema: dict[str, Any]) -> str:
     text += typed_dict("Task", beyond_hook, "Hook")
     text += typed_dict("FunctionKeys", {key: options[key] for key in options if key not in own})
     text += typed_dict("Options", {key: options[key] for key in own}, "FunctionKeys")
+    text += task_types(types)
     text += "\n\nNESTED: dict[str, dict[str, str]] = {\n"
     for name, keys in tables.items():
         inner = {key: nested(each) for key, each in keys.items() if nested(each)}

@@ -88,6 +88,15 @@ def test_each_example_has_a_python_form(tmp_path):
     assert without_file(validated(examples, ".")) == without_file(expected)
 
 
+def test_the_task_type_of_an_extension_is_a_function_of_task(tmp_path):
+    settings = {"url": "https://example.com/", "query": {"page_size": 5}}
+    document = {"tasks": {"http": {"http": settings, "retries": 1}}}
+    (tmp_path / "a.yaml").write_text(json.dumps(document))
+    (tmp_path / "a.py").write_text(f"{HEAD}@job\ndef a():\n    task.http({settings}, retries=1)\n")
+
+    assert without_file(validated(tmp_path, "a.py")) == without_file(validated(tmp_path, "a.yaml"))
+
+
 def test_calls_compile_to_needs_references_and_conditions(tmp_path):
     (tmp_path / "steps.py").write_text(
         HEAD

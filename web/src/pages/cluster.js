@@ -77,6 +77,7 @@ function Servers() {
               ['Tasks and slots', ({ running, slots }) => html`<${Usage} used=${running} total=${slots} />`],
               ['Resources', resourcesOf, 'text wide'],
               ['Labels', ({ labels = [] }) => labels.map((label) => html`<${Tag}>${label}<//> `), 'text wide'],
+              ['Task types', ({ taskTypes = [] }) => taskTypes.join(', '), 'text wide'],
               ['Version', ({ build }) => build?.version ?? '—', 'number wide'],
               [ACTIONS, drainButton, 'tight'],
             ])

@@ -123,7 +123,15 @@ class TaskDecorator:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):
             raise AttributeError(name)
-        return getattr(importlib.import_module("signalbox.task"), name)
+        module = importlib.import_module("signalbox.task")
+        if hasattr(module, name):
+            return getattr(module, name)
+        # Imported only now, because it loads `typing`, which would slow down every task.
+        method = getattr(importlib.import_module("signalbox._keys").TaskTypes, name, None)
+        return method.__get__(self) if method else getattr(module, name)
+
+    def _define(self, kind: str, keys: dict[str, object]) -> Any:
+        return _builder(f"task.{kind}").define(kind, keys)
 
     def define(self, name: str, /, **keys: object) -> Any:
         return _builder("task.define").define(name, {"name": name, **keys})

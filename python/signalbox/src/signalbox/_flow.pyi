@@ -43,7 +43,7 @@ class Job(Generic[_P, _R_co]):
     ) -> Outcome:
         """Runs the job in this process. `stubs` has results, or functions, by task name."""
 
-class TaskDecorator:
+class TaskDecorator(_keys.TaskTypes):
     TaskError = _module.TaskError
     TaskInfo = _module.TaskInfo
     Window = _module.Window

@@ -138,6 +138,7 @@ public enum ErrorCode {
   PYTHON_INSTALL_FAILED("SB-EXEC-040", Status.NONE, Retry.YES, "the dependencies of a [Python](../guides/python-tasks.md) or dbt task could not be installed", "read the installer's output in the task's log"),
   PYTHON_CALL_INVALID("SB-EXEC-041", Status.NONE, Retry.NO, "a Python task's function is missing, does not accept its arguments, or returned something other than a dictionary", "correct `python`, `params` or the function"),
   DBT_FAILED("SB-EXEC-042", Status.NONE, Retry.NO, "a [dbt task](../guides/dbt.md) could not start, selected nothing, or has failed nodes", "correct what the message names, then use `retry --failed --latest`"),
+  EXEC_EXTENSION_FAILED("SB-EXEC-043", Status.NONE, Retry.CHECK_FIRST, "a task of an [extension's type](job-file.md#types-of-extensions), such as `http`, has failed", "the message says why, and the task's log may have details"),
   EXEC_INTERNAL("SB-EXEC-500", Status.NONE, Retry.YES, "an internal error ended a container or wait-for attempt", "report the error with the log of the worker; the retry policy of the task applies"),
   ENGINE_NOT_FOUND("SB-EXECUTOR-404", Status.NONE, Retry.NO, "a worker received a kind of task that it cannot run", "run the task on a worker that has the required engine"),
   FAKE_SCRIPT_INVALID("SB-FAKE-400", Status.NONE, Retry.NO, "a line in a fake task's script is invalid", "correct the line that the message names"),

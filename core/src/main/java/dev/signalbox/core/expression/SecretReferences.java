@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** References to secrets, which are allowed only in a task's environment. */
+/** References to secrets, which are allowed in a task's environment and an extension's settings. */
 public final class SecretReferences {
   private static final String NAME = "([A-Za-z0-9_][A-Za-z0-9_.-]*)";
   private static final Pattern SECRET = Pattern.compile("\\$\\{secrets\\." + NAME + "}");
@@ -31,10 +31,10 @@ public final class SecretReferences {
     return "${secret-files." + name + "}";
   }
 
-  /** The secrets that the task's environment names, without the namespace. */
+  /** The secrets that the task refers to, without the namespace. */
   public static Set<String> names(TaskSpec task) {
     Set<String> names = new TreeSet<>(files(task).values());
-    task.env().values().forEach(value -> namesIn(value).forEach(names::add));
+    task.env().values().forEach(value -> namesIn(value).forEach(names::add)); if (task.action() instanceof Action.Extension own) { own.texts().forEach(value -> namesIn(value).forEach(names::add)); }
     return names;
   }
 
@@ -54,10 +54,10 @@ public final class SecretReferences {
 
   /** Whether the task names a secret where other users of the machine could read it. */
   public static boolean areExposed(TaskSpec task) {
-    // The targets of copies are not on a command line.
-    boolean copies = task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
+    // The targets of copies and the settings of extensions are not on a command line.
+boolean hidden = task.action() instanceof Action.Extension || task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
     return namesIn(task.workdir()).findAny().isPresent()
-        || (!copies
+        || (!hidden
             && task.action().texts().stream()
                 .flatMap(SecretReferences::namesIn)
                 .findAny()

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
+// Exempt from file-length: it is the one list of the kinds of tasks.
 /**
  * What a task does. Each kind of task is a record here, and {@link ActionCodec} stores it. Code
  * that treats several kinds alike asks for their family, such as {@link Wait}.
@@ -295,6 +296,23 @@ public sealed interface Action {
     @Override
     public Action map(UnaryOperator<String> change) {
       return new Dbt(TreeMaps.mapValues(options, change), Argument.map(params, change));
+    }
+  }
+
+  /**
+   * A task of a type that an extension declares. The state machine treats all such types alike.
+   *
+   * @param kind the name of the type
+   * @param settings by key; an entry of a map has the key {@code KEY.NAME}
+   */
+  record Extension(String kind, Map<String, String> settings) implements Program {
+    public Extension {
+      settings = Bounds.copy(settings);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Extension(kind, TreeMaps.mapValues(settings, change));
     }
   }
 

@@ -120,7 +120,8 @@ public enum Feature {
   SETTINGS_VERSIONS(FeatureLevel.L5, "commands that depend on the security settings"),
 
   /** Before, raising the level changed the rules of existing jobs, runs and backfills. */
-  JOB_RULES(FeatureLevel.L6, "the job key \"rules\"");
+  JOB_RULES(FeatureLevel.L6, "the job key \"rules\""),
+  TASK_TYPES(FeatureLevel.L6, "the task types of extensions");
 
   private final FeatureLevel since;
   private final String description;

@@ -32,7 +32,20 @@ public final class Labels {
 
   private static final WorkerId FOUNDER = new WorkerId("n1");
 
+  /** Starts the label of each task type that a worker has. A user's label cannot have a space. */
+  private static final String TASK_TYPE = "the task type ";
+
   private Labels() {}
+
+  public static String ofTaskType(String type) { return TASK_TYPE + type; }
+
+  public static List<String> taskTypes(List<String> labels) {
+    return labels.stream().filter(label -> label.startsWith(TASK_TYPE)).map(label -> label.substring(TASK_TYPE.length())).toList();
+  }
+
+  public static List<String> withoutTaskTypes(List<String> labels) {
+    return labels.stream().filter(label -> !label.startsWith(TASK_TYPE)).toList();
+  }
 
   /** The worker's implicit labels. */
   static List<String> of(WorkerId worker) {
@@ -69,6 +82,7 @@ public final class Labels {
     if (isSql) {
       return Datasource.usesDefault(task) ? DEFAULT_DATABASE : SERVER;
     }
-    return task.action() instanceof Action.Fake ? SERVER : "";
+    if (task.action() instanceof Action.Extension own) { return ofTaskType(own.kind()); }
+return task.action() instanceof Action.Fake ? SERVER : "";
   }
 }

@@ -33,8 +33,10 @@ public final class Engines {
   }
 
   public static boolean isInWorkflow(TaskSpec task) {
-    return task.runsOn().contains(ARGO) && isProgram(task);
-  }
+    return task.runsOn().contains(ARGO) && canRunInContainer(task); }
+
+ /** A task's image does not have the code of extensions. */
+ private static boolean canRunInContainer(TaskSpec task) { return isProgram(task) && !(task.action() instanceof Action.Extension); }
 
   public static boolean isInPod(TaskSpec task) {
     return isInWorkflow(task) || (!task.container().isNone() && task.runsOn().contains(KUBERNETES));
@@ -73,7 +75,7 @@ public final class Engines {
     if (!isInContainer(task)) {
       return Optional.empty();
     }
-    if (!isProgram(task)) {
+    if (!canRunInContainer(task)) {
       return Optional.of("only a command, a script or sql runs in a container");
     }
     if (task.container().isNone() && !task.limits().umask().isEmpty()) {

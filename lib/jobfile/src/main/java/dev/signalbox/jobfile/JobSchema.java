@@ -59,27 +59,27 @@ public final class JobSchema {
     if (tables.equals(List.of(TaskKeys.TABLE)) || tables.equals(List.of(TaskKeys.HOOK))) {
       object.put(
           "allOf",
-          Stream.of(TaskKind.values()).map(kind -> restriction(kind, TaskKeys.TABLE)).toList());
+          restrictions(TaskKeys.TABLE));
     } else if (tables.contains(JobKeys.SINGLE_TASK)) {
       object.put(
           "allOf",
-          Stream.of(TaskKind.values())
-              .map(kind -> restriction(kind, JobKeys.SINGLE_TASK))
-              .toList());
+          restrictions(JobKeys.SINGLE_TASK));
     }
     return object;
   }
 
+private static List<Map<String, Object>> restrictions(KeyTable<TaskSpec> table) { return Stream.of(TaskKind.values()).flatMap(kind -> kind.actions().stream().map(action -> restriction(kind, action, table))).toList(); }
+
   /** The schema rule that forbids the keys that this kind of task does not accept. */
-  private static Map<String, Object> restriction(TaskKind kind, KeyTable<TaskSpec> table) {
-    Map<String, Object> selector = new TreeMap<>(Map.of("required", List.of(kind.action())));
+  private static Map<String, Object> restriction(TaskKind kind, String action, KeyTable<TaskSpec> table) {
+    Map<String, Object> selector = new TreeMap<>(Map.of("required", List.of(action)));
     if (!kind.target().isEmpty()) {
-      selector.put("properties", Map.of(kind.action(), Map.of("required", List.of(kind.target()))));
+      selector.put("properties", Map.of(action, Map.of("required", List.of(kind.target()))));
     } else if (kind == TaskKind.DETACHED_JOB) {
-      selector.put("required", List.of(kind.action(), TaskKeys.WAIT.name()));
+      selector.put("required", List.of(action, TaskKeys.WAIT.name()));
       selector.put("properties", Map.of(TaskKeys.WAIT.name(), Map.of("const", false)));
     } else if (kind == TaskKind.AWAITED_JOB) {
-      selector.put("required", List.of(kind.action(), TaskKeys.SEPARATE.name()));
+      selector.put("required", List.of(action, TaskKeys.SEPARATE.name()));
       selector.put("properties", Map.of(TaskKeys.SEPARATE.name(), Map.of("const", true)));
     }
     List<String> others =

@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.queue.Labels;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.queue.ReadyQueues;
@@ -100,7 +101,7 @@ public final class ClusterDescription {
           info.addWorkersBuilder()
               .setId(worker.id().value())
               .setSlots(worker.slots())
-              .addAllLabels(worker.labels())
+              .addAllLabels(Labels.withoutTaskTypes(worker.labels())).addAllTaskTypes(Labels.taskTypes(worker.labels()))
               .setDrained(readyQueues.policy().isDrained(worker.id()))
               .setRunning(worker.running());
       readyQueues

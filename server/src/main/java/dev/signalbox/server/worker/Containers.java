@@ -1,5 +1,6 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.spi.task.TaskType;
 import java.util.concurrent.CompletableFuture;
 import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.spi.Extensions;
@@ -94,7 +95,8 @@ return Extensions.require(PodExtension.class).addToServer(new PodExtension.Host(
     worker.kubernetes().stream()
         .flatMap(place -> place.named().keySet().stream())
         .forEach(name -> labels.add(Labels.POD_TEMPLATE + "=" + name));
-    return labels;
+    TaskType.installed().forEach(type -> labels.add(Labels.ofTaskType(type.name())));
+return labels;
   }
 
   /** An id that distinguishes clusters on a shared Docker daemon without revealing the key. */

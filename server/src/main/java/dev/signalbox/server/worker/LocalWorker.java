@@ -142,7 +142,7 @@ public final class LocalWorker implements AutoCloseable {
                 List.of("command", "script"),
                 staging.around(
                     "process",
-                    listener -> new ProcessEngine(places, supervisors, listener, launcher("job"))))
+                    listener -> new ProcessEngine(places, supervisors, listener, launcher("job"), launcher("task-program"))))
             .with(List.of(Action.Wait.KIND), ProbeEngine::new)
             .with(
                 List.of("sql"),

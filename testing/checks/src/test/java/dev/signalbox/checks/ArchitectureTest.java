@@ -56,7 +56,7 @@ final class ArchitectureTest {
           Map.entry("rows", List.of("core")),
           Map.entry("spi", List.of("core")),
           Map.entry("arrow", List.of("core", "rows", "api")),
-          Map.entry("jobfile", List.of("core")),
+          Map.entry("jobfile", List.of("core", "spi")),
           Map.entry("sql", List.of("core", "rows", "spi")),
           Map.entry("tabular", List.of("core", "rows")),
           Map.entry("copy", List.of("core", "rows", "sql", "tabular")),
@@ -64,7 +64,7 @@ final class ArchitectureTest {
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "rows", "api", "files")),
           Map.entry("python", List.of("core")),
-          Map.entry("worker", List.of("core", "rows", "files", "python")),
+          Map.entry("worker", List.of("core", "rows", "files", "python", "spi")),
           Map.entry(
               "cli",
               List.of("core", "rows", "api", "arrow", "files", "jobfile", "python", "spi", "sql", "wire")),

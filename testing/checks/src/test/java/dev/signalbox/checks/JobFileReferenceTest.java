@@ -1,5 +1,8 @@
 package dev.signalbox.checks;
 
+import dev.signalbox.spi.task.TaskType;
+import dev.signalbox.jobfile.JobFile;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.TaskSpec;
@@ -52,7 +55,19 @@ class JobFileReferenceTest {
   @Test
   void everyMapHasASection() throws IOException {
     assertThat(SECTION.matcher(Files.readString(PAGE)).results().map(found -> found.group(2)))
-        .containsExactlyInAnyOrderElementsOf(tables.keySet());
+        .containsExactlyInAnyOrderElementsOf(tables.keySet().stream().filter(name -> !TaskKind.EXTENSION.actions().contains(name)).toList()); }
+
+  @Test
+  void theTypesOfExtensionsAreCurrent() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (TaskType.Declaration type : TaskType.installed()) {
+      String example = type.name() + ": " + type.example();
+      assertThat(JobFile.parse(example.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""))).isInstanceOf(JobFile.Result.Good.class);
+      text.append("#### %s\n\n%s\n\n```yaml\n%s\n```\n\n%s\n| output | meaning |\n|---|---|\n".formatted(type.name(), type.description(), example, section(type.name())));
+      type.outputs().forEach(each -> text.append("| `%s` | %s |\n".formatted(each.name(), each.description())));
+      text.append('\n');
+    }
+    assertSection("types", text.toString());
   }
 
   @Test
@@ -70,16 +85,18 @@ class JobFileReferenceTest {
   }
 
   @Test
-  void theTableOfKindsIsCurrent() throws IOException {
+  void theTableOfKindsIsCurrent() throws IOException { assertSection("kinds", kinds()); }
+
+private static void assertSection(String name, String text) throws IOException {
     String current =
         Files.readString(PAGE)
             .replaceFirst(
-                "(?s)(<!-- kinds -->\n).*?(<!-- end -->)",
-                "$1" + Matcher.quoteReplacement(kinds()) + "$2");
+                "(?s)(<!-- " + name + " -->\n).*?(<!-- end -->)",
+                "$1" + Matcher.quoteReplacement(text) + "$2");
     if ("write".equals(System.getProperty("signalbox.golden"))) {
       Files.writeString(PAGE, current);
     }
-    assertThat(Files.readString(PAGE)).contains(kinds());
+    assertThat(Files.readString(PAGE)).contains(text);
   }
 
   /** Kinds that treat all keys alike share a row. */
@@ -90,7 +107,7 @@ class JobFileReferenceTest {
           names(
                   key ->
                       kind.accepts(key)
-                          && !key.name().equals(kind.action())
+                          && !kind.actions().contains(key.name())
                           && !TaskKind.COMMON.contains(key.name()))
               + " | "
               + names(

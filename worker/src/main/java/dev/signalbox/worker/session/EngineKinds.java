@@ -40,7 +40,8 @@ public final class EngineKinds {
           Action.Probe _,
           Action.DatasetWait _ ->
           task.action().kind();
-      case Action.AwaitedJob _ -> Action.Wait.KIND;
+      case Action.Extension _ -> "command";
+case Action.AwaitedJob _ -> Action.Wait.KIND;
       // The state machine runs these, so no engine has their kind.
       case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
     };

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
@@ -50,7 +51,8 @@ final class HeldOrders {
     TaskSpec task =
         RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
             .withEnv(resolver.environment(spec, secrets.values()));
-    var output = files.file(attempt.key(), attempt.task());
+    if (spec.action() instanceof Action.Extension) { task = task.withAction(resolver.action(spec.action(), secrets.values())); }
+var output = files.file(attempt.key(), attempt.task());
     task = AttemptResources.applyTo(task, run, attempt.task());
     return new AttemptOrder(attempt.key(), run.spec().name(), task, params, output);
   }

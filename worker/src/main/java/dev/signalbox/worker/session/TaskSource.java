@@ -123,7 +123,9 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   private List<String> maskedSecrets() {
     if (!getsUrl()) {
-      return secrets.valuesOf(SecretReferences.names(task()));
+      List<String> values = secrets.valuesOf(SecretReferences.names(task()));
+ // An extension may put a secret into a URL, which a service may then quote.
+ return task().action() instanceof Action.Extension ? values.stream().flatMap(value -> Stream.of(value, LoginUrl.encode(value))).distinct().toList() : values;
     }
     // The URL may have a former value of the secret.
     return Stream.concat(

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import java.util.stream.Stream;
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
 import static dev.signalbox.jobfile.keys.Type.SCALAR;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+// Exempt from file-length: one table, whose order is that of the reference.
 /** The keys of a task. {@link TaskKind} says which kinds of task accept each of them. */
 public final class TaskKeys {
   public static final KeyTable<TaskSpec> TABLE = new KeyTable<>("task");
@@ -249,7 +251,8 @@ public final class TaskKeys {
           .from(
               task -> task.action() instanceof Action.Wait ? WaitForKeys.TABLE.write(task) : null);
 
-  public static final Key<TaskSpec, Map<String, String>> ENV =
+  static final List<ExtensionKeys> EXTENSIONS = ExtensionKeys.declareAll(TABLE);
+public static final Key<TaskSpec, Map<String, String>> ENV =
       TABLE
           .key(
               "env",
@@ -389,7 +392,7 @@ public final class TaskKeys {
 
   /** A task has exactly one of these. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
-      List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR);
+      Stream.<Key<TaskSpec, ?>>concat(Stream.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR), EXTENSIONS.stream().map(ExtensionKeys::action)).toList();
 
   /** A hook has a fixed position in the graph, so it accepts no graph keys. */
   public static final KeyTable<TaskSpec> HOOK =

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import java.util.stream.Collectors;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
@@ -33,7 +34,9 @@ public enum TaskKind {
   SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container pod-template"),
   LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container pod-template"),
   FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container pod-template"),
-  QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
+  /** Every type that an extension declares. */
+EXTENSION(TaskKeys.EXTENSIONS.stream().map(each -> each.action().name()).collect(Collectors.joining(" ")), "", Group.EXTENSION, "", ""),
+QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
   DELAY(TaskKeys.WAIT_FOR, "delay", Group.DELAY, "", "runs-on"),
   TIME(TaskKeys.WAIT_FOR, "time", Group.WAIT, "", ""),
   APPROVAL(TaskKeys.WAIT_FOR, "approval", Group.WAIT, "", ""),
@@ -68,7 +71,8 @@ public enum TaskKind {
         "datasource setup env secrets secret-files identity workdir retries timeout pool priority resources limits runs-on container pod-template",
         "\"checks\" alone"),
     QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
-    CALL("params", "\"job\"; set it in the tasks of that job"),
+    EXTENSION("tears-down env secrets secret-files workdir artifacts artifacts-from artifacts-always retries timeout on-timeout repeat pool priority grace resources runs-on", "this type of task"),
+CALL("params", "\"job\"; set it in the tasks of that job"),
     WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
     DELAY("tears-down runs-on", "a delay");
 
@@ -85,7 +89,9 @@ public enum TaskKind {
     }
   }
 
-  private final String action;
+  /** For {@link #EXTENSION}, the keys of all types with spaces between them. */
+private final String action;
+
   private final String selector;
   private final Group group;
   private final String keys;
@@ -100,7 +106,9 @@ public enum TaskKind {
    */
   TaskKind(
       Key<TaskSpec, ?> action, String selector, Group group, String more, String notInherited) {
-    this.action = action.name();
+    this(action.name(), selector, group, more, notInherited); }
+
+ TaskKind(String actions, String selector, Group group, String more, String notInherited) { this.action = actions;
     this.selector = selector;
     this.group = group;
     this.keys = " " + group.keys + " " + more + " ";
@@ -110,7 +118,7 @@ public enum TaskKind {
   /** The kind of a task as it is written. With several actions, the first counts. */
   public static Optional<TaskKind> of(Fields task) {
     return Stream.of(values())
-        .filter(kind -> task.has(kind.action))
+        .filter(kind -> kind.actions().stream().anyMatch(task::has))
         .filter(
             kind ->
                 kind != DETACHED_JOB
@@ -139,7 +147,7 @@ public enum TaskKind {
       case Action.Sql _ -> SQL;
       case Action.Checks _ -> CHECKS;
       case Action.Copy copy -> copy.loadsFile() ? LOAD : SQL;
-      case Action.Fake _ -> FAKE;
+      case Action.Fake _ -> FAKE; case Action.Extension _ -> EXTENSION;
       case Action.DetachedJob _ -> DETACHED_JOB;
       case Action.AwaitedJob _ -> AWAITED_JOB;
       case Action.NestedJob _ -> NESTED_JOB;
@@ -160,7 +168,7 @@ public enum TaskKind {
       case SQL, QUERY -> sql(fields);
       case CHECKS ->
           CheckKeys.read(fields, TaskKeys.DATASOURCE.get(fields), TaskKeys.SETUP.get(fields));
-      case LOAD -> CopySpec.LOAD;
+      case LOAD -> CopySpec.LOAD; case EXTENSION -> ExtensionKeys.read(fields);
       case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
       case NESTED_JOB, DETACHED_JOB, AWAITED_JOB -> call(fields, namespace);
       case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
@@ -206,6 +214,9 @@ public enum TaskKind {
     return action;
   }
 
+/** The keys of which a task of this kind has one. Only {@link #EXTENSION} can have several. */
+public List<String> actions() { return action.isEmpty() ? List.of() : List.of(action.split(" ", -1)); }
+
   /** The key inside {@code wait-for} that selects this kind, or empty. */
   public String target() {
     return action.equals(TaskKeys.WAIT_FOR.name()) ? selector : "";
@@ -217,7 +228,7 @@ public enum TaskKind {
   }
 
   public boolean accepts(Key<TaskSpec, ?> key) {
-    return key.name().equals(action)
+    return (this == EXTENSION ? actions().contains(key.name()) : key.name().equals(action))
         || COMMON.contains(key.name())
         || keys.contains(" " + key.name() + " ");
   }
@@ -230,22 +241,20 @@ public enum TaskKind {
   }
 
   /** Reports each key of the task that this kind does not accept. */
-  public void rejectOthers(Fields task) {
+  public void rejectOthers(Fields task) { String own = actions().stream().filter(task::has).findFirst().orElse(action);
     for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
-      if (key.isIn(task) && !accepts(key)) {
+      if (!key.isIn(task) || key.name().equals(own)) { continue; }
+ if (TaskKeys.ACTIONS.contains(key)) { key.reject(task, "conflicts with \"" + own + "\"; a task has only one action"); } else if (!accepts(key)) {
         key.reject(task, whyNot(key));
       }
     }
   }
 
   private String whyNot(Key<TaskSpec, ?> key) {
-    if (TaskKeys.ACTIONS.contains(key)) {
-      return "conflicts with \"" + action + "\"; a task has only one action";
-    }
     List<String> actions =
         Stream.of(values())
             .filter(kind -> kind.accepts(key) && kind != QUERY && kind != CHECKS)
-            .map(kind -> "\"" + kind.action + "\"")
+            .flatMap(kind -> kind.actions().stream()).map(name -> "\"" + name + "\"")
             .distinct()
             .toList();
     if (actions.size() > NAMED_ACTIONS_MAX && !group.conflict.isEmpty()) {

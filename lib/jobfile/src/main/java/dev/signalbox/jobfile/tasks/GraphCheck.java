@@ -1,5 +1,7 @@
 package dev.signalbox.jobfile.tasks;
 
+import java.util.Optional;
+import dev.signalbox.jobfile.keys.ExtensionKeys;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
@@ -85,7 +87,7 @@ final class GraphCheck {
         }
         TaskSpec source = tasks.get(ValueNames.taskOf(name));
 
-        Reference reference = new Reference(placeOf(task.name()), name);
+        Reference reference = new Reference(placeOf(task.name()), name); if (source != null && !reported.contains(reference) && reportUndeclared(source, reference)) { reported.add(reference); }
         if (!task.needs().contains(ValueNames.taskOf(name))
             && !task.get(TaskOption.READS).contains(ValueNames.taskOf(name))
             && reported.add(reference)) {
@@ -112,7 +114,15 @@ final class GraphCheck {
     }
   }
 
-  private static String outputAdvice(String source, Set<String> names) {
+  /** Reports a reference to an output that the task's type does not have, and returns whether it did. */
+ private boolean reportUndeclared(TaskSpec source, Reference reference) {
+   String output = reference.name().substring(ValueNames.outputsOf(source.name()).length());
+   Optional<List<String>> declared = ExtensionKeys.outputsOf(source).filter(all -> !all.contains(output) && !output.equals("state"));
+   declared.ifPresent(all -> problems.add(reference.place(), ErrorCode.JOB_INVALID_VALUE, reference.name() + " has no value; the task's outputs are " + String.join(", ", all)));
+   return declared.isPresent();
+ }
+
+ private static String outputAdvice(String source, Set<String> names) {
     if (names.contains(source)) {
       return " is read here; add " + Problems.quote(source) + " to the task's \"needs\"";
     }

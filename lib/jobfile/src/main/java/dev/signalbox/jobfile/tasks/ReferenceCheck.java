@@ -77,7 +77,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
   /** The texts that only Signalbox reads. */
   private Stream<String> ownTexts() {
     boolean passedOn =
-        task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy);
+        task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy || task.action() instanceof Action.Extension);
     return Stream.of(
             passedOn ? List.<String>of() : task.action().texts(),
             List.of(task.workdir(), task.files().workspace()),
@@ -146,7 +146,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
         "state."
             + name
             + " has no value; "
-            + (task.action() instanceof Action.Program
+            + (task.action() instanceof Action.Program && kind != TaskKind.EXTENSION
                 ? "declare it, as in state: {" + name + ": INITIAL}"
                 : "a task with \"" + kind.action() + "\" has no state"));
   }

@@ -1,5 +1,10 @@
 package dev.signalbox.e2e.security;
 
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.Headers;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import static dev.signalbox.e2e.support.PolicyRuns.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -251,6 +256,18 @@ class OsUserTest {
     assertThat(PolicyRuns.task(run, "b").getValuesMap()).containsEntry("n", "5");
     assertThat(temp.resolve("home/.signalbox/databases/tables/default.duckdb")).exists();
     assertThat(key.resolveSibling("duckdb")).isEmptyDirectory();
+  }
+
+  @Test
+  void anHttpTaskRunsAsTheUser() throws Exception {
+    Path own = directoryOf(ETL, "http");
+    HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", HttpHandlers.of(200, new Headers(), "text"));
+    service.start();
+    try {
+      Run run = runs.run("etl", "a: {workdir: %s, http: {url: 'http://127.0.0.1:%d/', save: page}}".formatted(own, service.getAddress().getPort()));
+      assertThat(runs.result(run, "a")).startsWith("SUCCEEDED");
+      assertThat(Files.getAttribute(own.resolve("page"), "unix:uid")).hasToString(ETL);
+    } finally { service.stop(0); }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.signalbox.worker.engine.process;
 
+import java.util.stream.Stream;
+import dev.signalbox.spi.task.TaskProgram;
+import java.util.TreeMap;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
@@ -17,21 +20,22 @@ import java.util.Map;
  * command line.
  */
 public final class ProcessEngine extends SupervisedEngine {
-  private final List<String> syncProgram;
+  private final List<String> syncProgram; private final List<String> taskProgram;
 
   public ProcessEngine(Config config, Supervisors supervisors, AttemptListener listener) {
-    this(config, supervisors, listener, List.of());
+    this(config, supervisors, listener, List.of(), List.of());
   }
 
   /**
-   * Creates the engine of a server's own worker, whose server applies the results of git syncs.
+   * Creates an engine that can also start Signalbox's own programs.
    *
-   * @param syncProgram the command line of {@code signalbox job}
+   * @param syncProgram the command line of {@code signalbox job}; empty for a separate worker, because only a server applies the result of a git sync
+   * @param taskProgram the command line of {@link TaskProgram}
    */
   public ProcessEngine(
-      Config config, Supervisors supervisors, AttemptListener listener, List<String> syncProgram) {
+      Config config, Supervisors supervisors, AttemptListener listener, List<String> syncProgram, List<String> taskProgram) {
     super("process", config, supervisors, listener);
-    this.syncProgram = List.copyOf(syncProgram);
+    this.syncProgram = List.copyOf(syncProgram); this.taskProgram = List.copyOf(taskProgram);
   }
 
   @Override
@@ -40,7 +44,8 @@ public final class ProcessEngine extends SupervisedEngine {
     ResourceLimits limits = order.task().limits();
     return switch (order.task().action()) {
       case Action.Sync sync -> sync(order, sync);
-      case Action.Command command -> Launch.once(command.argv(), limits);
+      case Action.Extension own -> ownProgram(Stream.concat(taskProgram.stream(), Stream.of(own.kind())).toList(), TaskProgram.environment(own.settings()), limits);
+case Action.Command command -> Launch.once(command.argv(), limits);
       case Action.Script script -> {
         byte[] text = script.text().getBytes(StandardCharsets.UTF_8);
         String file = made.write(order.key(), text).toString();
@@ -58,8 +63,11 @@ public final class ProcessEngine extends SupervisedEngine {
     List<String> argv = new ArrayList<>(syncProgram);
     argv.addAll(List.of("pack", "--allow-local=" + order.policy().isUnrestricted()));
     argv.addAll(sync.arguments());
-    Map<String, String> env =
-        Map.of("JAVA_HOME", System.getProperty("java.home"), "SIGNALBOX_REBUILD", "off");
-    return new Launch(Message.Mode.BYTES, argv, env, new byte[0], order.task().limits(), false);
+    return ownProgram(argv, Map.of(), order.task().limits()); }
+
+ private static Launch ownProgram(List<String> argv, Map<String, String> variables, ResourceLimits limits) {
+ Map<String, String> env = new TreeMap<>(variables);
+ env.put("JAVA_HOME", System.getProperty("java.home")); env.put("SIGNALBOX_REBUILD", "off");
+ return new Launch(Message.Mode.BYTES, argv, env, new byte[0], limits, false);
   }
 }

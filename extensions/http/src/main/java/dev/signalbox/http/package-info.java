@@ -1,0 +1,5 @@
+/** The task type {@code http}. Must not know job files, workers or the server. */
+@NullMarked
+package dev.signalbox.http;
+
+import org.jspecify.annotations.NullMarked;

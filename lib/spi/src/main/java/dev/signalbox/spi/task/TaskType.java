@@ -1,0 +1,35 @@
+package dev.signalbox.spi.task;
+import java.util.List;
+import java.io.IOException;
+import dev.signalbox.spi.Extensions;
+
+
+/**
+ * A type of task. The job file's parser, its schema, the reference and the Python signature are derived from the declaration.
+ */
+public interface TaskType {
+  /**
+   * What job files can say about a task of this type. Descriptions are Markdown for the reference.
+   *
+   * @param name the task's key in a job file, which holds a map of the settings
+   * @param example the value of that key, as one line of YAML
+   */
+  record Declaration(String name, String description, String example, List<Setting> settings, List<Output> outputs) {}
+
+  /** A value that later tasks can read. */
+  record Output(String name, String description) {}
+
+  /** Called by every program that reads job files, so it must not load the type's libraries. */
+  Declaration declaration();
+
+  /**
+   * Runs one attempt in a process of its own, as the namespace's OS user. A timeout or a cancellation terminates the process.
+   *
+   * @throws IOException fails the attempt; users read the message
+   */
+  void run(TaskContext context) throws IOException, InterruptedException;
+
+  static List<Declaration> installed() {
+    return Extensions.all(TaskType.class).stream().map(TaskType::declaration).toList();
+  }
+}
