@@ -1,13 +1,12 @@
 package dev.signalbox.core.access;
 
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.Run;
 import java.util.ArrayList;
@@ -21,8 +20,8 @@ public final class Bindings {
 
   /** Adapts the tasks from index {@code from} on. Returns the same object if none changes. */
   public static JobSpec apply(
-      JobSpec job, int from, Map<String, String> params, SharedValues values, FeatureLevel level) {
-    if (!level.has(Feature.ENVIRONMENTS)) {
+      JobSpec job, int from, Map<String, String> params, SharedValues values, ValueRules rules) {
+    if (!rules.bindsToNamespace()) {
       return job;
     }
     Map<Integer, TaskSpec> changed = new TreeMap<>();
@@ -49,8 +48,8 @@ public final class Bindings {
   }
 
   /** Adapts all tasks of a new run. */
-  public static Run apply(Run run, SharedValues values, FeatureLevel level) {
-    JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, level);
+  public static Run apply(Run run, SharedValues values, ValueRules rules) {
+    JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, rules);
     return bound.equals(run.spec()) ? run : run.with(bound);
   }
 

@@ -90,7 +90,7 @@ public final class TaskVariables {
         values = values.with(next);
       }
     }
-    if (ValueDecisions.isTooMany(step.state(), TaskDatasets.job(run, task), values)) {
+    if (step.state().accessRules().isTooMany(step.state(), TaskDatasets.job(run, task), values)) {
       return failed("the cluster has reached its limit of variables and secrets; delete some");
     }
     events.forEach(step::emit);

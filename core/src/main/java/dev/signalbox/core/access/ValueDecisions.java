@@ -1,8 +1,6 @@
 package dev.signalbox.core.access;
 
 import dev.signalbox.core.budget.StateBudget.Purpose;
-import dev.signalbox.core.budget.StateKind;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -34,7 +32,7 @@ public final class ValueDecisions {
     SharedValue next =
         new SharedValue(
             command.kind(), command.name(), text, command.author(), step.state().clockMs());
-    if (isTooMany(step.state(), next.name(), values.with(next))) {
+    if (step.state().accessRules().isTooMany(step.state(), next.name(), values.with(next))) {
       return Step.rejected(Reason.TOO_MANY_VALUES, Integer.toString(SharedValues.COUNT_MAX));
     }
     long addedBytes = next.bytes() - now.map(SharedValue::bytes).orElse(0L);
@@ -46,17 +44,6 @@ public final class ValueDecisions {
     retire(step, command, text);
     step.emit(new ValueEvent.ValueShared(next));
     return step.accepted();
-  }
-
-  /**
-   * Whether changing the values to {@code after} would exceed a limit for the namespace of {@code
-   * name}.
-   */
-  static boolean isTooMany(ValueView state, String name, SharedValues after) {
-    int added = after.all().size() - state.values().all().size();
-    return state.level().has(Feature.STATE_BUDGET)
-        ? state.budget().exceedsCount(name, StateKind.VALUES, added, SharedValues.COUNT_MAX)
-        : after.tooMany();
   }
 
   static Decision reencrypt(Step<? extends ValueView> step, ValueCommand.ReencryptValue command) {
@@ -74,7 +61,7 @@ public final class ValueDecisions {
   private static void retire(
       Step<? extends ValueView> step, ValueCommand.ShareValue command, String text) {
     ValueView state = step.state();
-    if (command.kind() != SharedValue.Kind.SECRET || !state.level().has(Feature.RETIRED_SECRETS)) {
+    if (command.kind() != SharedValue.Kind.SECRET || !state.accessRules().retiresSecrets()) {
       return;
     }
     for (SharedValue each :

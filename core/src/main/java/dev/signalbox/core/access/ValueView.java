@@ -6,4 +6,6 @@ import dev.signalbox.core.machine.StateView;
 public interface ValueView extends StateView {
   /** The secrets, variables and data sources. Safe to read from any thread. */
   SharedValues values();
+
+  AccessRules accessRules();
 }

@@ -40,7 +40,7 @@ public final class AlertDecisions {
                 tried.number(),
                 tried.error(),
                 step.state().clockMs(),
-                step.state().level());
+                step.state().alertRules());
     step.emit(new AlertsChanged(after));
     return step.accepted();
   }

@@ -6,4 +6,6 @@ import dev.signalbox.core.registry.RegistryView;
 public interface AlertView extends RegistryView {
   /** The alert state. Safe to read from any thread. */
   Alerts alerts();
+
+  AlertRules alertRules();
 }

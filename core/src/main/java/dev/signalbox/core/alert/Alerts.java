@@ -5,7 +5,6 @@ import dev.signalbox.core.collect.ByName;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobRegistry;
@@ -131,7 +130,7 @@ public final class Alerts {
    * Records the end of a run that will not be retried.
    * @param nowMs the current log entry's time
    */
-  public Alerts ended(Run run, JobRegistry jobs, long nowMs, FeatureLevel level) {
+  public Alerts ended(Run run, JobRegistry jobs, long nowMs, AlertRules rules) {
     if (outboxes.isEmpty() || run.state() == RunState.CANCELLED) {
       return this;
     }
@@ -147,11 +146,7 @@ public final class Alerts {
           ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
           : this;
     }
-    boolean keyed = level.has(Feature.KEYED_FAILURES);
-    String tick = keyed ? run.submission().params().getOrDefault("tick", "") : "";
-    var alone =
-        new Failing(
-            run.spec().name(), keyed ? group(run) : "", run.endedMs(), 1, run.endedMs(), tick);
+    Failing alone = rules.failureOf(run);
     return failed ? failed(run, alone, job.get(), nowMs) : well(run, alone, job.get(), nowMs);
   }
 
@@ -159,7 +154,7 @@ public final class Alerts {
    * The run's failure group: its backfill or its concurrency key. The key is hashed, because it can
    * be as long as a parameter.
    */
-  private static String group(Run run) {
+  static String group(Run run) {
     long backfill = run.submission().origin().backfill();
     if (backfill > 0) {
       return BACKFILL + backfill;
@@ -340,12 +335,12 @@ public final class Alerts {
    * @param number the message's number; nothing changes if another message is pending by now
    * @param error why delivery failed; empty on success
    */
-  public Alerts tried(String channel, long number, String error, long clockMs, FeatureLevel level) {
+  public Alerts tried(String channel, long number, String error, long clockMs, AlertRules rules) {
     return changed(
         box ->
             !box.channel().name().equals(channel) || box.owed().number() != number || number == 0
                 ? box
-                : error.isEmpty() ? box.delivered(clockMs) : box.failed(error, level));
+                : error.isEmpty() ? box.delivered(clockMs) : box.failed(error, rules.isRejection(error)));
   }
 
   private Alerts changed(UnaryOperator<Outbox> change) {

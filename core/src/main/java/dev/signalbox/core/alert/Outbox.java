@@ -1,9 +1,5 @@
 package dev.signalbox.core.alert;
 
-import dev.signalbox.core.error.FrozenText;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
-
 /**
  * A channel's pending alerts. A message is closed before it is sent, and stays unchanged until it
  * is delivered, so retries are identical. New incidents go into the next message.
@@ -60,9 +56,7 @@ public record Outbox(
     return new Outbox(channel, gathering, Digest.EMPTY, closedMs, clockMs, "");
   }
 
-  Outbox failed(String why, FeatureLevel level) {
-    boolean dropped =
-        level.has(Feature.REJECTED_ALERTS) && why.startsWith(FrozenText.DROPPED_ALERT);
+  Outbox failed(String why, boolean dropped) {
     return new Outbox(
         channel, gathering, dropped ? Digest.EMPTY : owed, closedMs, deliveredMs, why);
   }

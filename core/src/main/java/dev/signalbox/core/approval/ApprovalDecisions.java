@@ -65,7 +65,7 @@ public final class ApprovalDecisions {
                 answer.inputs(),
                 answer.by(),
                 answer.reason(),
-                step.context().levelOf(run.taskSpec(task)))
+                step.state().rules().values().of(run.taskSpec(task)))
             : ApprovalOutcomes.rejected(answer.by(), answer.reason()),
         0);
     return step.accepted(run.id());

@@ -3,7 +3,6 @@ package dev.signalbox.core.attempt;
 import dev.signalbox.core.approval.ApprovalDecisions;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Resources;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -50,7 +49,7 @@ final class Assignments {
 
   private static Decision fill(
       Step<? extends AttemptView> step, Supplier<Optional<Placement.Choice>> placement) {
-    if (step.state().level().has(Feature.STATE_BUDGET)) {
+    if (step.state().rules().limits().chargesRequestIds()) {
       // Expire request ids here, because this command ends every log entry. They would otherwise
       // fill the state budget.
       Requests.expire(step);

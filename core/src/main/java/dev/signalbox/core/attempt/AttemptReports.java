@@ -54,7 +54,7 @@ public final class AttemptReports {
       // If the worker returns, it must stop the attempts that it has lost.
       AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
       step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
-      String why = "worker " + id + step.state().level().wording(" was lost", " is gone");
+      String why = step.state().rules().texts().lostWorker(id);
       step.rulesOf(new RunId(ref.run())).attemptEnded(ref.task(), Outcome.lost(why), jitter);
       // The golden ratio spreads the retries of attempts that were lost together.
       jitter = (jitter + 0.618033988749895) % 1;

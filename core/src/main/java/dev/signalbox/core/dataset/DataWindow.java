@@ -2,8 +2,6 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
@@ -94,12 +92,12 @@ public record DataWindow(Tick tick) {
   }
 
   /** The window of a run with these parameters. A {@code window_date} alone means that day. */
-  public static Optional<DataWindow> ofRun(Map<String, String> params, FeatureLevel level) {
+  static Optional<DataWindow> ofRun(Map<String, String> params) {
     return of(params)
         .or(
             () ->
                 Optional.ofNullable(params.get("window_date"))
-                    .filter(date -> level.has(Feature.READINESS) && Times.isDay(date))
+                    .filter(Times::isDay)
                     .map(DataWindow::time)
                     .map(start -> ofDay(start.toLocalDate(), 0)));
   }

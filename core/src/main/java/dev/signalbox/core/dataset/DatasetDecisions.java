@@ -5,8 +5,6 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.DatasetUse;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.JobDatasets;
@@ -77,7 +75,7 @@ public final class DatasetDecisions {
           : Step.rejected(Decision.Reason.REQUEST_CONFLICT, id);
     }
     if (!id.isEmpty()
-        && state.requests().full(id, request.content().dataset(), state.timeMs(), state.level())) {
+        && state.requests().full(id, request.content().dataset(), state.timeMs(), state.rules().limits())) {
       return Step.rejected(Decision.Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
     }
     var producer = new DatasetUpdate.Producer(0, "", "", request.author(), id, false);
@@ -138,13 +136,10 @@ public final class DatasetDecisions {
     if (DatasetUse.of(run.taskSpec(task)).isNone()) {
       return List.of();
     }
-    FeatureLevel level = step.state().level();
-    if (!level.has(Feature.READINESS)) {
-      TaskDatasets.produces(run, task).forEach(name -> Level4Waits.recheck(step, name));
-    }
+    step.state().readinessRules().taskEnded(step, run, task);
     List<Announcement> released = WithheldUpdates.releasedBy(run, task);
     Stream<Announcement> declared =
-        TaskDatasets.producedAtEnd(run, task, level).stream()
+        TaskDatasets.producedAtEnd(run, task, step.state().rules().flow()).stream()
             .filter(
                 name ->
                     Stream.concat(report.updates().stream(), released.stream())
@@ -166,7 +161,7 @@ public final class DatasetDecisions {
         || run.submission().origin().scope() == Origin.Scope.PART) {
       return List.of();
     }
-    DataWindow window = DataWindow.ofRun(delegated.params(), step.state().level()).orElse(null);
+    DataWindow window = step.state().readinessRules().windowOf(delegated.params()).orElse(null);
     delegated
         .datasets()
         .forEach(name -> produce(step, run, "", new Announcement(name, window, Map.of())));
@@ -182,7 +177,7 @@ public final class DatasetDecisions {
     boolean succeeded = run.state() == RunState.SUCCEEDED && origin.countsForJob();
     Inbox inbox = datasets.inbox(run.spec().name());
     if (!inbox.runs().started().isEmpty()
-        || (inbox.size() > 0 && step.state().level().has(Feature.READINESS))) {
+        || (inbox.size() > 0 && step.state().readinessRules().tracksWork())) {
       DataWindow window = DataWindow.of(run.submission().params()).orElse(null);
       DatasetsChanged.store(
           step, inbox.with(inbox.runs().afterEnd(run.id().value(), window, succeeded)));
@@ -200,7 +195,7 @@ public final class DatasetDecisions {
     DataWindow window =
         own.window() != null
             ? own.window()
-            : DataWindow.ofRun(TaskDatasets.params(run, task), step.state().level()).orElse(null);
+            : step.state().readinessRules().windowOf(TaskDatasets.params(run, task)).orElse(null);
     String name = TaskDatasets.fullName(run, task, own.dataset());
     produce(step, run, run.taskSpec(task).name(), new Announcement(name, window, own.fields()));
   }
@@ -208,7 +203,7 @@ public final class DatasetDecisions {
   private static void produce(
       Step<? extends DatasetView> step, Run run, String task, Announcement content) {
     DatasetView state = step.state();
-    boolean current = state.level().has(Feature.READINESS);
+    boolean tracksWindows = state.readinessRules().tracksWindows();
     Coverage before = state.datasets().coverage(content.dataset());
     var producer =
         new DatasetUpdate.Producer(
@@ -217,9 +212,9 @@ public final class DatasetDecisions {
             task,
             "",
             "",
-            current && RunMetadata.followsBackfill(run));
+            tracksWindows && RunMetadata.followsBackfill(run));
     Dataset dataset = record(step, content, producer);
-    if (current && run.submission().origin().version() > 0) {
+    if (tracksWindows && run.submission().origin().version() > 0) {
       state.jobs().get(run.spec().name()).ifPresent(job -> OffTimes.updated(step, job, dataset));
     }
     Deliveries.deliver(step, dataset.last(), run, before);
@@ -231,29 +226,24 @@ public final class DatasetDecisions {
     if (state.datasets().get(content.dataset()).isEmpty()) {
       state
           .datasets()
-          .surplus(content.dataset(), state.jobs().datasets(), state.level())
+          .surplus(content.dataset(), state.jobs().datasets(), state.rules().limits())
           .ifPresent(old -> forget(step, old.name()));
     }
-    boolean current = state.level().has(Feature.READINESS);
     DataWindow window = content.window();
     boolean fresh =
-        !current
+        !state.readinessRules().tracksWindows()
             || window == null
             || !state
                 .datasets()
                 .coverage(content.dataset())
                 .hasLaterBefore(window, state.clockMs());
     Dataset dataset =
-        state.datasets().updated(content, state.clockMs(), producer, fresh, state.level());
+        state.datasets().updated(content, state.clockMs(), producer, fresh, state.rules().limits());
     DatasetsChanged.store(step, dataset);
     if (fresh) {
       FreshnessAlerts.updated(step, dataset.name());
     }
-    if (current) {
-      HoldDecisions.updated(step, dataset.last());
-    } else {
-      state.waitingFor(dataset.name()).forEach(step::checkWait);
-    }
+    state.readinessRules().updated(step, dataset);
     return dataset;
   }
 
@@ -284,7 +274,7 @@ public final class DatasetDecisions {
     }
     if (job == null) {
       datasets.reportedBy(name).ifPresent(old -> DatasetsChanged.remove(step, old));
-      if (!datasets.inbox(name).isEmpty() && step.state().level().has(Feature.READINESS)) {
+      if (!datasets.inbox(name).isEmpty() && step.state().readinessRules().tracksWork()) {
         DatasetsChanged.remove(step, datasets.inbox(name));
       }
     }

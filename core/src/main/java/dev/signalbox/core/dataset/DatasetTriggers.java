@@ -1,6 +1,5 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -56,7 +55,7 @@ public final class DatasetTriggers {
     // Try the run without a window first: a run for one window would consume its updates.
     Optional<Match> ready =
         Match.withoutWindow(job, inbox)
-            .filter(match -> isReleased(inbox, match) || isReady(step, job, match));
+            .filter(match -> isReleased(inbox, match) || state.readinessRules().isReady(step, job, match));
     List<Inbox.Entry> setAside = new ArrayList<>();
     for (Iterator<Inbox.Entry> open = inbox.open().iterator();
         ready.isEmpty() && open.hasNext(); ) {
@@ -65,9 +64,9 @@ public final class DatasetTriggers {
       if (liveRunFor(state, inbox, match).isPresent()) {
         continue;
       }
-      if (entry.status() == Inbox.Status.RELEASED || isReady(step, job, match)) {
+      if (entry.status() == Inbox.Status.RELEASED || state.readinessRules().isReady(step, job, match)) {
         ready = Optional.of(match);
-      } else if (state.level().has(Feature.READINESS)) {
+      } else if (state.readinessRules().tracksWork()) {
         setAside.add(
             match.isComplete()
                 ? new Inbox.Entry(entry.order(), entry.pending(), Inbox.Status.HELD, match.window())
@@ -83,17 +82,6 @@ public final class DatasetTriggers {
   private static boolean isReleased(Inbox inbox, Match match) {
     return inbox.consumedBy(match).stream()
         .anyMatch(entry -> entry.status() == Inbox.Status.RELEASED);
-  }
-
-  private static boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
-    DatasetView state = step.state();
-    if (!state.level().has(Feature.READINESS)) {
-      return match.isComplete()
-          && !Level4Waits.isBeingRewritten(state, match, state.datasets().inbox(job.name()));
-    }
-    List<Blocker> blockers = Readiness.ofMatch(state, job, match);
-    BlockedWaits.alert(step, job.name(), blockers);
-    return blockers.isEmpty();
   }
 
   private static void start(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
@@ -116,7 +104,7 @@ public final class DatasetTriggers {
     if (consumed.stream().allMatch(Pending::backfill)) {
       run = RunMetadata.triggeredByBackfill(run);
     } else if (window != null
-        && state.level().has(Feature.READINESS)
+        && state.readinessRules().tracksWindows()
         && isOutdated(state, inbox, match, window)) {
       run = RunMetadata.outdated(run);
     }
@@ -132,7 +120,7 @@ public final class DatasetTriggers {
                 step,
                 inbox
                     .without(entries)
-                    .with(inbox.runs().afterStart(id.value(), window, state.level()))));
+                    .with(inbox.runs().afterStart(id.value(), window, state.readinessRules()))));
   }
 
   /** Whether the job has run a later window, or has the data for one. */
@@ -184,7 +172,7 @@ public final class DatasetTriggers {
                         .filter(
                             each ->
                                 each.job().equals(inbox.name())
-                                    && state.level().has(Feature.READINESS))
+                                    && state.scheduleRules().serializesWindows())
                         .flatMap(each -> each.live().stream())
                         .filter(
                             ran -> DataWindow.of(ran.tick()).filter(window::includes).isPresent())

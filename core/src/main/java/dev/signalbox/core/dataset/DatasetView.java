@@ -1,8 +1,7 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertView;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.TaskRef;
 import dev.signalbox.core.schedule.Backfill;
@@ -18,6 +17,11 @@ import java.util.function.Predicate;
 public interface DatasetView extends ScheduleView, AlertView {
   Datasets datasets();
 
+  ReadinessRules readinessRules();
+
+  /** The rules for the waits of a job, which may be pinned to release 0.4. */
+  ReadinessRules readinessRules(JobRules job);
+
   /** The tasks whose live attempts wait for the dataset. */
   List<TaskRef> waitingFor(String dataset);
 
@@ -32,28 +36,15 @@ public interface DatasetView extends ScheduleView, AlertView {
 
   @Override
   default Optional<String> waitOf(Plan plan, Predicate<String> visible, boolean advice) {
-    if (!level().has(Feature.READINESS)) {
-      return plans().lacks(plan);
-    }
-    boolean free =
-        plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty();
-    return free
-        ? Optional.empty()
-        : waitOf(
-            jobs().get(plan.job()).orElseThrow(), plan.ticks().getFirst(), false, visible, advice);
+    return readinessRules().waitOf(this, plan, visible, advice);
   }
 
   @Override
   default Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice) {
     RegisteredJob job = jobs().get(backfill.job()).orElseThrow();
     // Release 0.4 could not backfill a job without a schedule.
-    FeatureLevel rules =
-        job.schedule().isNone() ? level() : backfill.order().rules().limit(level());
-    if (!rules.has(Feature.READINESS)) {
-      return Level4Waits.ofBackfill(this, job, backfill);
-    }
-    Tick tick = backfill.next().orElseThrow();
-    return waitOf(job, tick, true, visible, advice);
+    JobRules rules = job.schedule().isNone() ? JobRules.UNSET : backfill.order().rules();
+    return readinessRules(rules).waitOf(this, job, backfill, visible, advice);
   }
 
   @Override

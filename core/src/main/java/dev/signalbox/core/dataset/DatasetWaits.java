@@ -35,10 +35,10 @@ public final class DatasetWaits {
   /** The awaited window: one second starting at the wait's {@code at}, or else the run's window. */
   static Optional<DataWindow> window(DatasetView state, Run run, int task) {
     if (!(run.taskSpec(task).action() instanceof Action.DatasetWait wait) || wait.at().isEmpty()) {
-      return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
+      return state.readinessRules().windowOf(TaskDatasets.params(run, task));
     }
     // No variable lookup is needed, because the run stores the values of its variables.
-    var context = new RunContext(state.jobs(), _ -> Optional.empty(), state.level());
+    var context = new RunContext(state.jobs(), _ -> Optional.empty(), state.rules());
     try {
       return Times.parse(context.resolver(run, task).text(wait.at()), ZoneOffset.UTC).stream()
           .mapToObj(ms -> new DataWindow(new Tick(ms + 1_000, ms, 0)))

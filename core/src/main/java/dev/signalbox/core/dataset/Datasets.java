@@ -1,10 +1,9 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.JobRegistry;
@@ -208,10 +207,10 @@ public final class Datasets {
       long timeMs,
       DatasetUpdate.Producer producer,
       boolean fresh,
-      FeatureLevel level) {
+      LimitRules limits) {
     List<DatasetUpdate> earlier = get(content.dataset()).map(Dataset::updates).orElse(List.of());
-    int retained =
-        Math.clamp(earlier.size() - (trims(content.dataset(), level) ? 2L : 0), 0, UPDATES_MAX - 1);
+    boolean trims = limits.trimsHistory(budget, content.dataset(), bytes, BYTES_MAX);
+    int retained = Math.clamp(earlier.size() - (trims ? 2L : 0), 0, UPDATES_MAX - 1);
     List<DatasetUpdate> updates =
         new ArrayList<>(earlier.subList(earlier.size() - retained, earlier.size()));
     updates.add(
@@ -223,23 +222,12 @@ public final class Datasets {
         fresh ? timeMs : get(content.dataset()).orElseThrow().freshMs());
   }
 
-  private boolean trims(String name, FeatureLevel level) {
-    if (!level.has(Feature.STATE_BUDGET)) {
-      return bytes > BYTES_MAX;
-    }
-    return budget.bytes(FullName.namespace(name), StateKind.DATASETS) > BYTES_MAX
-        || !budget.fits(name, 1, StateBudget.Purpose.REQUEST);
-  }
-
-  /** The dataset to evict to make room, if any. From feature level 5, in the same namespace. */
-  Optional<Dataset> surplus(String added, DatasetGraph named, FeatureLevel level) {
-    boolean own = level.has(Feature.STATE_BUDGET);
-    if (own
-        ? !budget.exceedsCount(added, StateKind.DATASETS, 1, COUNT_MAX)
-        : byAge.size() < COUNT_MAX) {
+  /** The dataset to evict to make room, if any. */
+  Optional<Dataset> surplus(String added, DatasetGraph named, LimitRules limits) {
+    if (!limits.isFull(budget, added, StateKind.DATASETS, byAge.size(), COUNT_MAX)) {
       return Optional.empty();
     }
-    Predicate<String> eligible = own ? FullName.sameNamespace(added) : _ -> true;
+    Predicate<String> eligible = limits.evictableFor(added);
     return byAge.stream()
         .filter(each -> eligible.test(each.name()) && named.ofDataset(each.name()).isEmpty())
         .findFirst();

@@ -5,7 +5,7 @@ import dev.signalbox.core.machine.Step;
 
 /** A dataset record was stored or removed. */
 public record DatasetsChanged(DatasetRecord record, boolean removed) implements Event {
-  static void store(Step<?> step, DatasetRecord record) {
+  public static void store(Step<?> step, DatasetRecord record) {
     step.emit(new DatasetsChanged(record, false));
   }
 

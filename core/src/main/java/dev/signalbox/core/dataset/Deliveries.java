@@ -2,7 +2,6 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateBudget.Purpose;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -90,7 +89,6 @@ final class Deliveries {
   }
 
   private static Inbox add(Step<? extends DatasetView> step, Inbox before, Pending next) {
-    boolean budgeted = step.state().level().has(Feature.READINESS);
     // The producer may be of another namespace, and must not fail for this job's backlog.
     StateBudget budget = step.state().budget();
     boolean hasRoom = budget.fits(before.name(), PendingBudget.ENTRY_BYTES, Purpose.PENDING);
@@ -99,26 +97,19 @@ final class Deliveries {
     if (inbox.size() > Inbox.PENDING_MAX) {
       return notify(
           step,
-          withoutOldest(inbox, budgeted),
+          inbox.without(step.state().readinessRules().oldestFirst(inbox).limit(1).toList()),
           "has more than " + Inbox.PENDING_MAX + " pending windows, so the oldest are dropped");
     }
     if (!hasRoom && inbox.size() > Math.max(1, before.size())) {
       return notify(
           step,
-          withoutOldest(inbox, true),
+          inbox.without(inbox.entries().all().withWindow().limit(1).toList()),
           "exceeds its namespace's state budget, so the oldest pending windows are dropped");
     }
     return onlyCounted
         ? notify(
             step, inbox, "exceeds its namespace's state budget, so run.updates omits the new ones")
         : inbox;
-  }
-
-  private static Inbox withoutOldest(Inbox inbox, boolean byWindow) {
-    return inbox.without(
-        (byWindow ? inbox.entries().all().withWindow() : inbox.byArrival().stream())
-            .limit(1)
-            .toList());
   }
 
   private static Inbox notify(Step<? extends DatasetView> step, Inbox inbox, String notice) {

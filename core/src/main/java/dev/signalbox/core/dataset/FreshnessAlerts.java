@@ -2,8 +2,6 @@ package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.alert.Incident;
-import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobDatasets;
@@ -93,9 +91,7 @@ public final class FreshnessAlerts {
                   .lineage()
                   .producedBy(
                       limit.name(),
-                      state.level().has(Feature.READINESS)
-                          ? FullName.sameNamespace(limit.job())
-                          : _ -> true)
+                      state.readinessRules().visibleTo(limit.job()))
               + ", has not been updated for "
               + Spans.text(limit.maxAgeMs()));
     }

@@ -34,7 +34,7 @@ public final class HoldDecisions {
     add(0);
     RunDetails.Delegated delegated = RunMetadata.of(run).delegated();
     if (delegated != null) {
-      DataWindow window = DataWindow.ofRun(delegated.params(), state.level()).orElse(null);
+      DataWindow window = state.readinessRules().windowOf(delegated.params()).orElse(null);
       delegated.datasets().forEach(name -> add(name, window));
     }
     if (run.submission().origin().version() > 0
@@ -153,7 +153,7 @@ public final class HoldDecisions {
   /** The failed holds that this success clears, even for datasets it skipped by a condition. */
   private List<Hold> repairedFailures(Origin origin) {
     DataWindow window =
-        DataWindow.ofRun(run.submission().effectiveParams(), state.level()).orElse(null);
+        state.readinessRules().windowOf(run.submission().effectiveParams()).orElse(null);
     Stream<Hold> ofWindow =
         origin.version() > 0
             ? holds.failuresOf(run.spec().name(), window).stream()

@@ -31,7 +31,7 @@ public record Inbox(
   private static final int ALERTED_MAX = 100;
 
   /** Ordinals are part of the disk format. */
-  enum Status {
+  public enum Status {
     /** The entry needs a readiness check. Entries without a window stay open until released. */
     OPEN,
     /** A user has allowed the entry's run to start even if its inputs are not ready. */
@@ -47,7 +47,7 @@ public record Inbox(
    * @param order the arrival sequence number
    * @param heldWindow the window of the entry's run, while it is {@link Status#HELD}
    */
-  record Entry(long order, Pending pending, Status status, @Nullable DataWindow heldWindow) {
+  public record Entry(long order, Pending pending, Status status, @Nullable DataWindow heldWindow) {
     Entry in(Status next) {
       return new Entry(order, pending, next, null);
     }
@@ -129,7 +129,7 @@ public record Inbox(
     return withoutWindow().findAny().isPresent() || overlapping(window).findAny().isPresent();
   }
 
-  List<Entry> byArrival() {
+  public List<Entry> byArrival() {
     return entries.all().items().stream().sorted(Entries.ARRIVAL).toList();
   }
 
@@ -138,7 +138,7 @@ public record Inbox(
   }
 
   /** The entries with a window that are not set aside, in the order of arrival. */
-  Stream<Entry> open() {
+  public Stream<Entry> open() {
     return entries.open().stream();
   }
 
@@ -147,7 +147,7 @@ public record Inbox(
   }
 
   /** The entries that the match's run consumes, in arrival order. */
-  List<Entry> consumedBy(Match match) {
+  public List<Entry> consumedBy(Match match) {
     return Stream.concat(
             withoutWindow(), Stream.ofNullable(match.window()).flatMap(this::overlapping))
         .filter(entry -> match.consumes(entry.pending()))
@@ -159,7 +159,7 @@ public record Inbox(
     return new Inbox(job, entries, runs, due, notice, alerted);
   }
 
-  Inbox withDue(boolean now) {
+  public Inbox withDue(boolean now) {
     boolean any = now && (entries.open().size() > 0 || withoutWindow().findAny().isPresent());
     return new Inbox(name, entries, runs, any, notice, alerted);
   }

@@ -1,7 +1,6 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunDetails;
@@ -37,17 +36,17 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
   }
 
   /** The run for an entry with a window. Several entries can ask for the same run. */
-  static Match of(DatasetView state, RegisteredJob job, Inbox.Entry entry) {
+  public static Match of(DatasetView state, RegisteredJob job, Inbox.Entry entry) {
     String updated = entry.pending().dataset();
     DataWindow own = Objects.requireNonNull(entry.pending().window());
     DatasetCondition trigger = job.schedule().datasets().trigger();
     DatasetCondition need = trigger.through(updated);
     Datasets datasets = state.datasets();
-    boolean contiguous = state.level().has(Feature.READINESS) && trigger.datasets().size() > 1;
+    boolean contiguous = state.readinessRules().tracksWindows() && trigger.datasets().size() > 1;
     DataWindow window =
         contiguous
             ? contiguous(state, need, entry.pending(), datasets.inbox(job.name()))
-            : Level4Waits.longest(datasets, need, updated, own);
+            : longest(datasets, need, updated, own);
     boolean isOwn = contiguous ? window.matches(own) : window.equals(own);
     return new Match(
         window,
@@ -97,11 +96,20 @@ public record Match(@Nullable DataWindow window, DatasetCondition need, List<Str
         .orElse(window);
   }
 
-  List<String> required() {
+  /** The longest window of the datasets. It depends on which was updated last. */
+  private static DataWindow longest(
+      Datasets datasets, DatasetCondition need, String updated, DataWindow own) {
+    return need.datasets().stream()
+        .map(name -> name.equals(updated) ? own : datasets.coverage(name).widen(own))
+        .max(Comparator.comparingLong(DataWindow::lengthMs))
+        .orElse(own);
+  }
+
+  public List<String> required() {
     return need.datasets();
   }
 
-  boolean isComplete() {
+  public boolean isComplete() {
     return need.holds(name -> !absent.contains(name));
   }
 

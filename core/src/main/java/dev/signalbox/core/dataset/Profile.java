@@ -76,7 +76,7 @@ public record Profile(String name, Observation schema, List<Entry> history)
       Step<? extends DatasetView> step, Run run, int task, List<Observation> observations) {
     DatasetView state = step.state();
     DataWindow window =
-        DataWindow.ofRun(TaskDatasets.params(run, task), state.level()).orElse(null);
+        state.readinessRules().windowOf(TaskDatasets.params(run, task)).orElse(null);
     List<String> problems = new ArrayList<>();
     for (Observation observed : observations) {
       String name = TaskDatasets.fullName(run, task, observed.dataset());

@@ -1,7 +1,6 @@
 package dev.signalbox.core.dataset;
 
 import dev.signalbox.core.job.JobRules;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.JobDatasets;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -54,7 +53,7 @@ public final class Readiness {
 
   private Readiness(
       DatasetView state, String consumer, JobRules rules, long ownRun, List<String> joined) {
-    this.waitsForWork = rules.limit(state.level()).has(Feature.READINESS);
+    this.waitsForWork = state.readinessRules(rules).tracksWork();
     this.state = state;
     this.lineage = state.lineage();
     this.consumer = consumer;
@@ -83,7 +82,7 @@ public final class Readiness {
     List<Blocker> blockers = new ArrayList<>();
     var rule = new Readiness(state, job.name(), job.rules(), 0, need.datasets());
     for (String upstream : job.schedule().after().jobs()) {
-      rule.ofJob(upstream, Dependency.of(tick, job.schedule(), state.level()), backfill)
+      rule.ofJob(upstream, state.scheduleRules().dependency(tick, job.schedule()), backfill)
           .ifPresent(blockers::add);
     }
     DataWindow window = DataWindow.of(tick).orElse(null);
@@ -147,7 +146,7 @@ public final class Readiness {
     if (present && !waitsForWork) {
       return Optional.empty();
     }
-    if (!state.level().has(Feature.READINESS)) {
+    if (!state.readinessRules().tracksWork()) {
       return Optional.of(noData(dataset, window));
     }
     Optional<Blocker> work = workOn(dataset, window, present);
@@ -384,7 +383,7 @@ public final class Readiness {
   private Optional<Blocker> ofPreviousRun() {
     Plan plan = state.plans().get(consumer).orElseThrow();
     boolean failed = !state.plans().lastLives(plan);
-    return plan.lacksLast(state.level())
+    return state.scheduleRules().lacksLast(plan)
         .map(
             text ->
                 new Blocker(

@@ -31,7 +31,7 @@ final class RunOutputs {
   }
 
   Optional<DataWindow> window(int task) {
-    return DataWindow.ofRun(TaskDatasets.params(run, task), state.level());
+    return state.readinessRules().windowOf(TaskDatasets.params(run, task));
   }
 
   /** The datasets that the task is known to write or may announce. */

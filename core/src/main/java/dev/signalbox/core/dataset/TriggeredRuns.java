@@ -1,7 +1,5 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,10 +27,10 @@ public record TriggeredRuns(List<Started> started, Coverage windows) {
     return started.stream().filter(run -> !run.failed()).toList();
   }
 
-  TriggeredRuns afterStart(long run, @Nullable DataWindow window, FeatureLevel level) {
+  TriggeredRuns afterStart(long run, @Nullable DataWindow window, ReadinessRules rules) {
     return new TriggeredRuns(
         Stream.concat(started.stream(), Stream.of(new Started(run, window, false))).toList(),
-        window != null && level.has(Feature.READINESS) ? windows.with(window, 0) : windows);
+        window != null && rules.tracksWindows() ? windows.with(window, 0) : windows);
   }
 
   /** Returns the state after a run of the job has ended, whether or not the trigger started it. */

@@ -1,6 +1,5 @@
 package dev.signalbox.core.dataset;
 
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Event;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -73,7 +72,7 @@ public final class Wakeups {
   /** Notes an event before it is applied. */
   public void before(Event event) {
     triggersDue |= event instanceof DatasetsChanged(Inbox _, boolean removed) && !removed;
-    if (!state.level().has(Feature.READINESS)) {
+    if (!state.readinessRules().tracksWork()) {
       return;
     }
     switch (event) {
@@ -138,7 +137,7 @@ public final class Wakeups {
    * Rechecks the downstream jobs and the job's own backfills, which may have waited for the run.
    */
   public void runEnded(Run run) {
-    if (run.submission().origin().version() > 0 && state.level().has(Feature.READINESS)) {
+    if (run.submission().origin().version() > 0 && state.readinessRules().tracksWork()) {
       scheduledJobs.addAll(state.plans().followersOf(run.spec().name()));
       if (run.submission().cause() == Cause.BACKFILL) {
         scheduledJobs.add(run.spec().name());

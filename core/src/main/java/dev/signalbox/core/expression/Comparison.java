@@ -1,7 +1,5 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
@@ -24,7 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares the two operands of a {@link Condition}. docs/reference/values.md states the rules. */
-record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
+record Comparison(TypedValue left, TypedValue right) {
   /** Matches text such as 12e345, which parses as a number but is more likely a commit hash. */
   private static final Pattern HEXADECIMAL = Pattern.compile("[0-9]+[eE][0-9]+");
 
@@ -56,21 +54,11 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
   }
 
   boolean holds(Condition.Operator operator) throws ExpressionException {
-    boolean exact = level.has(Feature.EXACT_VALUES);
-    if (exact && operator.isEquality()) {
+    if (operator.isEquality()) {
       return areEqual() == (operator == Condition.Operator.EQUAL);
     }
-    OptionalInt order = exact ? order() : OptionalInt.of(untypedOrder(left.text(), right.text()));
-    return order.isPresent()
-        && switch (operator) {
-          case EQUAL -> order.getAsInt() == 0;
-          case UNEQUAL -> order.getAsInt() != 0;
-          case LESS -> order.getAsInt() < 0;
-          case AT_MOST -> order.getAsInt() <= 0;
-          case MORE -> order.getAsInt() > 0;
-          case AT_LEAST -> order.getAsInt() >= 0;
-          case AND, OR -> throw new IllegalArgumentException(operator + " compares nothing");
-        };
+    OptionalInt order = order();
+    return order.isPresent() && operator.accepts(order.getAsInt());
   }
 
   boolean areEqual() {
@@ -124,12 +112,11 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
   }
 
   private boolean hasNull() {
-    return level.has(Feature.TYPED_VALUES) && (left.isNull() || right.isNull());
+    return left.isNull() || right.isNull();
   }
 
   private boolean hasStructure() {
-    return level.has(Feature.TYPED_VALUES)
-        && Stream.of(left, right)
+    return Stream.of(left, right)
             .anyMatch(side -> side.type() == ValueType.JSON && side.isStructure());
   }
 
@@ -218,16 +205,5 @@ record Comparison(TypedValue left, TypedValue right, FeatureLevel level) {
     return LocalDate.parse(time.group(1))
         .atTime(isDate ? LocalTime.MIDNIGHT : LocalTime.parse(time.group(2)))
         .toInstant(offset == null ? ZoneOffset.UTC : ZoneOffset.of(offset));
-  }
-
-  /** The order before {@link dev.signalbox.core.level.Feature#EXACT_VALUES}. */
-  private static int untypedOrder(String a, String b) {
-    return isPlainNumber(a.strip()) && isPlainNumber(b.strip())
-        ? new BigDecimal(a.strip()).compareTo(new BigDecimal(b.strip()))
-        : a.compareTo(b);
-  }
-
-  private static boolean isPlainNumber(String text) {
-    return text.length() <= 40 && text.matches("-?[0-9]+(\\.[0-9]+)?");
   }
 }

@@ -1,8 +1,5 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.job.Parameter;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
@@ -52,6 +49,19 @@ public sealed interface Condition {
 
     public boolean isEquality() {
       return this == EQUAL || this == UNEQUAL;
+    }
+
+    /** Whether the comparison holds for this result of {@code compareTo}. */
+    public boolean accepts(int order) {
+      return switch (this) {
+        case EQUAL -> order == 0;
+        case UNEQUAL -> order != 0;
+        case LESS -> order < 0;
+        case AT_MOST -> order <= 0;
+        case MORE -> order > 0;
+        case AT_LEAST -> order >= 0;
+        case AND, OR -> throw new IllegalArgumentException(this + " compares nothing");
+      };
     }
   }
 
@@ -104,17 +114,12 @@ public sealed interface Condition {
 
   /** Whether {@code ==} holds for two values. */
   static boolean areEqual(TypedValue left, TypedValue right) {
-    return new Comparison(left, right, FeatureLevel.CURRENT).areEqual();
+    return new Comparison(left, right).areEqual();
   }
 
   default boolean holds(Resolver names) throws ExpressionException {
     String text = value(names).text();
-    boolean readable =
-        names.scope().level().has(Feature.EXACT_VALUES)
-            || text.equals("true")
-            || text.equals("false");
-    return Comparison.truth(text)
-        .filter(_ -> readable)
+    return names.scope().rules().truth(text)
         .orElseThrow(
             () -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }
@@ -149,7 +154,7 @@ public sealed interface Condition {
   private TypedValue value(Resolver names) throws ExpressionException {
     return switch (this) {
       case Literal(TypedValue value) -> value;
-      case Reference(Expression expression) -> operand(expression, names);
+      case Reference(Expression expression) -> names.scope().rules().operand(expression, names);
       case Not(Condition inner) -> truth(!inner.holds(names));
       case Binary binary -> truth(evaluate(binary, names));
     };
@@ -162,29 +167,11 @@ public sealed interface Condition {
       case AND -> left.holds(names) && right.holds(names);
       case OR -> left.holds(names) || right.holds(names);
       default ->
-          new Comparison(left.value(names), right.value(names), names.scope().level())
-              .holds(binary.operator());
+          names.scope().rules().compare(left.value(names), binary.operator(), right.value(names));
     };
   }
 
   private static TypedValue truth(boolean value) {
     return new TypedValue(Boolean.toString(value), ValueType.BOOLEAN);
-  }
-
-  private static TypedValue operand(Expression expression, Resolver names)
-      throws ExpressionException {
-    TypedValue value = names.evaluate(expression);
-    if (names.scope().isTyped()) {
-      return value;
-    }
-    // Below feature level 5, only conditions used declared types, and null had two spellings.
-    return new TypedValue(
-        value.isNull() && names.hasExpressions() ? "" : value.text(),
-        names
-            .scope()
-            .declaration(ValueNames.key(expression.path()))
-            .filter(_ -> expression.isPlain())
-            .map(Parameter.Type::basicValueType)
-            .orElse(value.type()));
   }
 }

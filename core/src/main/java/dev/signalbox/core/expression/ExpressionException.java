@@ -1,7 +1,5 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.level.FeatureLevel;
-
 /** A reference or condition is invalid, or has no value. Its texts are for users. */
 public final class ExpressionException extends Exception {
   private static final long serialVersionUID = 1;
@@ -25,15 +23,6 @@ public final class ExpressionException extends Exception {
   /** A possibly more detailed text than the message, which cannot change because runs store it. */
   public String explanation() {
     return explanation;
-  }
-
-  /** The message as a run stores it at this level. */
-  public String storedAt(FeatureLevel level) {
-    return level.wording(
-        getMessage(),
-        getMessage()
-            .replaceFirst(
-                "^(task \\S+) has no output (\\S+) set it", "$1 has handed on no $2 it does"));
   }
 
   /** Wraps an {@link ExpressionException} in code that cannot throw checked exceptions. */

@@ -62,7 +62,7 @@ public record Filter(String name, String argument) {
       throw unfit(value, "a value of at most 4 MiB");
     }
     return switch (name) {
-      case "json" -> TypedValue.untyped(scope.isTyped() ? value.exactJson() : value.json());
+      case "json" -> TypedValue.untyped(scope.rules().json(value));
       case "length" -> new TypedValue(Integer.toString(items(value).size()), ValueType.NUMBER);
       case "min", "max" -> extreme(value);
       case "join" -> new TypedValue(String.join(argument, items(value)), ValueType.TEXT);

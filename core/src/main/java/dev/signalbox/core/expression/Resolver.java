@@ -153,7 +153,7 @@ public final class Resolver {
         fallback == null
             ? found.get()
             : found.filter(each -> !each.isNullOrEmpty()).orElse(TypedValue.untyped(fallback));
-    value = scope.withDeclaredType(key, fields.size(), value);
+    value = scope.rules().withDeclaredType(scope, key, fields.size(), value);
     for (Filter filter : expression.filters()) {
       value = filter.apply(value, scope);
     }

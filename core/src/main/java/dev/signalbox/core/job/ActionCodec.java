@@ -3,7 +3,6 @@ package dev.signalbox.core.job;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,7 +114,7 @@ case Action.Sql sql -> writeSql(sql, out);
   }
 
   /** The options that are stored with the task, and belong to its kind. */
-  static Map<TaskOption<?>, Object> options(Action action) {
+  public static Map<TaskOption<?>, Object> options(Action action) {
     Map<TaskOption<?>, Object> none = Map.of();
     return switch (action) {
       case Action.PythonProgram _ -> TaskOption.PYTHON.setIn(none, true);
@@ -136,11 +135,6 @@ case Action.Sql sql -> writeSql(sql, out);
     Map<TaskOption<?>, Object> rest = new TreeMap<>(stored);
     KIND_OPTIONS.forEach(rest::remove);
     return rest;
-  }
-
-  /** The action of a loop over this item action. Below level 5 it copies the item's options. */
-  public static Action.Loop loopOf(Action item, FeatureLevel level) {
-    return new Action.Loop(level.has(Feature.TYPED_VALUES) ? Map.of() : options(item));
   }
 
   /** The action of a loop's own task, which is known only after the rest of the task is read. */

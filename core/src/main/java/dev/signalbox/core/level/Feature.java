@@ -1,44 +1,27 @@
 package dev.signalbox.core.level;
 
-/** A command, stored field or decision that earlier levels lack, with the level that added it. */
+/** A command, stored field or capability that earlier levels lack, with its first level. */
 public enum Feature {
   /** Before, references to variables, secrets and task outputs were literal text. */
   REFERENCES(FeatureLevel.L2, "references to variables, secrets and task outputs"),
-  /** Before, a failure skipped everything downstream at once. */
-  TRIGGER_RULES(FeatureLevel.L2, "trigger rules"),
-  BRIEF_MESSAGES(FeatureLevel.L2, "shortened messages in runs with many attempts"),
   SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
-  SHORT_REQUEST_IDS(FeatureLevel.L2, "request ids that expire after ten minutes"),
 
   /** Level 1 supports these options too, but level 2 ignores them. */
   SQL_OPTIONS(FeatureLevel.L3, "the SQL options \"parallel\" and \"retry: statement\""),
-  /** Before, every quoted {@code vars.NAME} in SQL required the variable, even a file name. */
-  EXACT_SQL_VARIABLES(FeatureLevel.L3, "SQL strings that look like variables"),
-  /** Ids with the prefix {@code cli-} expire early only when there are very many ids. */
-  FULL_DAY_REQUEST_IDS(FeatureLevel.L3, "request ids that all last a day"),
   RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots"),
   WORKER_POLICY(FeatureLevel.L3, "draining"),
   SERVER_ALERTS(FeatureLevel.L3, "alerts for servers"),
   /** Before, a token could read another run that got its id after a restore. */
   DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time"),
   FILES(FeatureLevel.L3, "artifacts, large assets, and assets in the working directory"),
-  /** Before, some numbers compared as text, and some list items were split or changed. */
-  EXACT_VALUES(FeatureLevel.L3, "values that keep their type and boundaries"),
-  /** Shared by the {@code TaskOption}s of this level that have no feature of their own. */
-  TASK_OPTIONS(FeatureLevel.L3, "task keys that are new in this release"),
   MANUAL_RUN_WINDOWS(FeatureLevel.L3, "windows for manual runs of scheduled jobs"),
   /** Before, times scheduled in the last minute of a pause ran regardless of {@code catchup}. */
   RESUME_TIMES(FeatureLevel.L3, "the time at which a job was resumed"),
-  BOUNDED_EXPANSION(FeatureLevel.L3, "the size limit for expanded tasks"),
-  RETIRED_SECRETS(FeatureLevel.L3, "former secret values that running tasks still have"),
   REJECTED_ALERTS(FeatureLevel.L3, "alerts that a receiver has rejected"),
-  COMMITTED_SQL(FeatureLevel.L3, "SQL that has committed but lost its rows"),
   AUTH(FeatureLevel.L3, "authentication and security settings"),
   JOB_RESULTS(FeatureLevel.L3, "the last success of each job"),
   /** Entries that name the workers to skip, and longer intervals between lease renewals. */
   LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
-  /** See {@link FeatureLevel#wording}. */
-  REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks"),
 
   /** Before, a server could not resend a command without the risk of applying it twice. */
   FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once"),
@@ -48,12 +31,7 @@ public enum Feature {
   WINDOW_DEPENDENCIES(FeatureLevel.L4, "dependencies between jobs by their windows"),
   /** Before, all runs of a job shared one failure state, backfills included. */
   KEYED_FAILURES(FeatureLevel.L4, "alerts for each concurrency key and backfill"),
-  /** Before, each run kept the concurrency limit that it was submitted with. */
-  CURRENT_CONCURRENCY(FeatureLevel.L4, "concurrency limits that apply to existing runs"),
   BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
-  /** Before, a loop whose dependencies were skipped together ran each item several times. */
-  SINGLE_EXPANSION(FeatureLevel.L4, "loops that are expanded once"),
-  WIDER_MARKS(FeatureLevel.L4, "marks for loops over a plain list, and for wait-for tasks"),
   EXPRESSIONS(FeatureLevel.L4, "typed parameters, and references with fields, defaults or filters"),
   CONTROL_FLOW(FeatureLevel.L4, "the task keys, trigger rules and waits of release 0.4.0"),
   POOLS(FeatureLevel.L4, "pools, task priorities and limits on parallel tasks"),

@@ -38,11 +38,6 @@ public enum FeatureLevel {
     return !isBelow(feature.since());
   }
 
-  /** Chooses the text of a stored message. A replay must produce the text of its release. */
-  public String wording(String current, String earlier) {
-    return has(Feature.REWORDED_MESSAGES) ? current : earlier;
-  }
-
   public boolean isBelow(FeatureLevel other) {
     return compareTo(other) < 0;
   }

@@ -2,6 +2,7 @@ package dev.signalbox.core.machine;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.TaskRef;
@@ -17,6 +18,9 @@ public interface StateView {
 
   /** The active feature level. Any thread may read it. */
   FeatureLevel level();
+
+  /** The rules of the active level. Decisions use these, and do not ask for the level. */
+  RuleSet rules();
 
   /** The time of the last entry. It never goes back, like the monotonic clocks of leaders. */
   long timeMs();

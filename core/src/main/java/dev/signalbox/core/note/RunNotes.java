@@ -1,13 +1,12 @@
 package dev.signalbox.core.note;
 
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
@@ -26,10 +25,6 @@ import java.util.stream.Stream;
  */
 public final class RunNotes {
   private static final int PER_RUN_MAX = 50;
-
-  // This limit and the next apply only below feature level 5.
-  private static final long NAMESPACE_BYTES_MAX = 4 << 20;
-  private static final long BYTES_MAX = 16 << 20;
 
   private final Map<RunId, List<RunNote>> byRun = new ConcurrentSkipListMap<>();
   private final Map<String, Long> namespaceBytes = new TreeMap<>();
@@ -60,7 +55,7 @@ public final class RunNotes {
     if (adds == find(note.run(), note.id()).isPresent()) {
       return step.accepted();
     }
-    Optional<String> limit = adds ? exceededLimit(note, step.state().level()) : Optional.empty();
+    Optional<String> limit = adds ? exceededLimit(note, step.state().rules().limits()) : Optional.empty();
     if (limit.isPresent()) {
       return Step.rejected(
           ErrorCode.NOTES_FULL, limit.get() + "; delete some with: signalbox note RUN --delete ID");
@@ -74,20 +69,13 @@ public final class RunNotes {
     return step.accepted();
   }
 
-  private Optional<String> exceededLimit(RunNote note, FeatureLevel level) {
+  private Optional<String> exceededLimit(RunNote note, LimitRules limits) {
     if (of(note.run()).size() >= PER_RUN_MAX) {
       return Optional.of("run " + note.run() + " already has " + PER_RUN_MAX + " notes");
     }
-    if (level.has(Feature.STATE_BUDGET)) {
-      return Optional.empty();
-    }
     String namespace = FullName.namespace(note.job());
-    if (namespaceBytes.getOrDefault(namespace, 0L) + note.bytes() > NAMESPACE_BYTES_MAX) {
-      return Optional.of("the notes of namespace " + namespace + " would exceed 4 MiB");
-    }
-    return bytes + note.bytes() > BYTES_MAX
-        ? Optional.of("the notes of all runs would exceed 16 MiB")
-        : Optional.empty();
+    return limits.notesProblem(
+        namespace, namespaceBytes.getOrDefault(namespace, 0L) + note.bytes(), bytes + note.bytes());
   }
 
   public void change(RunNote note) {

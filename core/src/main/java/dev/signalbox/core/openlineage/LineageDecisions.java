@@ -4,7 +4,6 @@ import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.DatasetEdge;
@@ -80,7 +79,7 @@ public final class LineageDecisions {
   /** Records the datasets that the run has updated without reporting them, by their full names. */
   public static void updated(Step<? extends LineageView> step, Run run, List<String> datasets) {
     if (!datasets.isEmpty()
-        && step.state().level().has(Feature.READINESS)
+        && step.state().readinessRules().reportsUpdates()
         && step.state().lineageOutbox().reportedBy(run.id()).isPresent()) {
       change(step, new OutboxChange.Reported(run.id(), new DatasetUse(List.of(), datasets)));
     }
@@ -99,10 +98,7 @@ public final class LineageDecisions {
             new DatasetUse(DatasetUse.awaitedBy(spec).stream().toList(), List.of());
         DatasetUse use = withFullNames(run, task, DatasetUse.of(spec).and(awaited));
         reads.addAll(use.reads());
-        // OpenLineage consumers merge a run's events, so no event may list an unwritten output.
-        if (!step.state().level().has(Feature.READINESS)) {
-          produces.addAll(use.produces());
-        }
+        produces.addAll(step.state().readinessRules().presumedOutputs(use));
       }
     }
     String name = run.spec().name();

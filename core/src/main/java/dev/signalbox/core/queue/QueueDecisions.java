@@ -4,7 +4,6 @@ import dev.signalbox.core.budget.StateBudget.Purpose;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -128,9 +127,7 @@ public final class QueueDecisions {
   }
 
   private static boolean hasRoom(QueueView state, String name, StateKind kind, int count, int max) {
-    return state.level().has(Feature.STATE_BUDGET)
-        ? !state.budget().exceedsCount(name, kind, 1, max)
-        : count < max;
+    return !state.rules().limits().isFull(state.budget(), name, kind, count, max);
   }
 
   private static boolean needsPool(Run run, String pool) {

@@ -2,11 +2,10 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.Resources;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import java.util.Collection;
 import java.util.List;
@@ -38,8 +37,8 @@ public final class Quotas {
   }
 
   /** Called when the security settings or the feature level change. */
-  public void configure(AuthState auth, FeatureLevel level) {
-    access = level.has(Feature.QUOTAS) ? new WorkerAccess(auth) : WorkerAccess.OPEN;
+  public void configure(AuthState auth, LimitRules limits) {
+    access = limits.enforcesQuotas() ? new WorkerAccess(auth) : WorkerAccess.OPEN;
   }
 
   /** May be called by any thread. */
@@ -214,11 +213,11 @@ public final class Quotas {
         StoredOutput.bytesOf(after.task(task)) - StoredOutput.bytesOf(before.task(task)));
   }
 
-  public void runEnded(Run run, FeatureLevel level) {
+  public void runEnded(Run run, LimitRules limits) {
     long bytes = StoredOutput.bytesOf(run);
     count(runs, namespaceOf(run), -1);
     count(liveBytes, namespaceOf(run), -bytes);
-    if (bytes > 0 && level.has(Feature.QUOTAS)) {
+    if (bytes > 0 && limits.enforcesQuotas()) {
       stored.add(namespaceOf(run), run.endedMs(), bytes);
     }
   }

@@ -7,11 +7,11 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskRenames;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.JobLookup;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.validation.Cycle;
 import java.util.ArrayList;
@@ -206,16 +206,9 @@ public final class JobRegistry implements JobLookup {
         .isPresent();
   }
 
-  /**
-   * Describes the first invalid dependency or call between jobs, in the feature level's wording.
-   */
-  public Optional<String> problem(FeatureLevel level) {
-    return problem(level, name -> name);
-  }
-
-  /** Describes the first conflict, with job names passed through {@code shown} for redaction. */
-  public Optional<String> problem(FeatureLevel level, UnaryOperator<String> shown) {
-    String registered = level.wording("registered", "kept");
+  /** Describes the first invalid dependency or call. {@code shown} can redact job names. */
+  public Optional<String> problem(StoredTexts texts, UnaryOperator<String> shown) {
+    String registered = texts.registered();
     return afterProblem(registered, shown)
         .or(() -> runsProblem(registered, shown))
         .or(() -> datasetsProblem(shown));

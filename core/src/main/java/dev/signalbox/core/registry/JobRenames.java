@@ -4,7 +4,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskRenames;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Run;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,7 @@ public final class JobRenames {
   }
 
   private static Optional<Run> withRenamedState(RegistryView state, JobSpec job) {
-    if (!state.level().has(Feature.RENAMES) || state.liveRuns() == 0) {
+    if (!state.admissionRules().guardsRenamedState() || state.liveRuns() == 0) {
       return Optional.empty();
     }
     TaskRenames renames = state.jobs().renamesTo(job, "");

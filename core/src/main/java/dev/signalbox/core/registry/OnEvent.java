@@ -7,9 +7,9 @@ import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ public record OnEvent(String event, String condition, @Nullable Webhook webhook)
           .apply(FullName.in(namespace, name))
           .ifPresent(text -> values.putText(ValueNames.variable(name), text));
     }
-    return Resolver.plain(new Scope(values.build(), job.parameters(), null, FeatureLevel.CURRENT))
+    return Resolver.plain(new Scope(values.build(), job.parameters(), null, ValueRules.CURRENT))
         .holdsIfPresent(condition);
   }
 }

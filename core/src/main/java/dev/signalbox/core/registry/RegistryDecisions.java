@@ -4,7 +4,6 @@ import dev.signalbox.core.budget.StateBudget.Purpose;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -74,9 +73,7 @@ public final class RegistryDecisions {
   private static RegisteredJob changed(
       RegistryView state, JobDefinition definition, String author, GitSource source) {
     long ownBytes =
-        state.level().has(Feature.STATE_BUDGET)
-            ? state.budget().bytes(FullName.namespace(definition.spec().name()), StateKind.JOBS)
-            : Long.MAX_VALUE;
+        state.rules().limits().ownShare(state.budget().bytes(FullName.namespace(definition.spec().name()), StateKind.JOBS));
     return state.jobs().changed(definition, author, state.clockMs(), source, ownBytes);
   }
 
@@ -111,7 +108,7 @@ public final class RegistryDecisions {
     }
     Optional<String> problem =
         after
-            .problem(step.state().level())
+            .problem(step.state().rules().texts(), name -> name)
             .or(() -> JobRenames.problem(step.state(), command.changes()));
     if (problem.isPresent()) {
       return Step.rejected(Reason.JOB_ORDER, problem.get());
@@ -124,7 +121,7 @@ public final class RegistryDecisions {
     return state
         .jobs()
         .get(change.job())
-        .filter(_ -> change.source().isNone() && state.level().has(Feature.COMMIT_DETAILS))
+        .filter(_ -> change.source().isNone() && state.admissionRules().syncsRollbacks())
         .map(job -> GitSource.ofRollback(state.jobs(), job, next))
         .orElse(change.source());
   }

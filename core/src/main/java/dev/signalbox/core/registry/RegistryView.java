@@ -15,4 +15,6 @@ public interface RegistryView extends StateView {
   default boolean held(Run run) {
     return jobs().holds(run);
   }
+
+  AdmissionRules admissionRules();
 }

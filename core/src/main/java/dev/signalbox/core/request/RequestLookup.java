@@ -1,6 +1,5 @@
 package dev.signalbox.core.request;
 
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunKind;
 import dev.signalbox.core.run.Submission;
@@ -19,7 +18,7 @@ public final class RequestLookup {
    */
   public static Optional<Requests.Entry> find(RequestView state, Submission submission) {
     boolean whileLive =
-        state.level().has(Feature.RUN_ADMISSION)
+        state.admissionRules().forgetsWebhookBodies()
             && submission.origin().details().kind() == RunKind.WEBHOOK
             && submission.requestId().startsWith(OF_WEBHOOK_BODY);
     return state

@@ -1,11 +1,10 @@
 package dev.signalbox.core.request;
 
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -87,17 +86,15 @@ public final class Requests {
   }
 
   /** Whether the limit on request ids leaves no room for this request on the job or dataset. */
-  public boolean full(String requestId, String fullName, long nowMs, FeatureLevel level) {
-    RequestRing ring = ring(requestId, level);
+  public boolean full(String requestId, String fullName, long nowMs, LimitRules limits) {
+    RequestRing ring = ring(requestId, limits);
     long own =
-        level.has(Feature.STATE_BUDGET)
-            ? budget.count(FullName.namespace(fullName), StateKind.REQUEST_IDS)
-            : Long.MAX_VALUE;
+        limits.ownShare(budget.count(FullName.namespace(fullName), StateKind.REQUEST_IDS));
     return StateBudget.exceedsShared(own, ring.size() + 1L, COUNT_MAX) && !ring.anyOld(nowMs);
   }
 
-  public void remember(String requestId, Entry entry, FeatureLevel level) {
-    add(ring(requestId, level), entry);
+  public void remember(String requestId, Entry entry, LimitRules limits) {
+    add(ring(requestId, limits), entry);
   }
 
   /** Adds the entry to one of the {@link #rings}, and charges its namespace. */
@@ -111,11 +108,11 @@ public final class Requests {
   }
 
   /** Sets the entry's namespace, except at feature levels whose snapshots do not store it. */
-  private static Entry owned(Entry entry, String fullName, FeatureLevel level) {
-    return level.has(Feature.STATE_BUDGET) ? entry.ownedBy(FullName.namespace(fullName)) : entry;
+  private static Entry owned(Entry entry, String fullName, LimitRules limits) {
+    return limits.chargesRequestIds() ? entry.ownedBy(FullName.namespace(fullName)) : entry;
   }
 
-  public void remember(Run run, long nowMs, FeatureLevel level) {
+  public void remember(Run run, long nowMs, LimitRules limits) {
     Submission submission = run.submission();
     if (!submission.requestId().isEmpty()) {
       remember(
@@ -123,19 +120,19 @@ public final class Requests {
           owned(
               Entry.of(submission.requestKey(), run.id(), RunCodec.bodyHash(submission), nowMs),
               run.spec().name(),
-              level),
-          level);
+              limits),
+          limits);
     }
   }
 
-  public void remember(RequestEvent.RequestRecorded request, long nowMs, FeatureLevel level) {
+  public void remember(RequestEvent.RequestRecorded request, long nowMs, LimitRules limits) {
     remember(
         request.id(),
         owned(
             Entry.of(request.key(), new RunId(request.result()), request.bodyHash(), nowMs),
             request.subject(),
-            level),
-        level);
+            limits),
+        limits);
   }
 
   boolean anyOld(long nowMs) {
@@ -151,11 +148,8 @@ public final class Requests {
     return List.of(ofTheDay, ofOneCall);
   }
 
-  private RequestRing ring(String requestId, FeatureLevel level) {
-    boolean early =
-        level.has(Feature.FULL_DAY_REQUEST_IDS)
-            ? ofTheDay.size() >= COUNT_MAX / 2
-            : level.has(Feature.SHORT_REQUEST_IDS);
+  private RequestRing ring(String requestId, LimitRules limits) {
+    boolean early = limits.expiresEarly(ofTheDay.size(), COUNT_MAX);
     return early && requestId.startsWith(OF_ONE_CALL) ? ofOneCall : ofTheDay;
   }
 

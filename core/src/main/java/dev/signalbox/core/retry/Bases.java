@@ -11,7 +11,6 @@ import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Basis;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
@@ -65,7 +64,7 @@ final class Bases {
 
   /** The conditions for reusing the task's result; null if the feature level cannot store them. */
   Reuse.@Nullable Terms terms(Run run, int task) {
-    return context.level().has(Feature.RECOVERY) ? new Reuse.Terms(of(run, task)) : null;
+    return context.rules().recovery().rechecksResults() ? new Reuse.Terms(of(run, task)) : null;
   }
 
   Basis of(Run run, int task) {

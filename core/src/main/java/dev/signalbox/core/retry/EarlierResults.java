@@ -10,7 +10,6 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskRenames;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.ChildTasks;
@@ -194,7 +193,7 @@ final class EarlierResults {
       return Optional.empty();
     }
     boolean itself =
-        context.levelOf(run.taskSpec(task)).has(Feature.RECOVERY) && hasSkippedItself(run, task);
+        context.rules().recoveryOf(run.taskSpec(task)).rechecksResults() && hasSkippedItself(run, task);
     return Optional.of(itself ? Reuse.Kind.SKIPPED_ITSELF : Reuse.Kind.SKIPPED);
   }
 

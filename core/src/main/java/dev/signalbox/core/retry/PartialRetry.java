@@ -2,6 +2,7 @@ package dev.signalbox.core.retry;
 
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.CheckedTasks;
@@ -14,7 +15,6 @@ import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Inputs;
 import dev.signalbox.core.run.Run;
@@ -166,7 +166,7 @@ public final class PartialRetry {
           task.standsForOthers() || submitted.indexOf(task.name()) < 0 ? run.spec() : submitted;
       values.putAll(
           "",
-          new Inputs(run, FeatureLevel.CURRENT)
+          new Inputs(run, ValueRules.CURRENT)
               .ofDependencies(job.tasks().get(job.indexOf(task.name()))));
     }
     return values.build().filter(name -> again.indexOf(ValueNames.taskOf(name)) < 0);

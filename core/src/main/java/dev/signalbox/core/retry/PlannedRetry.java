@@ -2,13 +2,12 @@ package dev.signalbox.core.retry;
 
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Carryover;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
+import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunId;
@@ -42,7 +41,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
       TaskStates states) {
     Submission resolved = next.withVariables(context.variablesOf(next));
     Run base =
-        context.level().has(Feature.RECOVERY) ? family.base(resolved, selection) : family.retried();
+        context.rules().recovery().considersOtherRetries() ? family.base(resolved, selection) : family.retried();
     var earlier =
         new EarlierResults(
             base.id().equals(family.retried().id()) ? family.chain() : List.of(base),
@@ -50,7 +49,7 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
             context);
     Plan plan = RetryPlanner.plan(next, earlier, selection, context);
     List<Run> unknown =
-        selection.all() || !context.level().has(Feature.RECOVERY)
+        selection.all() || !context.rules().recovery().considersOtherRetries()
             ? List.of()
             : family.unknownTo(base, resolved);
     String conflict =
@@ -131,8 +130,8 @@ public record PlannedRetry(Submission submission, Plan plan, String conflict) {
   }
 
   /** Adds the plan's warnings to a run of selected tasks that is not a retry. */
-  public static Submission withWarnings(Submission run, Plan plan, FeatureLevel level) {
-    return level.has(Feature.RECOVERY)
+  public static Submission withWarnings(Submission run, Plan plan, RuleSet rules) {
+    return rules.recovery().carriesOver()
         ? RunMetadata.withCarryover(
             run, Carryover.onlyWarnings(RetryWarnings.ofSelection(plan.trial())))
         : run;

@@ -1,7 +1,6 @@
 package dev.signalbox.core.retry;
 
 import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Carryover;
 import dev.signalbox.core.run.CopyIds;
@@ -38,7 +37,7 @@ record Progress(
       BiFunction<Run, Integer, String> formerNames,
       RetryWarnings warnings) {
     Run shape = trial.run();
-    boolean recovers = context.level().has(Feature.RECOVERY);
+    boolean recovers = context.rules().recovery().carriesOver();
     boolean sameParams =
         Bases.Scope.of(retry.withVariables(context.variablesOf(retry)).effectiveValues())
             .hasParamsOf(Bases.Scope.of(base.submission().effectiveValues()));

@@ -8,7 +8,6 @@ import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.ItemHash;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
@@ -143,7 +142,7 @@ public final class RetryPlanner {
       Set<String> repeated,
       RunContext context) {
     changes = new ResultChanges(earlier, context);
-    tracksChanges = context.level().has(Feature.RECOVERY);
+    tracksChanges = context.rules().recovery().rechecksResults();
     this.repeated = new TreeSet<>(repeated);
     this.earlier = earlier;
     this.selection = selection;

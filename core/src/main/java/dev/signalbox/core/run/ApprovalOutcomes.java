@@ -1,10 +1,9 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Parameter;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
@@ -17,16 +16,12 @@ public final class ApprovalOutcomes {
 
   /** The inputs must be valid for the form. */
   public static Outcome approved(
-      ApprovalForm form, Map<String, String> inputs, String by, String reason, FeatureLevel level) {
+      ApprovalForm form, Map<String, String> inputs, String by, String reason, ValueRules rules) {
     Values.Builder values = Values.NONE.edit();
     for (Parameter input : form.inputs()) {
       String text =
           inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
-      // Text that a user enters is a single item, whatever it contains.
-      boolean exact = level.has(Feature.TYPED_VALUES) && input.type() != Parameter.Type.TEXT;
-      values.put(
-          input.name(),
-          new TypedValue(text, exact ? input.type().valueType() : input.type().basicValueType()));
+      values.put(input.name(), new TypedValue(text, rules.typeOfInput(input.type())));
     }
     return new Outcome(AttemptState.SUCCEEDED, 0, 0, message("approved", by, reason))
         .with(values.putText("by", by).putText("reason", reason).build())
@@ -40,13 +35,13 @@ public final class ApprovalOutcomes {
     return Outcome.failed(message("rejected", by, reason)).with(values).silently();
   }
 
-  static Outcome byDefault(Action.Approval approval, long timeoutMs, FeatureLevel level) {
+  static Outcome byDefault(Action.Approval approval, long timeoutMs, ValueRules rules) {
     return approved(
         approval.form(),
         Map.of(),
         "",
         "by default, after no answer within " + Spans.text(timeoutMs),
-        level);
+        rules);
   }
 
   private static String message(String verb, String by, String reason) {

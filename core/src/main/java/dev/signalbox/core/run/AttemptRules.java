@@ -8,7 +8,6 @@ import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.Spans;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     }
     Outcome success =
         spec.action() instanceof Action.Approval approval
-            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.levelOf(spec))
+            ? ApprovalOutcomes.byDefault(approval, spec.timeoutMs(), context.rules().values().of(spec))
             : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }
@@ -60,17 +59,9 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     if (bytes <= Outcome.RUN_VALUES_BYTES_MAX) {
       return outcome;
     }
-    String limit = Outcome.RUN_VALUES_BYTES_MAX + " bytes";
-    String current =
-        "the run's task outputs exceed "
-            + limit
-            + "; write large data to a file, and output its name";
-    String earlier =
-        "the tasks of the run have handed on more than "
-            + limit
-            + ": write what is long to a file, and hand on its name";
     return Outcome.failed(
-        ErrorCode.TASK_OUTPUTS_TOO_LARGE, context.level().wording(current, earlier));
+        ErrorCode.TASK_OUTPUTS_TOO_LARGE,
+        context.rules().texts().outputsTooLarge(Outcome.RUN_VALUES_BYTES_MAX));
   }
 
   /**
@@ -100,13 +91,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
             && hasRoom()
             && !codes.noRetry().contains(exitCode)
             && !hasFailedCheck(spec, outcome);
-    boolean foundNoRoom =
-        context.level().has(Feature.STATE_BUDGET)
-            && ErrorCode.STATE_BUDGET_FULL.isCodeOf(outcome.message());
-    if (retries
-        && (foundNoRoom
-            || (context.level().has(Feature.COMMITTED_SQL)
-                && CommittedSql.lostItsRows(spec, outcome)))) {
+    if (retries && context.rules().flow().forbidsRetry(spec, outcome)) {
       return new Next.End(TaskState.FAILED, describe(outcome) + CommittedSql.NOT_RETRIED);
     }
     // A wait task loses no work when its worker is lost, so it continues on another one.

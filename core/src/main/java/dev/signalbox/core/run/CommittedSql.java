@@ -9,7 +9,7 @@ import java.util.List;
  * A SQL attempt whose statements have run, but whose rows or task outputs could not be kept. A
  * retry would repeat the writes. It is known by its error code, which earlier workers report too.
  */
-final class CommittedSql {
+public final class CommittedSql {
   static final String NOT_RETRIED = ". It is not retried, because that could repeat its writes";
 
   /** The log replays this decision: a change to the list needs a feature level. */
@@ -23,7 +23,7 @@ final class CommittedSql {
 
   private CommittedSql() {}
 
-  static boolean lostItsRows(TaskSpec task, Outcome outcome) {
+  public static boolean lostItsRows(TaskSpec task, Outcome outcome) {
     return task.action() instanceof Action.Database
         && CODES.stream().anyMatch(code -> code.isCodeOf(outcome.message()));
   }

@@ -7,17 +7,14 @@ import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
@@ -54,12 +51,6 @@ final class Expansion {
       "the run's tasks together would have more than the "
           + Bounds.SPEC_BYTES_MAX
           + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
-
-  /**
-   * Below {@link Feature#BOUNDED_EXPANSION}, tasks are generated first and measured afterwards.
-   * Replay keeps that order and its error message, up to this safe size.
-   */
-  private static final long REPLAYED_BYTES_MAX = 8L * Bounds.SPEC_BYTES_MAX;
 
   private final Run run;
   private final RunContext context;
@@ -120,8 +111,7 @@ final class Expansion {
   }
 
   private boolean isTooLarge() {
-    boolean bounded = context.level().has(Feature.BOUNDED_EXPANSION);
-    return bytes > (bounded ? Bounds.SPEC_BYTES_MAX : REPLAYED_BYTES_MAX);
+    return bytes > context.rules().flow().expansionBytesMax();
   }
 
   private static ErrorCode code(boolean items) {
@@ -145,7 +135,7 @@ final class Expansion {
     }
     reserve(TaskSize.ofCopies(plain, items));
     List<TaskSpec> made = FanOut.tasks(plain, items, names);
-    if (one.action() instanceof Action.JobCall && context.level().has(Feature.TASK_STATE)) {
+    if (one.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
       // The state of the nested tasks belongs to the item, whatever its position is.
       for (int i = 0; i < made.size(); i++) {
         made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
@@ -153,7 +143,7 @@ final class Expansion {
     }
     if (plain.get(TaskOption.TYPED_ITEMS)
         && !one.fanOut().over().isEmpty()
-        && context.levelOf(one).has(Feature.TYPED_VALUES)) {
+        && context.rules().values().of(one).refinesItems()) {
       markStrings(made, list(one, inputs).text());
     }
     if (one.isRound()) {
@@ -162,7 +152,7 @@ final class Expansion {
     tasks.addAll(made);
     // The loop's action, and the references in its settings, belong to the items.
     return plain
-        .withAction(ActionCodec.loopOf(one.action(), context.level()))
+        .withAction(context.rules().flow().loopOf(one.action()))
         .withEnv(Map.of())
         .withWorkdir("")
         .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
@@ -201,10 +191,7 @@ final class Expansion {
     TypedValue value = list(task, inputs);
     List<String> items;
     try {
-      items =
-          context.level().has(Feature.EXACT_VALUES)
-              ? Items.of(value.text(), value.type())
-              : Items.commaSeparated(value.text());
+      items = context.rules().values().items(value);
     } catch (Items.InvalidListException e) {
       throw new ExpansionFailure(fanOut.over() + " " + e.getMessage());
     }
@@ -227,14 +214,7 @@ final class Expansion {
     } catch (ExpressionException e) {
       throw new ExpansionFailure(e.explanation());
     }
-    // Lower feature levels type only task outputs and, with EXPRESSIONS, JSON parameters.
-    boolean known =
-        value.type() == ValueType.JSON
-            ? context.level().has(Feature.EXPRESSIONS)
-            : ValueNames.isOutput(over);
-    return expressions || known || context.levelOf(task).has(Feature.TYPED_VALUES)
-        ? value
-        : TypedValue.untyped(value.text());
+    return expressions ? value : context.rules().values().of(task).loopList(over, value);
   }
 
   /** Adds the nested job's tasks, and returns the replacement for the calling task. */
@@ -242,11 +222,7 @@ final class Expansion {
     if (!(one.action() instanceof Action.NestedJob call)) {
       throw new IllegalStateException(one.name() + " runs no job");
     }
-    String name = Quoting.quote(call.name());
-    String missing =
-        context
-            .level()
-            .wording("job " + name + " is not registered", "the cluster keeps no job " + name);
+    String missing = context.rules().texts().unknownJob(Quoting.quote(call.name()));
     JobLookup.Called registered =
         context
             .jobs()
@@ -257,18 +233,15 @@ final class Expansion {
           "more than " + Action.NestedJob.DEPTH_MAX + " jobs would run within each other");
     }
     // Reserve the size first, because checking parameters takes time proportional to the job.
-    long reserved =
-        context.level().has(Feature.BOUNDED_EXPANSION)
-            ? registered.spec().tasks().stream().mapToLong(TaskSize::of).sum()
-            : 0;
+    long reserved = context.rules().flow().reservedBytes(registered.spec());
     reserve(reserved);
     Values params = params(registered, call, inputs);
     List<TaskSpec> made = new ArrayList<>(registered.spec().tasks().size());
     long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
-      made.add(within(one, withJobTimeout(task, registered.spec())));
+      made.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
       size += TaskSize.of(made.getLast());
-      if (size > REPLAYED_BYTES_MAX) {
+      if (size > FlowRules.GENERATED_BYTES_MAX) {
         // Each task repeats the needs of its parent, so even one job can be too large to build.
         reserve(size);
       }
@@ -298,7 +271,7 @@ final class Expansion {
     JobSpec job = registered.spec();
     try {
       Submission alone = Submission.of(job).withParams(inputs.texts(call.params()));
-      if (registered.scheduled() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
+      if (registered.scheduled() && context.rules().flow().passesWindows()) {
         alone = alone.withWindowOf(inputs.values().texts());
       }
       String problem = JobParameters.problem(job, alone.params()).orElse("");
@@ -314,34 +287,13 @@ final class Expansion {
       if (!found.problem().isEmpty()) {
         throw new ExpansionFailure("job " + job.name() + " cannot run: " + found.problem());
       }
-      // Below level 5, only lists and objects were stored with their types.
       return JobParameters.typed(
           alone.withVariables(found).effectiveValues(),
           job.parameters(),
-          type -> type.isJson() || job.rules().limit(context.level()).has(Feature.TYPED_VALUES));
+          context.rules().values().of(job.rules())::storesType);
     } catch (ExpressionException e) {
-      throw new ExpansionFailure(e.storedAt(context.level()));
+      throw new ExpansionFailure(context.rules().texts().of(e));
     }
-  }
-
-  /** Applies a one-task job's timeout to its task, because such a job file has only one timeout. */
-  private TaskSpec withJobTimeout(TaskSpec task, JobSpec job) {
-    boolean applies =
-        context.levelOf(task).has(Feature.RECOVERY)
-            && job.tasks().size() == 1
-            && job.timeoutMs() > 0
-            && task.timeoutMs() == 0
-            && !(task.action() instanceof Action.JobCall || task.action() instanceof Action.Delay);
-    if (!applies) {
-      return task;
-    }
-    Repeat repeat = task.get(TaskOption.REPEAT);
-    TaskSpec timed = task.withTimeoutMs(job.timeoutMs());
-    return repeat.isNone() || repeat.timeoutMs() > 0
-        ? timed
-        : timed.with(
-            TaskOption.REPEAT,
-            new Repeat(repeat.until(), repeat.everyMs(), repeat.atMost(), job.timeoutMs()));
   }
 
   /** A task without dependencies gets those of the task that calls its job. */
@@ -351,7 +303,7 @@ final class Expansion {
       throw new ExpansionFailure("the name " + prefix + task.name() + " would be too long");
     }
     TaskSpec made = task.withName(prefix + task.name()).withParent(parent.name());
-    if (context.level().has(Feature.TYPED_VALUES)) {
+    if (context.rules().flow().recordsListLoops()) {
       made = made.withListLoop(task.listLoop().isEmpty() ? "" : prefix + task.listLoop());
     }
     return task.needs().isEmpty()

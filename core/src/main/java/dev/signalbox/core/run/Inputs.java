@@ -7,14 +7,12 @@ import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
-import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.value.Values;
@@ -26,7 +24,7 @@ import java.util.Set;
  * Collects the values that a task can read. A task of a nested job reads that job's parameters, and
  * names other tasks as that job does.
  */
-public record Inputs(Run run, FeatureLevel level) {
+public record Inputs(Run run, ValueRules rules) {
   private static final String ITEM = "each";
 
   Resolver resolver(int task, List<Parameter> ofNestedJob) {
@@ -36,7 +34,7 @@ public record Inputs(Run run, FeatureLevel level) {
   private Resolver resolver(TaskSpec task, Values values, List<Parameter> ofNestedJob) {
     List<Parameter> declared = task.parent().isEmpty() ? run.spec().parameters() : ofNestedJob;
     return Resolver.of(
-        task, new Scope(values, declared, RunMetadata.of(run).zone(), levelOf(task)));
+        task, new Scope(values, declared, RunMetadata.of(run).zone(), rules.of(task)));
   }
 
   Values of(int task) {
@@ -52,22 +50,14 @@ public record Inputs(Run run, FeatureLevel level) {
     }
     // On a separate worker, these values have already arrived among the run's parameters.
     if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
-      all.putAll("run.", RunMetadata.values(run, level));
+      all.putAll("run.", RunMetadata.values(run, rules));
       reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
       addOwnValues(task, all);
       reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));
     }
-    return basic.has("run.id") || !levelOf(reader).has(Feature.TYPED_VALUES)
+    return basic.has("run.id") || !rules.of(reader).refinesItems()
         ? all.build()
         : withExactItem(reader, all.build());
-  }
-
-  private FeatureLevel levelOf(TaskSpec task) {
-    return JobRules.of(task).limit(level);
-  }
-
-  private boolean isTyped() {
-    return level.has(Feature.TYPED_VALUES);
   }
 
   /** Adds the loop item and fully named parameters for SQL, which cannot read the environment. */
@@ -110,8 +100,7 @@ public record Inputs(Run run, FeatureLevel level) {
   /** Adds the task's stored state, and the outputs of its earlier attempts or rounds. */
   private void addOwnValues(int task, Values.Builder all) {
     TaskSpec reader = run.taskSpec(task);
-    // Each item has its own state, so a loop as a whole has none.
-    if (!isTyped() || !reader.fanOut().isDue()) {
+    if (rules.hasState(reader)) {
       Values state = Values.of(reader.get(TaskOption.STATE)).with(run.task(task).stored());
       all.putAll("state.", state);
       for (String name : reader.get(TaskOption.STATE).keySet()) {
@@ -120,7 +109,7 @@ public record Inputs(Run run, FeatureLevel level) {
     }
     // A repetition that fails starts again from the outputs of the one before it.
     boolean repeats =
-        !reader.get(TaskOption.REPEAT).isNone() && levelOf(reader).has(Feature.RECOVERY);
+        !reader.get(TaskOption.REPEAT).isNone() && rules.of(reader).hidesFailedRepetitions();
     (repeats ? run.task(task).successes() : run.task(task).attempts())
         .forEach(attempt -> all.putAll("self.", attempt.values()));
     if (reader.isRound() && reader.fanOut().isOfItem()) {
@@ -177,7 +166,7 @@ public record Inputs(Run run, FeatureLevel level) {
     String nested = reader.parent() + ".";
     for (String need : reader.needs()) {
       int needed = run.spec().indexOf(need);
-      add(all, ValueNames.outputsOf(need), outputs(needed));
+      rules.addOutputs(all, ValueNames.outputsOf(need), outputs(needed));
       String known =
           ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
       // Also include the dependency's state if it explains why an output is missing.
@@ -210,17 +199,8 @@ public record Inputs(Run run, FeatureLevel level) {
     for (String name : earlier.texts().keySet()) {
       all.put(name.substring(name.lastIndexOf('.') + 1), earlier.find(name).orElseThrow());
     }
-    spec.needs().forEach(need -> add(all, "", outputs(run.spec().indexOf(need))));
+    spec.needs().forEach(need -> rules.addOutputs(all, "", outputs(run.spec().indexOf(need))));
     return all.build();
-  }
-
-  /** Below feature level 5, an untyped value inherited the type of the value that it replaced. */
-  private void add(Values.Builder all, String prefix, Values values) {
-    if (isTyped()) {
-      all.putAll(prefix, values);
-    } else {
-      all.merge(prefix, values);
-    }
   }
 
   private String stateOf(int task) {

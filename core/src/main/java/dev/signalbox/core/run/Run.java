@@ -2,6 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -10,7 +11,6 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,17 +87,17 @@ public record Run(
 
   /** The values that a task can read, by their {@code ValueNames}. */
   public Values inputs(int task) {
-    return new Inputs(this, FeatureLevel.CURRENT).of(task);
+    return new Inputs(this, ValueRules.CURRENT).of(task);
   }
 
   /** Evaluates a task's references. Decisions use {@link RunContext#resolver} instead. */
   public Resolver resolver(int task) {
-    return resolver(task, FeatureLevel.CURRENT);
+    return resolver(task, ValueRules.CURRENT);
   }
 
-  /** Evaluates a task's references by the rules of the given feature level. */
-  public Resolver resolver(int task, FeatureLevel level) {
-    return new Inputs(this, level).resolver(task, List.of());
+  /** Evaluates a task's references by the given rules. */
+  public Resolver resolver(int task, ValueRules rules) {
+    return new Inputs(this, rules).resolver(task, List.of());
   }
 
   /** The parameters and variables of the job that a task belongs to, which may be nested. */

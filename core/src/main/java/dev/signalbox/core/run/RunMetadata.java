@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
@@ -66,9 +67,9 @@ public final class RunMetadata {
   }
 
   /** Makes the run's success update the datasets of the task that starts it. */
-  public static Submission producingFor(Run parent, int task, Submission run, FeatureLevel level) {
+  public static Submission producingFor(Run parent, int task, Submission run, RuleSet rules) {
     List<String> datasets = TaskDatasets.produces(parent, task).toList();
-    if (datasets.isEmpty() || !level.has(Feature.READINESS)) {
+    if (datasets.isEmpty() || !rules.flow().leavesUpdatesToCalledJobs()) {
       return run;
     }
     Map<String, String> window = new TreeMap<>(TaskDatasets.params(parent, task));
@@ -81,9 +82,9 @@ public final class RunMetadata {
   }
 
   /** A run that a task starts inherits the metadata of the task's run, as a nested job does. */
-  public static Submission startedBy(Run parent, Submission run, FeatureLevel level) {
+  public static Submission startedBy(Run parent, Submission run, RuleSet rules) {
     return with(
-        repeating(parent, run, level),
+        repeating(parent, run, rules),
         details -> {
           details.kind = trigger(parent);
           details.latest = isLatest(parent);
@@ -92,7 +93,7 @@ public final class RunMetadata {
   }
 
   /** A retry keeps the time, the trigger and the updates of the run that it repeats. */
-  public static Submission repeating(Run earlier, Submission retry, FeatureLevel level) {
+  public static Submission repeating(Run earlier, Submission retry, RuleSet rules) {
     return with(
         retry,
         details -> {
@@ -101,11 +102,11 @@ public final class RunMetadata {
           details.startsDownstream = of(earlier).startsDownstream();
           details.afterBackfill = of(earlier).afterBackfill();
           details.delegated = of(earlier).delegated();
-          if (level.has(Feature.READINESS) && of(earlier).updates() != null) {
+          if (rules.recovery().carriesOver() && of(earlier).updates() != null) {
             details.latest = of(earlier).latest();
           }
           details.zone = of(earlier).zone();
-          details.time = time(earlier, level);
+          details.time = time(earlier, rules.values());
           details.trigger = trigger(earlier);
         });
   }
@@ -195,7 +196,7 @@ public final class RunMetadata {
   }
 
   /** The values of {@code run.NAME}, without that prefix. */
-  static Values values(Run run, FeatureLevel level) {
+  static Values values(Run run, ValueRules rules) {
     RunDetails.Updates updates =
         Objects.requireNonNullElse(of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
     Values.Builder values =
@@ -205,8 +206,8 @@ public final class RunMetadata {
             .putText("kind", kind(run).word())
             .putText("trigger", trigger(run).word())
             .putText("latest", Boolean.toString(isLatest(run)))
-            .putText("time", time(run, level))
-            .putText("date", time(run, level).split("[T ]", 2)[0])
+            .putText("time", time(run, rules))
+            .putText("date", time(run, rules).split("[T ]", 2)[0])
             .put("updates", new TypedValue(updates.json(), ValueType.JSON))
             .putText("updates_omitted", Long.toString(updates.omitted()));
     return (of(run).commit().isEmpty() ? values : values.putText("commit", of(run).commit()))
@@ -225,13 +226,13 @@ public final class RunMetadata {
     return Objects.requireNonNullElse(of(run).latest(), trigger(run) != RunKind.BACKFILL);
   }
 
-  private static String time(Run run, FeatureLevel level) {
+  private static String time(Run run, ValueRules rules) {
     String created = Instant.ofEpochSecond(run.createdMs() / 1_000).toString();
     String recorded = of(run).time();
     Optional<String> tick = run.submission().values().text("tick");
     boolean isLocalTick =
         recorded != null
-            && level.has(Feature.TYPED_VALUES)
+            && rules.localizesTicks()
             && Times.parse(recorded, ZoneOffset.UTC).equals(run.submission().tickMs());
     return tick.filter(_ -> !isLocalTick).orElse(Objects.requireNonNullElse(recorded, created));
   }

@@ -1,12 +1,9 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.budget.StateBudget;
-import dev.signalbox.core.error.FrozenText;
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.value.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -112,7 +109,7 @@ public final class RunRules {
    * @return false if the task has ended instead, because of a condition on that state
    */
   public boolean readState(int task, Values stored) {
-    boolean first = context.level().has(Feature.RECOVERY) && run.task(task).successes().isEmpty();
+    boolean first = context.rules().recovery().carriesOver() && run.task(task).successes().isEmpty();
     if (!Triggers.dependsOnState(run, task, context)) {
       emit(new RunEvent.StateRead(run.id(), task, stored, first));
       return true;
@@ -186,37 +183,20 @@ public final class RunRules {
         new AttemptRules(run, task, nowMs, context)
             .recorded(reported)
             .withOutputBytes(reported.outputBytes());
-    boolean whole =
-        run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX
-            || !context.level().has(Feature.BRIEF_MESSAGES);
-    emit(new RunEvent.AttemptEnded(run.id(), task, whole ? outcome : outcome.brief(), nowMs));
+    Outcome stored = context.rules().flow().stored(run, outcome);
+    emit(new RunEvent.AttemptEnded(run.id(), task, stored, nowMs));
     switch (new AttemptRules(run, task, nowMs, context).after(outcome, random)) {
       case AttemptRules.Next.Again(long delayMs) ->
           emit(new RunEvent.TaskReady(run.id(), task, delayMs > 0 ? nowMs + delayMs : 0, nowMs));
       case AttemptRules.Next.End(TaskState state, String message) -> {
         end(task, state, message);
-        if (state == TaskState.FAILED
-            && !run.stopped(task)
-            && !context.level().has(Feature.TRIGGER_RULES)) {
-          skipDownstream();
+        if (state == TaskState.FAILED && !run.stopped(task)) {
+          run = context.rules().flow().afterFailure(run, nowMs, happen);
         }
         settle(List.of(task));
         finishIfDone();
       }
     }
-  }
-
-  /**
-   * Skips blocked tasks in passes, as feature level 1 did. The order matters, because tokens point
-   * into a run's changes.
-   */
-  private void skipDownstream() {
-    int changes;
-    do {
-      changes = run.changes().size();
-      Triggers.blocked(run)
-          .forEach((task, need) -> end(task, TaskState.SKIPPED, FrozenText.NEEDS + need));
-    } while (run.changes().size() > changes);
   }
 
   // ---- the graph -----------------------------------------------------------------------------
@@ -261,7 +241,7 @@ public final class RunRules {
         }
       }
       // An item that ended during this propagation had been admitted, so it frees a place.
-      if (makeRoom || (context.level().has(Feature.POOLS) && !ended.contains(over))) {
+      if (makeRoom || (context.rules().flow().admitsAfterMarks() && !ended.contains(over))) {
         FanOutLimit.next(run, over, makers).stream()
             .filter(this::endsOnEntry)
             .forEach(unsettled::add);
@@ -300,8 +280,7 @@ public final class RunRules {
 
   /** Skips a loop or a nested job that would let later tasks run without an approval. */
   private boolean endsUnapproved(int task) {
-    Optional<String> approval =
-        context.level().has(Feature.RECOVERY) ? Rejections.stopping(run, task) : Optional.empty();
+    Optional<String> approval = context.rules().recovery().missingApproval(run, task);
     approval.ifPresent(
         name ->
             emit(
@@ -365,10 +344,7 @@ public final class RunRules {
   /** Fails the task, but skips an optional approval: an optional failure lets later tasks run. */
   private void failBeforeStart(int task, String why) {
     TaskSpec spec = run.taskSpec(task);
-    boolean approves =
-        context.level().has(Feature.RECOVERY)
-            ? Rejections.isOrContainsApproval(spec, context.jobs())
-            : spec.isApproval();
+    boolean approves = context.rules().recovery().needsApproval(spec, context.jobs());
     end(
         task,
         approves && spec.get(TaskOption.OPTIONAL) ? TaskState.SKIPPED : TaskState.FAILED,
@@ -391,11 +367,7 @@ public final class RunRules {
    * tasks that ended without starting.
    */
   private List<Integer> makeTasks() {
-    // A task is listed more than once if several of its dependencies ended together.
-    List<Integer> due =
-        context.level().has(Feature.SINGLE_EXPANSION)
-            ? makers.stream().distinct().toList()
-            : List.copyOf(makers);
+    List<Integer> due = context.rules().flow().toExpand(makers);
     makers.clear();
     Expansion made = new Expansion(run, context);
     int before = run.tasks().size();
@@ -418,7 +390,7 @@ public final class RunRules {
         end(
             task,
             TaskState.SUCCEEDED,
-            context.level().wording("the for-each list is empty", "there was no item"));
+            context.rules().texts().emptyLoop());
         ended.add(task);
       }
     }
@@ -454,9 +426,7 @@ public final class RunRules {
     // A late run that succeeds keeps its lateness message.
     boolean says = succeeded ? run.isLate() : run.stop().requested();
     String message = says ? run.message() : succeeded ? "" : failure();
-    if (context.level().has(Feature.RECOVERY)) {
-      message = Teardowns.withFailures(message, run);
-    }
+    message = context.rules().recovery().endMessage(message, run);
     emit(new RunEvent.RunEnded(run.id(), end, message, nowMs));
   }
 

@@ -7,8 +7,6 @@ import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -50,14 +48,14 @@ public final class TaskDatasets {
    * when all items have succeeded or were skipped, and a result that a retry reuses does not update
    * them again.
    */
-  public static List<String> producedAtEnd(Run run, int task, FeatureLevel level) {
+  public static List<String> producedAtEnd(Run run, int task, FlowRules flow) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names = DatasetUse.of(spec).produces();
     // A loop's adjacent items decide, because a loop over a literal list has no task of its own.
     boolean isLoop = spec.fanOut().standsForOthers(spec.name());
     if (names.isEmpty()
         || !isComplete(run, task)
-        || (level.has(Feature.READINESS) && hasLeftWorkUndone(run, task))
+        || (flow.leavesUpdatesToCalledJobs() && hasLeftWorkUndone(run, task))
         || (spec.isRound() ? !isLoop : (isLoop && !spec.needs().isEmpty()))) {
       return List.of();
     }

@@ -9,16 +9,12 @@ import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Decides whether a task may start, from its trigger rule and its dependencies. */
 public final class Triggers {
@@ -133,7 +129,7 @@ public final class Triggers {
    * change it between two attempts. An adopted pod and a repetition continue work that has begun.
    */
   static boolean dependsOnState(Run run, int task, RunContext context) {
-    return context.level().has(Feature.TYPED_VALUES)
+    return context.rules().values().defersStateConditions()
         && run.task(task).attempts().stream().noneMatch(a -> a.state() == AttemptState.SUCCEEDED)
         && Adoption.of(run.task(task)).isEmpty()
         && !run.taskSpec(task).fanOut().isDue()
@@ -145,19 +141,15 @@ public final class Triggers {
     if (condition.isEmpty()) {
       return START;
     }
-    FeatureLevel level = context.level();
+    StoredTexts texts = context.rules().texts();
     try {
-      String isFalse = level.wording("condition is false: ", "it is not so that ");
       return context.resolver(run, task).holds(condition)
           ? START
           : new Verdict.Skip(
-              isFalse + Bounds.cut(condition, CONDITION_CHARS_MAX),
+              texts.falseCondition(Bounds.cut(condition, CONDITION_CHARS_MAX)),
               !run.taskSpec(task).when().isBasic());
     } catch (ExpressionException e) {
-      String verb = level.wording("evaluated", "decided");
-      return new Verdict.Fail(
-          ErrorCode.TASK_CONDITION_FAILED.message(
-              "its condition cannot be " + verb + ": " + e.storedAt(level)));
+      return new Verdict.Fail(ErrorCode.TASK_CONDITION_FAILED.message(texts.invalidCondition(e)));
     }
   }
 
@@ -261,22 +253,6 @@ public final class Triggers {
     setups.forEach(setup -> group.or(tasks.downstream(tasks.place(setup))));
     group.and(tasks.upstream(teardown));
     return group.stream().allMatch(task -> run.task(task).state().terminal());
-  }
-
-  /** Each waiting task with its first dependency that has ended without success. */
-  static SortedMap<Integer, String> blocked(Run run) {
-    SortedMap<Integer, String> blocked = new TreeMap<>();
-    for (int task = 0; task < run.tasks().size(); task++) {
-      for (String need : run.taskSpec(task).needs()) {
-        TaskState needed = state(run, need);
-        if (run.task(task).state() == TaskState.WAITING
-            && needed.terminal()
-            && needed != TaskState.SUCCEEDED) {
-          blocked.putIfAbsent(task, need);
-        }
-      }
-    }
-    return blocked;
   }
 
   private static TaskState state(Run run, String name) {

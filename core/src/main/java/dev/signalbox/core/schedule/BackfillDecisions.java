@@ -6,7 +6,6 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.StateView;
@@ -96,9 +95,7 @@ public final class BackfillDecisions {
   private static boolean isTooMany(ScheduleView state, String job, int added) {
     List<Backfill> live = state.backfills().live();
     long own =
-        state.level().has(Feature.STATE_BUDGET)
-            ? live.stream().map(Backfill::job).filter(FullName.sameNamespace(job)).count() + added
-            : Long.MAX_VALUE;
+        state.rules().limits().ownShare(live.stream().map(Backfill::job).filter(FullName.sameNamespace(job)).count() + added);
     return StateBudget.exceedsShared(own, (long) live.size() + added, Backfills.LIVE_MAX);
   }
 
@@ -145,11 +142,7 @@ public final class BackfillDecisions {
               .jobs()
               .get(other.job())
               .map(RegisteredJob::schedule)
-              .map(
-                  own ->
-                      own.isNone() && step.state().level().has(Feature.READINESS)
-                          ? own.datasets().trigger().datasets()
-                          : own.datasets().after())
+              .map(step.state().scheduleRules()::backfillInputs)
               .orElse(List.of());
       if (step.state().jobs().needs(other.job()).contains(cancelled.job())
           || step.state().sourcesOf(datasets).contains(cancelled.job())) {
@@ -247,7 +240,7 @@ public final class BackfillDecisions {
             () ->
                 state
                     .triggeredRunFor(backfill.job(), tick)
-                    .filter(_ -> state.level().has(Feature.READINESS))
+                    .filter(_ -> state.scheduleRules().serializesWindows())
                     .map(run -> "r" + run + ", which has the same window"))
         .or(() -> state.readyQueues().quotas().lacksForRun(backfill.job()));
   }

@@ -1,7 +1,5 @@
 package dev.signalbox.core.schedule;
 
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -190,7 +188,7 @@ public record Plan(
   }
 
   /** Removes the first tick, which started this run, or was skipped if {@code run} is 0. */
-  Plan decided(long run, FeatureLevel level) {
+  Plan decided(long run, ScheduleRules rules) {
     List<Tick> rest = ticks.subList(1, ticks.size());
     long timeMs = ticks.getFirst().timeMs();
     if (run == 0) {
@@ -200,10 +198,7 @@ public record Plan(
           job, schedule, paused, rest, knownMs, lastRun, left, Wait.NONE, undone, skipped,
           resumedMs);
     }
-    Undone begun =
-        level.has(Feature.WINDOW_DEPENDENCIES)
-            ? new Undone(timeMs, run, ticks.getFirst().fromMs(), ticks.getFirst().toMs())
-            : new Undone(timeMs, run, 0, 0);
+    Undone begun = rules.undone(ticks.getFirst(), run);
     return new Plan(
         job,
         schedule,
@@ -246,14 +241,11 @@ public record Plan(
   }
 
   /** Describes the previous run, if it has not succeeded. */
-  public Optional<String> lacksLast(FeatureLevel level) {
+  Optional<String> lacksLast() {
     if (undone.isEmpty()) {
       return Optional.empty();
     }
     Undone last = undone.getLast();
-    if (!level.has(Feature.WINDOW_DEPENDENCIES)) {
-      return Optional.of("r" + last.run() + ", the run before, to succeed");
-    }
     return last.run() == lastRun
         ? Optional.of(
             "r" + last.run() + ", the previous run, for " + text(last.timeMs()) + ", to succeed")

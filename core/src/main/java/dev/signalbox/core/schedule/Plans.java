@@ -1,8 +1,6 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.collect.TreeMaps;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.DatasetGraph;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
@@ -44,7 +42,7 @@ public final class Plans {
 
   private final LongPredicate lives;
   private final BiFunction<String, Tick, Optional<String>> datasetLacks;
-  private final Supplier<FeatureLevel> level;
+  private final Supplier<ScheduleRules> rules;
 
   /**
    * Creates an empty set of plans.
@@ -53,11 +51,11 @@ public final class Plans {
    */
   public Plans(
       LongPredicate lives,
-      Supplier<FeatureLevel> level,
+      Supplier<ScheduleRules> rules,
       BiFunction<String, Tick, Optional<String>> datasetLacks) {
     this.datasetLacks = datasetLacks;
     this.lives = lives;
-    this.level = level;
+    this.rules = rules;
   }
 
   public Optional<Plan> get(String job) {
@@ -152,10 +150,10 @@ public final class Plans {
     if (plan.ticks().isEmpty()) {
       return Optional.empty();
     }
-    Dependency dependency = Dependency.of(plan.ticks().getFirst(), plan.schedule(), level.get());
+    Dependency dependency = rules.get().dependency(plan.ticks().getFirst(), plan.schedule());
     for (String other : plan.schedule().after().jobs()) {
       Optional<String> lack =
-          other.equals(plan.job()) ? plan.lacksLast(level.get()) : lacks(other, dependency);
+          other.equals(plan.job()) ? rules.get().lacksLast(plan) : lacks(other, dependency);
       if (lack.isPresent()) {
         return lack;
       }
@@ -173,10 +171,9 @@ public final class Plans {
         : plan.lacks(downstream);
   }
 
-
   /** The job has changed, or was paused or resumed. */
-  public void change(RegisteredJob job, long nowMs, FeatureLevel level) {
-    if (!job.paused() && level.has(Feature.RESUME_TIMES)) {
+  public void change(RegisteredJob job, long nowMs) {
+    if (!job.paused() && rules.get().recordsResume()) {
       get(job.name()).filter(Plan::paused).ifPresent(plan -> put(plan.resumed(nowMs)));
     }
     change(job.name(), job.schedule(), job.paused(), nowMs);
@@ -219,7 +216,7 @@ public final class Plans {
   }
 
   public void decided(String job, long run) {
-    get(job).ifPresent(plan -> put(plan.decided(run, level.get())));
+    get(job).ifPresent(plan -> put(plan.decided(run, rules.get())));
   }
 
   /** Re-evaluates waiting ticks, whose dependencies can change with the feature level. */

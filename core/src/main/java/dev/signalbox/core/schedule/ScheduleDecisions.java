@@ -1,7 +1,6 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
@@ -14,7 +13,6 @@ import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.submission.JobLimits;
-import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.value.TimeZoneRules;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -75,7 +73,7 @@ public final class ScheduleDecisions {
    */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
     Optional<String> lack = state.readyQueues().quotas().lacksForRun(plan.job());
-    if (lack.isEmpty() || !state.level().has(Feature.RUN_ADMISSION)) {
+    if (lack.isEmpty() || !state.admissionRules().replacesAtQuota()) {
       return lack;
     }
     RegisteredJob job = state.jobs().get(plan.job()).orElseThrow();
@@ -165,7 +163,7 @@ public final class ScheduleDecisions {
         step.submit(
             released ? RunMetadata.released(submission, lack) : submission,
             run -> step.emit(new ScheduleEvent.TickDecided(plan.job(), run.value())));
-    lack.map(what -> timedOut(state, timeoutMs) + what)
+    lack.map(what -> state.rules().texts().timedOut(timeoutMs, what))
         .or(() -> tooEarly(state, plan))
         .filter(_ -> !released && state.run(id).isPresent())
         .ifPresent(why -> step.rulesOf(id).stop(StopCause.TIMEOUT, why));
@@ -189,14 +187,6 @@ public final class ScheduleDecisions {
         fits ? Optional.empty() : state.readyQueues().quotas().lacksForRun(plan.job());
     lack.ifPresent(quota -> markWaiting(step, plan, job, quota));
     return lack.isEmpty();
-  }
-
-  private static String timedOut(ScheduleView state, long timeoutMs) {
-    String timeout = Spans.text(timeoutMs);
-    return state
-        .level()
-        .wording(
-            "timed out after " + timeout + " waiting for ", "waited " + timeout + " in vain for ");
   }
 
   private static Optional<String> tooEarly(ScheduleView state, Plan plan) {

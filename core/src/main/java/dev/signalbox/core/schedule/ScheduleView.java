@@ -34,4 +34,6 @@ public interface ScheduleView extends SubmissionView {
 
   /** The error message if the tick's window starts before the dataset's first window. */
   Optional<String> tooEarly(String dataset, Tick tick);
+
+  ScheduleRules scheduleRules();
 }

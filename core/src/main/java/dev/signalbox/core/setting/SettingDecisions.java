@@ -2,7 +2,6 @@ package dev.signalbox.core.setting;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.Step;
@@ -32,9 +31,7 @@ public final class SettingDecisions {
       }
       StateBudget budget = step.state().budget();
       long own =
-          step.state().level().has(Feature.STATE_BUDGET)
-              ? budget.count(added.owner(), StateKind.TOKENS)
-              : Long.MAX_VALUE;
+          step.state().rules().limits().ownShare(budget.count(added.owner(), StateKind.TOKENS));
       if (StateBudget.exceedsShared(own, rest.count(added.kind()) + 1L, Settings.RECORDS_MAX)) {
         return Step.rejected(Reason.TOO_MANY_AUTH_RECORDS, Integer.toString(Settings.RECORDS_MAX));
       }

@@ -10,7 +10,6 @@ import dev.signalbox.core.dataset.Profile;
 import dev.signalbox.core.dataset.Wakeups;
 import dev.signalbox.core.dataset.WithheldUpdates;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Effect;
@@ -94,7 +93,7 @@ final class CommandStep implements Step<State> {
           .get(changed.backfill())
           .map(Backfill::job)
           .ifPresent(this::discardWorkingCopies);
-    } else if (event instanceof ClusterEvent.LevelRaised && state.level().has(Feature.READINESS)) {
+    } else if (event instanceof ClusterEvent.LevelRaised && state.readinessRules().tracksWork()) {
       List.copyOf(state.runs().values()).forEach(run -> new HoldDecisions(this, run).submitted());
     }
   }
@@ -124,7 +123,7 @@ final class CommandStep implements Step<State> {
     if (run.state().terminal()) {
       LineageDecisions.updated(this, run, DatasetDecisions.produceDelegated(this, run));
     }
-    if (state.level().has(Feature.READINESS)) {
+    if (state.readinessRules().tracksWork()) {
       updateHolds(event, run, tasksBefore);
     }
     LineageDecisions.after(this, event, run);
@@ -182,7 +181,7 @@ final class CommandStep implements Step<State> {
     report = end.datasets();
     Run run = state.run(end.key().run()).orElse(null);
     int task = run == null ? -1 : run.spec().indexOf(end.key().task());
-    if (run == null || task < 0 || !state.level().has(Feature.CHECKS)) {
+    if (run == null || task < 0 || !state.rules().flow().judgesChecks()) {
       return end;
     }
     Inspection inspected = Inspection.of(run.taskSpec(task), end.outcome());
@@ -222,7 +221,7 @@ final class CommandStep implements Step<State> {
       ScheduleDecisions.passTicks(this);
     }
     wakeups.settle();
-    while (settled < ended.size() && state.level().has(Feature.SEPARATE_RUNS)) {
+    while (settled < ended.size() && state.rules().flow().repeatsWakeups()) {
       settled = endAwaitingTasks(settled);
       wakeups.settle();
     }
@@ -239,7 +238,7 @@ final class CommandStep implements Step<State> {
 
   @Override
   public RunContext context() {
-    return new RunContext(state.jobs(), state.values()::variable, state.level(), state.budget());
+    return new RunContext(state.jobs(), state.values()::variable, state.rules(), state.budget());
   }
 
   @Override
@@ -264,7 +263,7 @@ final class CommandStep implements Step<State> {
     }
     emit(
         new RunEvent.RunSubmitted(
-            withDefaultResources(Bindings.apply(run, state.values(), state.level()), 0)));
+            withDefaultResources(Bindings.apply(run, state.values(), state.rules().values()), 0)));
     begun.accept(id);
     if (variables.problem().isEmpty()) {
       rulesOf(id).begin();
@@ -294,7 +293,7 @@ final class CommandStep implements Step<State> {
     int before = run.tasks().size();
     JobSpec placed = state.readyQueues().engines().applyTo(made.spec(), before);
     JobSpec bound =
-        Bindings.apply(placed, before, run.submission().params(), state.values(), state.level());
+        Bindings.apply(placed, before, run.submission().params(), state.values(), state.rules().values());
     return new RunEvent.TasksExpanded(made.run(), withDefaultResources(run.with(bound), before).spec());
   }
 

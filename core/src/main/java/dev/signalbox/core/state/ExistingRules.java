@@ -1,7 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.job.JobRules;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
@@ -16,7 +16,7 @@ final class ExistingRules {
 
   /** Pinning the rules affects neither queue positions nor due times. */
   static void keep(State state, LiveRuns runs, FeatureLevel next) {
-    if (!state.level().isBelow(FeatureLevel.L5) || !next.has(Feature.JOB_RULES)) {
+    if (!LevelRules.pinsExistingWork(state.level(), next)) {
       return;
     }
     state.restore(state.jobs().all().stream().map(RegisteredJob::predatingLevel5).toList());

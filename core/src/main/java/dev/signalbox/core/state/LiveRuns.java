@@ -2,8 +2,8 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Quotas;
+import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
@@ -26,12 +26,12 @@ final class LiveRuns {
 
   private final Quotas quotas;
   private final StateBudget budget;
-  private final Supplier<FeatureLevel> level;
+  private final Supplier<RuleSet> rules;
 
-  LiveRuns(Quotas quotas, Supplier<FeatureLevel> level) {
+  LiveRuns(Quotas quotas, Supplier<RuleSet> rules) {
     this.quotas = quotas;
     this.budget = quotas.budget();
-    this.level = level;
+    this.rules = rules;
   }
 
   NavigableMap<Long, Run> all() {
@@ -63,7 +63,7 @@ final class LiveRuns {
     if (after.state().terminal()) {
       byNumber.remove(after.id().value());
       count--;
-      quotas.runEnded(after, level.get());
+      quotas.runEnded(after, rules.get().limits());
       charge(after, -RunSize.of(after), -1);
     } else {
       byNumber.put(after.id().value(), after);

@@ -1,16 +1,20 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.AccessRules;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.ValueEvent;
+import dev.signalbox.core.alert.AlertRules;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.attempt.AttemptView;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
-import dev.signalbox.core.dataset.Level4Waits;
+import dev.signalbox.core.dataset.ReadinessRules;
+import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
@@ -28,6 +32,7 @@ import dev.signalbox.core.openlineage.LineageView;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.QueueEvent;
 import dev.signalbox.core.queue.ReadyQueues;
+import dev.signalbox.core.registry.AdmissionRules;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobResults;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -35,6 +40,7 @@ import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.request.RequestEvent;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
@@ -49,11 +55,11 @@ import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.schedule.ScheduleEvent;
+import dev.signalbox.core.schedule.ScheduleRules;
 import dev.signalbox.core.schedule.TimeZones;
 import dev.signalbox.core.setting.SettingView;
 import dev.signalbox.core.setting.Settings;
 import dev.signalbox.core.setting.SettingsChanged;
-import dev.signalbox.core.submission.JobLimits;
 import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.taskstate.TaskStates;
 import java.util.List;
@@ -61,6 +67,7 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.Set;
 
+// Exempt from file-length: it owns every part of the state, and applies each event to them.
 /**
  * The replicated state of all features. One thread applies commands. Other threads need its lock,
  * except where a view says that any thread may read.
@@ -74,15 +81,15 @@ public final class State implements AttemptView, LineageView, SettingView {
   private final Charges charges = new Charges(this);
   private final StateBudget budget = new StateBudget(charges);
   private final ReadyQueues readyQueues = new ReadyQueues(this::limits, budget);
-  private final LiveRuns runs = new LiveRuns(readyQueues.quotas(), this::level);
+  private final LiveRuns runs = new LiveRuns(readyQueues.quotas(), this::rules);
   private final RunIndexes indexes = new RunIndexes(readyQueues, this::held);
   private final Requests requests = new Requests(budget);
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans =
       new Plans(
           runs.all()::containsKey,
-          this::level,
-          (name, tick) -> Level4Waits.lacks(this, name, tick));
+          this::scheduleRules,
+          (name, tick) -> readinessRules().lacks(this, name, tick));
   private final TimeZones zones = new TimeZones();
   private final Datasets datasets = new Datasets(budget);
   private final LineageOutbox lineageOutbox = new LineageOutbox();
@@ -134,6 +141,41 @@ public final class State implements AttemptView, LineageView, SettingView {
   @Override
   public FeatureLevel level() {
     return levels.active();
+  }
+
+  @Override
+  public RuleSet rules() {
+    return LevelRules.at(level()).common();
+  }
+
+  @Override
+  public AdmissionRules admissionRules() {
+    return LevelRules.at(level()).admission();
+  }
+
+  @Override
+  public ScheduleRules scheduleRules() {
+    return LevelRules.at(level()).schedules();
+  }
+
+  @Override
+  public AlertRules alertRules() {
+    return LevelRules.at(level()).alerts();
+  }
+
+  @Override
+  public AccessRules accessRules() {
+    return LevelRules.at(level()).access();
+  }
+
+  @Override
+  public ReadinessRules readinessRules() {
+    return LevelRules.at(level()).readiness();
+  }
+
+  @Override
+  public ReadinessRules readinessRules(JobRules job) {
+    return LevelRules.at(job.limit(level())).readiness();
   }
 
   public LevelHistory levels() {
@@ -294,7 +336,7 @@ public final class State implements AttemptView, LineageView, SettingView {
       }
       case NoteChanged e -> notes.change(e.note());
       case LineageOutboxChanged e -> lineageOutbox.change(e.change());
-      case RequestEvent.RequestRecorded e -> requests.remember(e, timeMs, level());
+      case RequestEvent.RequestRecorded e -> requests.remember(e, timeMs, rules().limits());
       case RequestEvent.RequestsForgotten(long nowMs) -> requests.forgetOld(nowMs);
       default -> throw new IllegalArgumentException("no feature applies " + event);
     }
@@ -332,7 +374,7 @@ public final class State implements AttemptView, LineageView, SettingView {
   void setSettings(Settings other) {
     auth = new AuthState(other);
     settings = other; // Set last, so that records are never older than the version read.
-    readyQueues.quotas().configure(auth, level());
+    readyQueues.quotas().configure(auth, rules().limits());
   }
 
   private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
@@ -342,7 +384,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     } else {
       relist(jobs.with(changed, gone), levels);
     }
-    changed.forEach(job -> plans.change(job, clockMs(), level()));
+    changed.forEach(job -> plans.change(job, clockMs()));
     gone.forEach(plans::remove);
     gone.forEach(results::remove);
     alerts = alerts.without(gone);
@@ -353,7 +395,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     runs.add(run);
     results.record(run, this);
     nextRun = run.id().value() + 1;
-    requests.remember(run, timeMs, level());
+    requests.remember(run, timeMs, rules().limits());
     indexes.enlist(run);
   }
 
@@ -377,7 +419,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     if (after.state().terminal()) {
       readyQueues.ended(after);
       results.record(after, this);
-      alerts = alerts.ended(after, jobs, timeMs, level());
+      alerts = alerts.ended(after, jobs, timeMs, alertRules());
       if (after.submission().cause() == Cause.SCHEDULE) {
         plans.ended(after.spec().name());
       }
@@ -423,13 +465,14 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /** Replaces the jobs and the feature level, and requeues the affected runs. */
   private void relist(JobRegistry newJobs, LevelHistory newLevels) {
+    AdmissionRules admission = LevelRules.at(newLevels.active()).admission();
     List<Run> moving =
         runs.all().values().stream()
             .filter(
                 run ->
                     held(run) != newJobs.holds(run)
                         || !limits(run.submission())
-                            .equals(JobLimits.of(run.submission(), newJobs, newLevels.active())))
+                            .equals(admission.limitsOf(run.submission(), newJobs)))
             .toList();
     moving.forEach(indexes::delist);
     jobs = newJobs;
@@ -439,7 +482,7 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   private RunLimits limits(Submission run) {
-    return JobLimits.of(run, jobs, level());
+    return admissionRules().limitsOf(run, jobs);
   }
 
   // Accessors for StateMachine and StateCodec.

@@ -9,6 +9,7 @@ import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.compat.FirstRelease;
 import dev.signalbox.core.dataset.DatasetCodec;
 import dev.signalbox.core.dataset.DatasetRecord;
 import dev.signalbox.core.dataset.DatasetsChanged;
@@ -24,7 +25,6 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.request.RequestRing;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Artifacts;
-import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -400,7 +400,7 @@ public final class StateCodec {
     } catch (IllegalArgumentException e) {
       throw new MalformedException("a request whose hash is not base64", e);
     }
-    state.requests().remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()), state.level());
+    state.requests().remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()), state.rules().limits());
   }
 
   private static RunId readRun(ByteReader in) {

@@ -2,12 +2,8 @@ package dev.signalbox.core.submission;
 
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Quotas;
-import dev.signalbox.core.registry.JobRegistry;
-import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.RegistryEvent;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
@@ -27,13 +23,6 @@ public final class JobLimits {
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
-
-  /** The runs of a registered job obey its current limit, whichever version they have. */
-  public static RunLimits of(Submission run, JobRegistry jobs, FeatureLevel level) {
-    return run.origin().version() > 0 && level.has(Feature.CURRENT_CONCURRENCY)
-        ? jobs.get(run.spec().name()).map(RegisteredJob::limits).orElse(run.spec().limits())
-        : run.spec().limits();
-  }
 
   /** Whether the job's concurrency limit rejects the submission. */
   public static boolean rejects(SubmissionView state, Submission next) {
@@ -60,7 +49,7 @@ public final class JobLimits {
     Quotas quotas = state.readyQueues().quotas();
     Optional<String> lack = quotas.lacksForRun(next.spec().name());
     return lack.isPresent()
-            && state.level().has(Feature.RUN_ADMISSION)
+            && state.admissionRules().replacesAtQuota()
             && !replacedBy(state, next).isEmpty()
         ? quotas.lacksForReplacement(next.spec().name())
         : lack;
@@ -92,7 +81,7 @@ public final class JobLimits {
    */
   public static void replace(Step<? extends SubmissionView> step, RunId id, String why) {
     Submission old = step.state().run(id).orElseThrow().submission();
-    if (old.cause() == Cause.SCHEDULE && step.state().level().has(Feature.WINDOW_DEPENDENCIES)) {
+    if (old.cause() == Cause.SCHEDULE && step.state().admissionRules().skipsReplacedTicks()) {
       old.tickMs()
           .ifPresent(ms -> step.emit(new RegistryEvent.TickReplaced(old.spec().name(), ms)));
     }

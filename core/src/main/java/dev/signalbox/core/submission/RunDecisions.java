@@ -1,14 +1,13 @@
 package dev.signalbox.core.submission;
 
 import dev.signalbox.core.approval.Approvals;
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.StateView;
@@ -16,7 +15,7 @@ import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.request.RequestLookup;
 import dev.signalbox.core.request.Requests;
-import dev.signalbox.core.run.FirstRelease;
+import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunSize;
@@ -44,8 +43,7 @@ public final class RunDecisions {
   static Decision submit(Step<? extends SubmissionView> step, Submission submitted) {
     SubmissionView state = step.state();
     Submission submission =
-        FirstRelease.asReadAt(
-            state.level(), submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
+        state.admissionRules().asRead(submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
     Requests requests = state.requests();
     if (!submission.requestId().isEmpty()) {
       var known = RequestLookup.find(state, submission);
@@ -56,7 +54,7 @@ public final class RunDecisions {
             : Step.rejected(Reason.REQUEST_CONFLICT, submission.requestId());
       }
       if (requests.full(
-          submission.requestId(), submission.spec().name(), state.timeMs(), state.level())) {
+          submission.requestId(), submission.spec().name(), state.timeMs(), state.rules().limits())) {
         return Step.rejected(Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
       }
     }
@@ -89,9 +87,9 @@ public final class RunDecisions {
 
   private static Optional<Decision> lacksRoom(SubmissionView state, Submission submission) {
     String job = submission.spec().name();
-    if (state.level().has(Feature.STATE_BUDGET)
-        ? state.budget().exceedsCount(job, StateKind.RUNS, 1, StateView.LIVE_RUNS_MAX)
-        : state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
+    LimitRules limits = state.rules().limits();
+    if (limits.isFull(
+        state.budget(), job, StateKind.RUNS, state.liveRuns(), StateView.LIVE_RUNS_MAX)) {
       return Optional.of(
           Step.rejected(Reason.TOO_MANY_RUNS, Integer.toString(StateView.LIVE_RUNS_MAX)));
     }
@@ -145,16 +143,16 @@ public final class RunDecisions {
     if (run.get().state() == RunState.QUEUED && !beginsAnywhere(run.get())) {
       return Step.rejected(Reason.RUN_QUEUED, mark.run().toString());
     }
-    boolean wider = step.state().level().has(Feature.WIDER_MARKS);
+    FlowRules flow = step.state().rules().flow();
     JobSpec job = run.get().spec();
     List<Integer> tasks =
         job.indexOf(mark.task()) >= 0
             ? List.of(job.indexOf(mark.task()))
-            : wider ? items(job, mark.task()) : List.of();
+            : flow.markedItems(job, mark.task());
     if (tasks.isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_TASK, mark.run() + "/" + mark.task());
     }
-    if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, wider))) {
+    if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, flow))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
     }
     // The items of a plain list share their upstream and downstream tasks, so check only one.
@@ -169,24 +167,18 @@ public final class RunDecisions {
     }
     for (int task : tasks) {
       // Marking one item can decide another, such as the next stage of its program.
-      if (step.state().run(mark.run()).filter(now -> isMarkable(now, task, wider)).isPresent()) {
+      if (step.state().run(mark.run()).filter(now -> isMarkable(now, task, flow)).isPresent()) {
         step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
       }
     }
     return step.accepted(mark.run());
   }
 
-  /** The tasks of a loop over a plain list, which has no task of its own. */
-  private static List<Integer> items(JobSpec job, String loop) {
-    return new TaskGroups(job)
-        .members(List.of(loop)).stream().map(task -> job.indexOf(task.name())).toList();
-  }
-
-  private static boolean isMarkable(Run run, int task, boolean whileWaiting) {
+  private static boolean isMarkable(Run run, int task, FlowRules flow) {
     Task now = run.task(task);
     TaskSpec spec = run.taskSpec(task);
     return !now.state().terminal()
         && !spec.standsForOthers()
-        && (now.live().isEmpty() || (whileWaiting && spec.action().onlyWaits()));
+        && (now.live().isEmpty() || flow.isMarkableWhileLive(spec));
   }
 }

@@ -5,13 +5,13 @@ import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RuleSet;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
@@ -125,12 +125,12 @@ public final class SeparateRuns {
             .withImpliedWindow(next.params().size() > params.size())
             .withStartedBy(run.submission().origin().startedBy());
     RunId id = new RunId(step.state().nextRun());
-    FeatureLevel level = step.state().level();
-    next = RunMetadata.startedBy(run, next.withOrigin(origin), level);
+    RuleSet rules = step.state().rules();
+    next = RunMetadata.startedBy(run, next.withOrigin(origin), rules);
     next =
         call instanceof Action.AwaitedJob
             ? RunMetadata.awaitedBy(new TaskRef(run.id().value(), task), next)
-            : RunMetadata.producingFor(run, task, next, level);
+            : RunMetadata.producingFor(run, task, next, rules);
     if (RunDecisions.submit(step, next) instanceof Decision.Rejected rejected) {
       return failed(rejection(call.name(), rejected));
     }

@@ -51,7 +51,7 @@ public final class TaskStateDecisions {
     List<TaskStates.Stored> changes = after(state, run, task, outcome);
     Optional<String> problem =
         changes.stream()
-            .flatMap(next -> state.taskStates().problem(next, state.level()).stream())
+            .flatMap(next -> state.taskStates().problem(next, state.rules().limits()).stream())
             .findFirst();
     if (problem.isPresent() || changes.isEmpty()) {
       return problem.map(Outcome::failed).orElse(outcome);
@@ -173,7 +173,7 @@ public final class TaskStateDecisions {
     Optional<String> problem =
         state
             .taskStates()
-            .problem(next, state.level())
+            .problem(next, state.rules().limits())
             .or(() -> state.budget().rejection(set.key().job(), addedBytes, Purpose.REQUEST));
     if (problem.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, problem.get());

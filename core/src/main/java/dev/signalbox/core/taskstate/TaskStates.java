@@ -1,14 +1,13 @@
 package dev.signalbox.core.taskstate;
 
 import dev.signalbox.core.budget.HeapSize;
+import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -24,8 +23,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The values that tasks keep between runs. Any thread may read them. */
 public final class TaskStates {
-  /** The limit of the whole cluster below feature level 5. */
-  private static final long CHARS_MAX = 16 * 1024 * 1024;
 
   private static final long ENTRY_BYTES = 150;
 
@@ -111,7 +108,7 @@ public final class TaskStates {
   }
 
   /** The error message, if the state would exceed a limit. */
-  Optional<String> problem(Stored next, FeatureLevel level) {
+  Optional<String> problem(Stored next, LimitRules limits) {
     if (next.values().texts().entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))
             .sum()
@@ -120,11 +117,7 @@ public final class TaskStates {
           ErrorCode.TASK_STATE_FULL.message(
               "the task's state exceeds 16 KiB; store large data in a table"));
     }
-    return !level.has(Feature.STATE_BUDGET) && charsWith(next) > CHARS_MAX
-        ? Optional.of(
-            ErrorCode.TASK_STATE_FULL.message(
-                "the state of all tasks exceeds 16 MiB; delete some with: signalbox state clear"))
-        : Optional.empty();
+    return limits.taskStateProblem(charsWith(next));
   }
 
   private long charsWith(Stored next) {

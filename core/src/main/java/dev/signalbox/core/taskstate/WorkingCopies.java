@@ -1,7 +1,6 @@
 package dev.signalbox.core.taskstate;
 
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.run.Carryover;
 import dev.signalbox.core.run.Run;
@@ -31,7 +30,7 @@ public final class WorkingCopies {
   /** Empty if the run uses the job's state directly. */
   static Optional<StateKey> keyOf(TaskStateView state, Run run, StateKey key) {
     long backfill = run.submission().origin().backfill();
-    if (!state.level().has(Feature.RECOVERY)
+    if (!state.rules().recovery().carriesOver()
         || !(RunMetadata.hasBackfillState(run) || RunMetadata.of(run).carryover().base() != null)) {
       return Optional.empty();
     }

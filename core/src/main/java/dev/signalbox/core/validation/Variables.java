@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -12,11 +13,8 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
-import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.value.Values;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,18 +43,16 @@ public record Variables(Values values, String problem) {
       JobSpec job,
       Map<String, String> params,
       Function<String, Optional<String>> kept,
-      FeatureLevel level) {
+      ValueRules rules) {
     Set<String> early =
-        level.has(Feature.ENVIRONMENTS) ? EarlyVariables.names(job, params) : Set.of();
+        rules.bindsToNamespace() ? EarlyVariables.names(job, params) : Set.of();
     Set<String> names = withAssets(job, false, early);
-    if (level.has(Feature.TYPED_VALUES)) {
-      names.addAll(inItems(job));
-    }
-    if (names.isEmpty() || !level.has(Feature.REFERENCES)) {
+    names.addAll(rules.variablesInItems(job));
+    if (names.isEmpty() || !rules.resolvesVariables()) {
       return NONE;
     }
     Map<String, String> values = new TreeMap<>();
-    Set<String> required = namedByTasks(job, level.has(Feature.EXACT_SQL_VARIABLES));
+    Set<String> required = namedByTasks(job, rules.exemptsSqlStrings());
     required.addAll(early);
     int bytes = 0;
     for (String name : names) {
@@ -189,16 +185,6 @@ public record Variables(Values values, String problem) {
   /** Like {@link #named}, without SQL strings such as 'vars.csv' that may be something else. */
   public static Set<String> expected(JobSpec job) {
     return withAssets(job, true, EarlyVariables.names(job, job.params()));
-  }
-
-  /** The variables in the literal items of loops that are expanded at run time. */
-  private static List<String> inItems(JobSpec job) {
-    return job.tasks().stream()
-        .flatMap(task -> References.inItems(task).stream())
-        .map(each -> each.name(List.of()))
-        .filter(ValueNames::isVariable)
-        .map(ValueNames::nameOfVariable)
-        .toList();
   }
 
   private static Set<String> withAssets(JobSpec job, boolean exact, Set<String> early) {

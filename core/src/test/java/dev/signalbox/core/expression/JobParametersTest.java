@@ -3,6 +3,7 @@ package dev.signalbox.core.expression;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -41,9 +42,9 @@ class JobParametersTest {
         catchThrowableOfType(
             ExpressionException.class,
             () -> Resolver.plain(Scope.of(Values.NONE)).text("${tasks.load.rows}"));
-    assertThat(missing.storedAt(FeatureLevel.L3))
+    assertThat(LevelRules.at(FeatureLevel.L3).common().texts().of(missing))
         .startsWith("task \"load\" has no output \"rows\"; set it with: echo rows=");
-    assertThat(missing.storedAt(FeatureLevel.L2))
+    assertThat(LevelRules.at(FeatureLevel.L2).common().texts().of(missing))
         .startsWith("task \"load\" has handed on no \"rows\"; it does with: echo rows=");
   }
 }

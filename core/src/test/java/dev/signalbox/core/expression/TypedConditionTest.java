@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.Parameter;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.Values;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -80,7 +79,7 @@ class TypedConditionTest {
     Parameter text = new Parameter("a", Parameter.Type.TEXT, List.of(), "");
     var names =
         new Scope(
-            Values.of(Map.of("a", "1.10", "b", "1.1")), List.of(text), null, FeatureLevel.CURRENT);
+            Values.of(Map.of("a", "1.10", "b", "1.1")), List.of(text), null, ValueRules.CURRENT);
     assertThat(Resolver.plain(names).holds("params.a == params.b")).isFalse();
   }
 

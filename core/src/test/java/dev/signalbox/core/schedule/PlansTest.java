@@ -2,7 +2,6 @@ package dev.signalbox.core.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Schedule.CatchUp;
 import dev.signalbox.core.registry.Schedule.Overlap;
@@ -21,7 +20,7 @@ class PlansTest {
 
   private final Set<Long> live = new TreeSet<>();
   private final Plans plans =
-      new Plans(live::contains, () -> FeatureLevel.CURRENT, (_, _) -> Optional.empty());
+      new Plans(live::contains, ScheduleRules::new, (_, _) -> Optional.empty());
   private final List<Long> ran = new ArrayList<>();
   private long nextRun = 1;
 

@@ -145,7 +145,7 @@ final class RandomPipeline {
   }
 
   RunContext context() {
-    return new RunContext(story.state.jobs(), story.state.values()::variable, story.state.level());
+    return new RunContext(story.state.jobs(), story.state.values()::variable, story.state.rules());
   }
 
   /** A pseudo-random successful outcome, determined by the task, its inputs and the day. */

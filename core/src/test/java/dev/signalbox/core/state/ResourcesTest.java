@@ -3,10 +3,10 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.attempt.OlderReports;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.auth.Quota;
+import dev.signalbox.core.compat.OlderReports;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;

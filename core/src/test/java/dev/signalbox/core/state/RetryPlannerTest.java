@@ -176,7 +176,7 @@ class RetryPlannerTest {
 
   private Plan plan(RunId before, JobSpec job, Selection selection) {
     var context =
-        new RunContext(story.state.jobs(), story.state.values()::variable, story.state.level());
+        new RunContext(story.state.jobs(), story.state.values()::variable, story.state.rules());
     return RetryPlanner.plan(Submission.of(job), List.of(story.run(before)), selection, context);
   }
 

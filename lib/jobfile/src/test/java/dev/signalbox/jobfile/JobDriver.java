@@ -157,7 +157,7 @@ final class JobDriver {
   }
 
   RetryPlanner.Plan plan(Submission next, Selection selection) {
-    var context = new RunContext(state.jobs(), state.values()::variable, state.level());
+    var context = new RunContext(state.jobs(), state.values()::variable, state.rules());
     return RetryPlanner.plan(next, List.of(run()), selection, context);
   }
 
@@ -177,12 +177,12 @@ final class JobDriver {
         RunMetadata.repeating(
             before,
             new Submission(job, values, 0, 0, Cause.RETRY, "", new Origin(0, before.id())),
-            state.level());
+            state.rules());
     List<Run> others =
         ended.values().stream()
             .filter(run -> !run.id().equals(before.id()) && first(run).equals(first(before)))
             .toList();
-    var context = new RunContext(state.jobs(), state.values()::variable, state.level());
+    var context = new RunContext(state.jobs(), state.values()::variable, state.rules());
     var planned =
         PlannedRetry.of(
             next, new RetryFamily(List.of(before), others), selection, context, state.taskStates());

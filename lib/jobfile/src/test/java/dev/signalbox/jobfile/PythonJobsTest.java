@@ -3,8 +3,8 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.attempt.OlderReports;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.compat.OlderReports;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.dataset.Observation;
 import dev.signalbox.core.job.JobSpec;

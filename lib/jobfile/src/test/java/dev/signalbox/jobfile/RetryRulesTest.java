@@ -3,6 +3,7 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.approval.AnswerApproval;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.retry.PlannedRetry;
 import dev.signalbox.core.retry.Repair;
@@ -122,7 +123,7 @@ class RetryRulesTest {
             PlannedRetry.withWarnings(
                     jobs.run().submission(),
                     jobs.plan(only("extract"), Map.of()),
-                    FeatureLevel.CURRENT)
+                    LevelRules.at(FeatureLevel.CURRENT).common())
                 .origin()
                 .details()
                 .carryover()

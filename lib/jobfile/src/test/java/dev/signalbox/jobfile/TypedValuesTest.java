@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.ValueCommand;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -153,8 +155,7 @@ class TypedValuesTest {
               new Scope(
                   Values.of(Map.of("run.time", iso(time))),
                   List.of(),
-                  rules,
-                  FeatureLevel.CURRENT));
+                  rules, ValueRules.CURRENT));
       assertThat(resolver.text("${run.time | add " + amount + "d}"))
           .isEqualTo(iso(time.plusDays(amount)));
       assertThat(resolver.text("${run.time | add " + amount + "h | add 6M}"))
@@ -180,7 +181,7 @@ class TypedValuesTest {
         Submission.of(job.spec()).withParams(Map.of("tick", "2040-10-28T01:00:00+02:00"));
     jobs.submit(run.withOrigin(Origin.ofVersion(1)));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
-    jobs.submit(RunMetadata.repeating(jobs.run(), run, FeatureLevel.CURRENT));
+    jobs.submit(RunMetadata.repeating(jobs.run(), run, LevelRules.at(FeatureLevel.CURRENT).common()));
     assertThat(jobs.arguments("job")).containsExactly("2040-10-29T01:00:00+01:00");
   }
 

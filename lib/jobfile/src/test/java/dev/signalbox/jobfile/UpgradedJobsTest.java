@@ -2,9 +2,9 @@ package dev.signalbox.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.compat.RuleWarnings;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterCommand;
-import dev.signalbox.core.reason.RuleWarnings;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import java.util.ArrayList;

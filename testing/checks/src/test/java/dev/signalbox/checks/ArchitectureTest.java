@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.signalbox.core.canary.AsksTheLevel;
 import dev.signalbox.core.canary.DrawsLots;
 import dev.signalbox.core.canary.IteratesInNoOrder;
 import dev.signalbox.core.canary.ReadsTheClock;
@@ -442,5 +443,75 @@ final class ArchitectureTest {
   void moduleRuleDetectsADeliberateViolation() {
     JavaClasses one = new ClassFileImporter().importClasses(TouchesFiles.class);
     assertThat(usesOnlyItsDirections("core").evaluate(one).hasViolation()).isTrue();
+  }
+
+  /** The classes and methods that may inspect a feature level, besides core's level and compat. */
+  private static final Set<String> MAY_ASK_THE_LEVEL =
+      Set.of(
+          // Encodings.
+          "ByteWriter",
+          "DatasetCodec",
+          "Entry",
+          "SnapshotHead",
+          "StateCodec",
+          // The level itself.
+          "ClusterCommand.write",
+          "JobRules.limit",
+          "LevelHistory",
+          "StateMachine.decideForCluster",
+          // These reject or omit what a level cannot store.
+          "AlertChannel.at",
+          "Charges.settings",
+          "ChildTaskRetry.isPossible",
+          "JobResults.record",
+          "QueueCommand.storableAt",
+          "RunMetadata.atLocalTick",
+          "RunMetadata.inZone",
+          "RunMetadata.mayBeRead",
+          "TaskSecrets.at",
+          "TaskSpec.storableAt",
+          "Token.start");
+
+  private static boolean asksTheLevel(JavaAccess<?> access) {
+    String outerClass = access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "");
+    return access.getTargetOwner().getName().equals(ROOT + "core.level.FeatureLevel")
+        && !access.getName().equals("CURRENT")
+        && !MAY_ASK_THE_LEVEL.contains(outerClass)
+        && !MAY_ASK_THE_LEVEL.contains(outerClass + "." + access.getOrigin().getName());
+  }
+
+  static Stream<ArchRule> compatRules() {
+    DescribedPredicate<JavaAccess<?>> asks =
+        DescribedPredicate.describe("a feature level is inspected", ArchitectureTest::asksTheLevel);
+    return Stream.of(
+        noClasses()
+            .that()
+            .resideInAPackage(ROOT + "core..")
+            .and()
+            .resideOutsideOfPackages(ROOT + "core.compat", ROOT + "core.level")
+            .should()
+            .accessTargetWhere(asks)
+            .because("old rules belong in core.compat, where LevelRules chooses them"),
+        noClasses()
+            .that()
+            .resideInAPackage(ROOT + "core..")
+            .and()
+            .resideOutsideOfPackages(ROOT + "core.compat", ROOT + "core.state")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(ROOT + "core.compat"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("compatRules")
+  void currentRulesDoNotKnowOlderOnes(ArchRule rule) {
+    rule.check(product());
+  }
+
+  @ParameterizedTest
+  @MethodSource("compatRules")
+  void compatRuleDetectsADeliberateViolation(ArchRule rule) {
+    JavaClasses one = new ClassFileImporter().importClasses(AsksTheLevel.class);
+    assertThat(rule.evaluate(one).hasViolation()).isTrue();
   }
 }

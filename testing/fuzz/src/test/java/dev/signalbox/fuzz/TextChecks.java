@@ -3,6 +3,7 @@ package dev.signalbox.fuzz;
 import static dev.signalbox.fuzz.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.ExpressionException;
@@ -42,7 +43,7 @@ final class TextChecks {
     String[] lines = new String(input, UTF_8).split("\n", 2);
     var values = Map.of("a", lines.length > 1 ? lines[1] : "", "tasks.t.rows", "25000000");
     for (FeatureLevel level : List.of(FeatureLevel.L2, FeatureLevel.L4, FeatureLevel.CURRENT)) {
-      Resolver names = Resolver.plain(new Scope(Values.of(values), List.of(), null, level));
+      Resolver names = Resolver.plain(new Scope(Values.of(values), List.of(), null, LevelRules.at(level).common().values()));
       try {
         Condition condition = Condition.parse(lines[0], false);
         require(

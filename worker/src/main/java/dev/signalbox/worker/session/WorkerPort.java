@@ -2,6 +2,7 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.files.FilePlan;
 import dev.signalbox.core.job.JobRules;
@@ -42,7 +43,7 @@ public interface WorkerPort {
      */
     Resolver resolver() {
       return JobRules.of(run.taskSpec(task)) == JobRules.UNSET
-          ? run.resolver(task, rules().limit(FeatureLevel.CURRENT))
+          ? run.resolver(task, LevelRules.at(rules().limit(FeatureLevel.CURRENT)).common().values())
           : run.resolver(task);
     }
   }

@@ -7,11 +7,11 @@ import dev.signalbox.core.expression.References;
 import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.expression.Scope;
 import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.value.Values;
 import dev.signalbox.jobfile.keys.TaskKind;
@@ -184,7 +184,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
                       Values.NONE.with(name, TypedValue.untyped(sample)),
                       declared,
                       null,
-                      FeatureLevel.CURRENT))
+                      ValueRules.CURRENT))
               .evaluate(first);
       return Optional.empty();
     } catch (ExpressionException e) {

@@ -2,11 +2,11 @@ package dev.signalbox.jobfile.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -164,7 +164,7 @@ class RunAssetsTest {
             job,
             Map.of(),
             name -> Optional.of(name).filter(n -> !n.equals("unset")),
-            FeatureLevel.CURRENT);
+            ValueRules.CURRENT);
     assertThat(found.values().texts()).containsOnlyKeys("vars.a", "vars.b");
   }
 }

@@ -1,8 +1,8 @@
 package dev.signalbox.server.raft.replica;
 
-import dev.signalbox.core.attempt.OlderReports;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
+import dev.signalbox.core.compat.OlderReports;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
@@ -11,8 +11,8 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.submission.RunCommand;
-import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.leader.Proposer;
+import dev.signalbox.server.raft.leader.ReplicaSettings;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;

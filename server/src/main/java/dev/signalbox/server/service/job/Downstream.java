@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.Lineage;
 import dev.signalbox.core.level.FeatureLevel;
@@ -119,7 +120,7 @@ final class Downstream {
       ScheduleTimes.Found next = times.after(afterMs, AT_ONCE);
       for (Tick tick : next.ticks()) {
         Dependency dependency =
-            byDataset ? new Dependency(tick, true) : Dependency.of(tick, schedule, level);
+            byDataset ? new Dependency(tick, true) : LevelRules.at(level).schedules().dependency(tick, schedule);
         while (!open.isEmpty() && dependency.isAfter(open.element())) {
           open.remove();
         }

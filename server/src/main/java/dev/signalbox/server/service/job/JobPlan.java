@@ -14,7 +14,6 @@ import dev.signalbox.core.job.DbtState;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.GitSource;
@@ -24,6 +23,7 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StoredTexts;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
@@ -282,7 +282,7 @@ final class JobPlan {
       }
     }
     now.with(changed, gone)
-        .problem(FeatureLevel.CURRENT, job -> Roles.shown(caller, job))
+        .problem(new StoredTexts(), job -> Roles.shown(caller, job))
         .ifPresent(JobPlan::reject);
   }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.JobStatus;
-import dev.signalbox.core.reason.RuleWarnings;
+import dev.signalbox.core.compat.RuleWarnings;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;

@@ -7,10 +7,10 @@ import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.auth.SessionRules;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ValueRules;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.run.ApprovalOutcomes;
 import dev.signalbox.core.run.Outcome;
@@ -89,7 +89,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
                 answer.inputs(),
                 answer.by(),
                 answer.reason(),
-                FeatureLevel.CURRENT)
+                ValueRules.CURRENT)
             : ApprovalOutcomes.rejected(answer.by(), answer.reason());
     return run.task(task)
         .last()

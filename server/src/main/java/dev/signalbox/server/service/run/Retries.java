@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
@@ -119,7 +120,7 @@ final class Retries {
             ? jobs.withCommit(plain)
             : RunMetadata.withCommit(plain, RunMetadata.of(before).commit());
     return runs.replica().levels().latest().has(Feature.DATASETS)
-        ? RunMetadata.repeating(before, retry, runs.replica().levels().latest())
+        ? RunMetadata.repeating(before, retry, LevelRules.at(runs.replica().levels().latest()).common())
         : retry;
   }
 
@@ -420,7 +421,7 @@ final class Retries {
     RetryFamily family = family(List.of(before));
     RunContext context = selections.context();
     Optional<RunId> continuation = PlannedRetry.continuation(next, family, selection());
-    if (continuation.isPresent() && context.level().has(Feature.RECOVERY)) {
+    if (continuation.isPresent() && context.rules().recovery().considersOtherRetries()) {
       throw rejected(
           "retry",
           "run %s was continued by %s; retry that run".formatted(before.id(), continuation.get()));

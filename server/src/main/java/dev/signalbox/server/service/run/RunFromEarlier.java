@@ -4,6 +4,7 @@ import static dev.signalbox.server.service.run.TaskSelections.rejected;
 
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
@@ -47,7 +48,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     PlannedRetry planned =
         new TaskSelections(runs.replica(), caller, Role.RUNNER)
             .plan(
-                RunMetadata.repeating(earlier, whole, level),
+                RunMetadata.repeating(earlier, whole, LevelRules.at(level).common()),
                 new RetryFamily(List.of(earlier), List.of()),
                 new Selection(request.getTasksList(), false, List.of()),
                 "job " + whole.spec().name());

@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.reason.RuleWarnings;
+import dev.signalbox.core.compat.RuleWarnings;
 import dev.signalbox.core.retry.Work;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;

@@ -1,6 +1,7 @@
 package dev.signalbox.server.service.run;
 
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -57,7 +58,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
             new Origin(origin.version(), null, 0, scope, note)
                 .withImpliedWindow(origin.impliedWindow())
                 .withReuse(plan.reuse()));
-    return checkSize(PlannedRetry.withWarnings(run, plan, context().level()));
+    return checkSize(PlannedRetry.withWarnings(run, plan, context().rules()));
   }
 
   /**
@@ -76,7 +77,7 @@ record TaskSelections(ReplicatedState replica, Caller caller, Role role) {
 
   RunContext context() {
     return new RunContext(
-        replica.jobs(), replica.state().values()::variable, replica.levels().latest());
+        replica.jobs(), replica.state().values()::variable, LevelRules.at(replica.levels().latest()).common());
   }
 
   private Submission dated(Submission next) {

@@ -16,7 +16,7 @@ import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.core.attempt.AttemptCommand;
-import dev.signalbox.core.attempt.OlderReports;
+import dev.signalbox.core.compat.OlderReports;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;

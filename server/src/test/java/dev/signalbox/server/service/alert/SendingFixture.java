@@ -5,6 +5,7 @@ import dev.signalbox.core.alert.AlertCommand;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
@@ -88,7 +89,7 @@ final class SendingFixture implements AlertSender.Port {
   @Override
   public CompletionStage<Decision> report(Command command) {
     AlertCommand.AlertTried tried = (AlertCommand.AlertTried) command;
-    alerts = alerts.tried(tried.channel(), tried.number(), tried.error(), nowMs, level);
+    alerts = alerts.tried(tried.channel(), tried.number(), tried.error(), nowMs, LevelRules.at(level).alerts());
     return CompletableFuture.completedStage(null);
   }
 }

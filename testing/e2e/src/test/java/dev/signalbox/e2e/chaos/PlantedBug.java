@@ -23,7 +23,7 @@ enum PlantedBug {
       Kind.KILL,
       "server",
       "core/src/main/java/dev/signalbox/core/request/Requests.java",
-      "add(ring(requestId, level), entry);",
+      "add(ring(requestId, limits), entry);",
       ""),
   /** A new leader gives followers its applied index before it has replayed its log. */
   OLD_STATE_AFTER_RESTART(

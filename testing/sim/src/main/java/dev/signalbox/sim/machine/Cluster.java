@@ -50,7 +50,7 @@ public final class Cluster {
   }
 
   public RunContext context() {
-    return new RunContext(state.jobs(), state.values()::variable, state.level());
+    return new RunContext(state.jobs(), state.values()::variable, state.rules());
   }
 
   /** The finished runs, oldest first. */

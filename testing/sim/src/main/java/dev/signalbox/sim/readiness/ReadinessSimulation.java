@@ -246,7 +246,7 @@ public final class ReadinessSimulation {
             failed,
             new Submission(
                 old.spec(), old.values(), 0, 0, Cause.RETRY, "", new Origin(1, failed.id())),
-            cluster.state().level());
+            cluster.state().rules());
     RetryPlanner.Selection selection =
         random.nextBoolean() ? RetryPlanner.Selection.UNFINISHED : RetryPlanner.Selection.ALL;
     PlannedRetry planned =

@@ -1,4 +1,4 @@
-package dev.signalbox.core.reason;
+package dev.signalbox.core.compat;
 
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.expression.Resolver;
@@ -82,7 +82,7 @@ public final class RuleWarnings {
             || !task.fanOut().over().isEmpty();
     return Optional.of(task)
         .filter(_ -> readsTypes)
-        .flatMap(_ -> results(task, run.resolver(index, FeatureLevel.L4)))
+        .flatMap(_ -> results(task, run.resolver(index, LevelRules.at(FeatureLevel.L4).common().values())))
         .filter(old -> !Optional.of(old).equals(results(task, run.resolver(index))))
         .map(old -> describe(task, old.isEmpty(), run.task(index).state() == TaskState.SKIPPED));
   }

@@ -1,5 +1,6 @@
-package dev.signalbox.core.attempt;
+package dev.signalbox.core.compat;
 
+import dev.signalbox.core.attempt.AttemptCommand;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Command;

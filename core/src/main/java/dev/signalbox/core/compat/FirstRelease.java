@@ -1,9 +1,11 @@
-package dev.signalbox.core.run;
+package dev.signalbox.core.compat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Submission;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -18,20 +20,19 @@ public final class FirstRelease {
   private FirstRelease() {}
 
   /** Level 2 read the SQL options of level 1 and dropped them, so its replay must drop them too. */
-  public static Submission asReadAt(FeatureLevel level, Submission submission) {
+  static Submission withoutSqlOptions(Submission submission) {
     boolean drops =
-        level == FeatureLevel.L2
-            && submission.spec().tasks().stream()
+        submission.spec().tasks().stream()
                 .anyMatch(task -> task.action() instanceof Action.Sql sql && sql.hasOptions());
-    return drops ? map(submission, FirstRelease::withoutSqlOptions) : submission;
+    return drops ? map(submission, FirstRelease::plainSql) : submission;
   }
 
   /** Drops the SQL options from a run in a level 1 snapshot, as level 2 did. */
   public static Run asReadAt(FeatureLevel level, Run run) {
-    return with(run, asReadAt(level, run.submission()));
+    return with(run, LevelRules.at(level).admission().asRead(run.submission()));
   }
 
-  private static TaskSpec withoutSqlOptions(TaskSpec task) {
+  private static TaskSpec plainSql(TaskSpec task) {
     return task.action() instanceof Action.Sql sql
         ? task.withAction(new Action.Sql(sql.text(), sql.datasource(), sql.setup()))
         : task;

@@ -1,0 +1,19 @@
+package dev.signalbox.core.access;
+
+import dev.signalbox.core.budget.StateKind;
+
+/** Rules for storing secrets and variables. */
+public class AccessRules {
+  /**
+   * Whether changing the values to {@code after} exceeds a limit for the namespace of the name.
+   */
+  public boolean isTooMany(ValueView state, String name, SharedValues after) {
+    int added = after.all().size() - state.values().all().size();
+    return state.budget().exceedsCount(name, StateKind.VALUES, added, SharedValues.COUNT_MAX);
+  }
+
+  /** Whether former values of a secret are kept, to mask them in the output of running tasks. */
+  public boolean retiresSecrets() {
+    return true;
+  }
+}

@@ -1,0 +1,130 @@
+package dev.signalbox.core.compat;
+
+import dev.signalbox.core.access.AccessRules;
+import dev.signalbox.core.alert.AlertRules;
+import dev.signalbox.core.budget.LimitRules;
+import dev.signalbox.core.dataset.ReadinessRules;
+import dev.signalbox.core.expression.ValueRules;
+import dev.signalbox.core.job.JobRules;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.AdmissionRules;
+import dev.signalbox.core.run.FlowRules;
+import dev.signalbox.core.run.RecoveryRules;
+import dev.signalbox.core.run.RuleSet;
+import dev.signalbox.core.run.StoredTexts;
+import dev.signalbox.core.schedule.ScheduleRules;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the rules of a feature level. Each subject lists its rules from level 1 on, and the last
+ * entry also applies to all later levels.
+ */
+public record LevelRules(
+    RuleSet common,
+    AdmissionRules admission,
+    ScheduleRules schedules,
+    ReadinessRules readiness,
+    AlertRules alerts,
+    AccessRules access) {
+  private static final List<ValueRules> VALUES =
+      List.of(
+          new OldValues.Level1(),
+          new OldValues.Level2(),
+          new OldValues.Level3(),
+          new OldValues.Level4(),
+          new ValueRules());
+  private static final List<FlowRules> FLOW =
+      List.of(
+          new OldFlow.Level1(),
+          new OldFlow.Level2(),
+          new OldFlow.Level3(),
+          new OldFlow.Level4(),
+          new FlowRules());
+  private static final List<RecoveryRules> RECOVERY =
+      List.of(
+          new OldRecovery(),
+          new OldRecovery(),
+          new OldRecovery(),
+          new OldRecovery(),
+          new RecoveryRules());
+  private static final List<LimitRules> LIMITS =
+      List.of(
+          new OldLimits.Level1(),
+          new OldLimits.Level2(),
+          new OldLimits.Level3(),
+          new OldLimits.Level4(),
+          new LimitRules());
+  private static final List<StoredTexts> TEXTS =
+      List.of(
+          new OldTexts(),
+          new OldTexts(),
+          new StoredTexts());
+  private static final List<AdmissionRules> ADMISSION =
+      List.of(
+          new OldAdmission.Level3(), // Only level 2 drops SQL options.
+          new OldAdmission.Level2(),
+          new OldAdmission.Level3(),
+          new OldAdmission.Level4(),
+          new AdmissionRules());
+  private static final List<ScheduleRules> SCHEDULES =
+      List.of(
+          new OldSchedules.Level2(),
+          new OldSchedules.Level2(),
+          new OldSchedules.Level3(),
+          new OldSchedules.Level4(),
+          new ScheduleRules());
+  private static final List<ReadinessRules> READINESS =
+      List.of(
+          new OldReadiness.Level3(),
+          new OldReadiness.Level3(),
+          new OldReadiness.Level3(),
+          new OldReadiness.Level4(),
+          new ReadinessRules());
+  private static final List<AlertRules> ALERTS =
+      List.of(
+          new OldAlerts.Level2(),
+          new OldAlerts.Level2(),
+          new OldAlerts.Level3(),
+          new AlertRules());
+  private static final List<AccessRules> ACCESS =
+      List.of(
+          new OldAccess.Level2(),
+          new OldAccess.Level2(),
+          new OldAccess.Level4(),
+          new OldAccess.Level4(),
+          new AccessRules());
+
+  private static final List<LevelRules> ALL =
+      Stream.of(FeatureLevel.values()).map(LevelRules::assemble).toList();
+
+  public static LevelRules at(FeatureLevel level) {
+    return ALL.get(level.ordinal());
+  }
+
+  /** Whether this upgrade pins existing jobs, runs and backfills to the rules of release 0.4. */
+  public static boolean pinsExistingWork(FeatureLevel from, FeatureLevel to) {
+    return from.isBelow(FeatureLevel.L5) && to.has(Feature.JOB_RULES);
+  }
+
+  private static LevelRules assemble(FeatureLevel level) {
+    return new LevelRules(
+        new RuleSet(
+            choose(VALUES, level),
+            choose(FLOW, level),
+            choose(RECOVERY, level),
+            choose(RECOVERY, JobRules.V0_4.limit(level)),
+            choose(LIMITS, level),
+            choose(TEXTS, level)),
+        choose(ADMISSION, level),
+        choose(SCHEDULES, level),
+        choose(READINESS, level),
+        choose(ALERTS, level),
+        choose(ACCESS, level));
+  }
+
+  private static <T> T choose(List<T> byLevel, FeatureLevel level) {
+    return byLevel.get(Math.min(level.ordinal(), byLevel.size() - 1));
+  }
+}

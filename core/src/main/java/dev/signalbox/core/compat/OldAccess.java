@@ -1,0 +1,24 @@
+package dev.signalbox.core.compat;
+
+import dev.signalbox.core.access.AccessRules;
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.access.ValueView;
+
+/** The storage of secrets and variables at older levels. */
+final class OldAccess {
+  private OldAccess() {}
+
+  static class Level4 extends AccessRules {
+    @Override
+    public boolean isTooMany(ValueView state, String name, SharedValues after) {
+      return after.tooMany();
+    }
+  }
+
+  static final class Level2 extends Level4 {
+    @Override
+    public boolean retiresSecrets() {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.signalbox.core.compat;
+
+import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.registry.AdmissionRules;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.run.Submission;
+
+/** The admission of runs and jobs at older levels. */
+final class OldAdmission {
+  private OldAdmission() {}
+
+  static class Level4 extends AdmissionRules {
+    @Override
+    public boolean replacesAtQuota() {
+      return false;
+    }
+
+    @Override
+    public boolean forgetsWebhookBodies() {
+      return false;
+    }
+
+    @Override
+    public boolean guardsRenamedState() {
+      return false;
+    }
+
+    @Override
+    public boolean syncsRollbacks() {
+      return false;
+    }
+  }
+
+  static class Level3 extends Level4 {
+    @Override
+    public RunLimits limitsOf(Submission run, JobRegistry jobs) {
+      return run.spec().limits();
+    }
+
+    @Override
+    public boolean skipsReplacedTicks() {
+      return false;
+    }
+  }
+
+  static final class Level2 extends Level3 {
+    @Override
+    public Submission asRead(Submission submission) {
+      return FirstRelease.withoutSqlOptions(submission);
+    }
+  }
+}

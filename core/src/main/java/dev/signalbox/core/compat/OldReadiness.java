@@ -1,0 +1,185 @@
+package dev.signalbox.core.compat;
+
+import dev.signalbox.core.dataset.DataWindow;
+import dev.signalbox.core.dataset.Dataset;
+import dev.signalbox.core.dataset.DatasetView;
+import dev.signalbox.core.dataset.DatasetsChanged;
+import dev.signalbox.core.dataset.Inbox;
+import dev.signalbox.core.dataset.Match;
+import dev.signalbox.core.dataset.Pending;
+import dev.signalbox.core.dataset.ReadinessRules;
+import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.DatasetEdge;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskDatasets;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.Dependency;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.Tick;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for waiting at older levels. */
+final class OldReadiness {
+  private OldReadiness() {}
+
+  static class Level4 extends ReadinessRules {
+    @Override
+    public Optional<String> waitOf(
+        DatasetView state, Plan plan, Predicate<String> visible, boolean advice) {
+      return state.plans().lacks(plan);
+    }
+
+    /** A backfill waits for upstream work, and ignores missing data. */
+    @Override
+    public Optional<String> waitOf(
+        DatasetView state,
+        RegisteredJob job,
+        Backfill backfill,
+        Predicate<String> visible,
+        boolean advice) {
+      Tick tick = backfill.next().orElseThrow();
+      Dependency dependency = state.scheduleRules().dependency(tick, job.schedule());
+      return state.jobs().needs(job.name()).stream()
+          .flatMap(upstream -> runsOf(state, upstream, dependency, backfill).stream())
+          .findFirst()
+          .or(
+              () ->
+                  state.lineage().sourcesOf(job.schedule().datasets().after()).stream()
+                      .filter(source -> !source.equals(job.name()))
+                      .flatMap(source -> workOf(state, source, new Dependency(tick, true)).stream())
+                      .findFirst());
+    }
+
+    Optional<String> runsOf(DatasetView state, String job, Dependency needed, Backfill waiting) {
+      return state.backfills().lacks(job, needed, 0).or(() -> state.plans().lacks(job, needed));
+    }
+
+    private static Optional<String> workOf(DatasetView state, String source, Dependency overlap) {
+      Inbox inbox = state.datasets().inbox(source);
+      RegisteredJob job = state.jobs().get(source).orElseThrow();
+      Predicate<@Nullable DataWindow> needed =
+          window -> window != null && overlap.needs(window.tick());
+      return state
+          .backfills()
+          .lacks(source, overlap, 0)
+          .or(
+              () ->
+                  inbox.runs().started().stream()
+                      .filter(run -> needed.test(run.window()))
+                      .findFirst()
+                      .map(run -> "r" + run.run() + " of " + source))
+          .or(
+              () ->
+                  inbox
+                      .open()
+                      .map(entry -> Match.of(state, job, entry))
+                      .filter(each -> each.isComplete() && needed.test(each.window()))
+                      .findFirst()
+                      .map(each -> "the run of " + source + " for " + each.window()));
+    }
+
+    @Override
+    public Optional<String> lacks(DatasetView state, String dataset, Tick tick) {
+      return state
+          .datasets()
+          .lacks(dataset, tick)
+          .filter(_ -> state.tooEarly(dataset, tick).isEmpty())
+          .map(text -> text + state.lineage().producedBy(dataset, _ -> true));
+    }
+
+    @Override
+    public boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
+      return match.isComplete()
+          && !isBeingRewritten(step.state(), match, step.state().datasets().inbox(job.name()));
+    }
+
+    /** Whether a run that has updated one input of a window has yet to update another. */
+    private static boolean isBeingRewritten(DatasetView state, Match match, Inbox inbox) {
+      if (match.window() == null || match.required().size() == 1) {
+        return false;
+      }
+      List<Pending> consumed = inbox.consumedBy(match).stream().map(Inbox.Entry::pending).toList();
+      List<String> unchanged = new ArrayList<>(match.required());
+      consumed.forEach(each -> unchanged.remove(each.dataset()));
+      return consumed.stream()
+          .flatMap(
+              each -> Stream.ofNullable(state.runs().get(each.updates().getLast().producer().run())))
+          .anyMatch(
+              run ->
+                  IntStream.range(0, run.tasks().size())
+                      .anyMatch(
+                          task ->
+                              !run.task(task).state().terminal()
+                                  && TaskDatasets.produces(run, task).anyMatch(unchanged::contains)));
+    }
+
+    /** Marks inboxes as due: a run may have waited for the producer, update or not. */
+    @Override
+    public void taskEnded(Step<? extends DatasetView> step, Run run, int task) {
+      TaskDatasets.produces(run, task).forEach(name -> recheck(step, name));
+    }
+
+    private static void recheck(Step<? extends DatasetView> step, String dataset) {
+      step.state().lineage().jobsOf(dataset, DatasetEdge.Kind.ON).stream()
+          .map(step.state().datasets()::inbox)
+          .filter(inbox -> !inbox.due() && inbox.size() > 0)
+          .forEach(inbox -> DatasetsChanged.store(step, inbox.withDue(true)));
+    }
+
+    @Override
+    public void updated(Step<? extends DatasetView> step, Dataset dataset) {
+      step.state().waitingFor(dataset.name()).forEach(step::checkWait);
+    }
+
+    @Override
+    public Optional<DataWindow> windowOf(Map<String, String> params) {
+      return DataWindow.of(params);
+    }
+
+    @Override
+    public Stream<Inbox.Entry> oldestFirst(Inbox inbox) {
+      return inbox.byArrival().stream();
+    }
+
+    @Override
+    public Predicate<String> visibleTo(String job) {
+      return _ -> true;
+    }
+
+    @Override
+    public List<String> presumedOutputs(DatasetUse declared) {
+      return declared.produces();
+    }
+
+    @Override
+    public boolean reportsUpdates() {
+      return false;
+    }
+
+    @Override
+    public boolean tracksWork() {
+      return false;
+    }
+
+    @Override
+    public boolean tracksWindows() {
+      return false;
+    }
+  }
+
+  static final class Level3 extends Level4 {
+    @Override
+    Optional<String> runsOf(DatasetView state, String job, Dependency needed, Backfill waiting) {
+      return state.backfills().lacks(job, needed, waiting.beganMs());
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.signalbox.core.dataset;
+
+import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.machine.Step;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.Tick;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** How waits, triggers and updates use {@link Readiness}. */
+public class ReadinessRules {
+  /** Describes what the plan's next tick waits for. */
+  public Optional<String> waitOf(
+      DatasetView state, Plan plan, Predicate<String> visible, boolean advice) {
+    if (plan.schedule().after().jobs().isEmpty() && plan.schedule().datasets().after().isEmpty()) {
+      return Optional.empty();
+    }
+    RegisteredJob job = state.jobs().get(plan.job()).orElseThrow();
+    return state.waitOf(job, plan.ticks().getFirst(), false, visible, advice);
+  }
+
+  /** Describes what the backfill's next time waits for. */
+  public Optional<String> waitOf(
+      DatasetView state,
+      RegisteredJob job,
+      Backfill backfill,
+      Predicate<String> visible,
+      boolean advice) {
+    return state.waitOf(job, backfill.next().orElseThrow(), true, visible, advice);
+  }
+
+  /** The missing data that the plans track themselves: none, because {@link Wakeups} does. */
+  public Optional<String> lacks(DatasetView state, String dataset, Tick tick) {
+    return Optional.empty();
+  }
+
+  /** Whether the match's run can start. Alerts if a failure blocks it. */
+  public boolean isReady(Step<? extends DatasetView> step, RegisteredJob job, Match match) {
+    List<Blocker> blockers = Readiness.ofMatch(step.state(), job, match);
+    BlockedWaits.alert(step, job.name(), blockers);
+    return blockers.isEmpty();
+  }
+
+  /** Called before an ended task updates its datasets. */
+  public void taskEnded(Step<? extends DatasetView> step, Run run, int task) {}
+
+  /** Called after an update is stored. */
+  public void updated(Step<? extends DatasetView> step, Dataset dataset) {
+    HoldDecisions.updated(step, dataset.last());
+  }
+
+  /** The window of a run with these parameters. */
+  public Optional<DataWindow> windowOf(Map<String, String> params) {
+    return DataWindow.ofRun(params);
+  }
+
+  /** The order in which a full inbox drops its entries. */
+  public Stream<Inbox.Entry> oldestFirst(Inbox inbox) {
+    return inbox.entries().all().withWindow();
+  }
+
+  /** The producers that an alert for this job may name. */
+  public Predicate<String> visibleTo(String job) {
+    return FullName.sameNamespace(job);
+  }
+
+  /**
+   * The outputs that OpenLineage events list before any update. Consumers merge a run's events,
+   * so no event may list an unwritten output.
+   */
+  public List<String> presumedOutputs(DatasetUse declared) {
+    return List.of();
+  }
+
+  /** Whether updates of declared datasets are recorded for OpenLineage. */
+  public boolean reportsUpdates() {
+    return true;
+  }
+
+  /**
+   * Whether unfinished runs hold their datasets, and blocked consumers are set aside until a
+   * change wakes them.
+   */
+  public boolean tracksWork() {
+    return true;
+  }
+
+  /**
+   * Whether a window is related to earlier ones: to align runs, to recognize backfilled data, and
+   * to find the times that a schedule skips.
+   */
+  public boolean tracksWindows() {
+    return true;
+  }
+}
