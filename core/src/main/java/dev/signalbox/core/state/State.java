@@ -10,6 +10,7 @@ import dev.signalbox.core.alert.AlertsChanged;
 import dev.signalbox.core.attempt.AttemptView;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.budget.StateBudget;
+import dev.signalbox.core.budget.StateKind;
 import dev.signalbox.core.compat.LevelRules;
 import dev.signalbox.core.dataset.Datasets;
 import dev.signalbox.core.dataset.DatasetsChanged;
@@ -17,6 +18,7 @@ import dev.signalbox.core.dataset.ReadinessRules;
 import dev.signalbox.core.job.JobRules;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.ClusterEvent;
 import dev.signalbox.core.machine.Command;
@@ -57,6 +59,7 @@ import dev.signalbox.core.schedule.ScheduleDecisions;
 import dev.signalbox.core.schedule.ScheduleEvent;
 import dev.signalbox.core.schedule.ScheduleRules;
 import dev.signalbox.core.schedule.TimeZones;
+import dev.signalbox.core.setting.Setting;
 import dev.signalbox.core.setting.SettingView;
 import dev.signalbox.core.setting.Settings;
 import dev.signalbox.core.setting.SettingsChanged;
@@ -64,8 +67,11 @@ import dev.signalbox.core.taskstate.TaskStateStored;
 import dev.signalbox.core.taskstate.TaskStates;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 // Exempt from file-length: it owns every part of the state, and applies each event to them.
 /**
@@ -78,8 +84,7 @@ import java.util.Set;
 public final class State implements AttemptView, LineageView, SettingView {
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
-  private final Charges charges = new Charges(this);
-  private final StateBudget budget = new StateBudget(charges);
+  private final StateBudget budget = new StateBudget(new BudgetLimits());
   private final ReadyQueues readyQueues = new ReadyQueues(this::limits, budget);
   private final LiveRuns runs = new LiveRuns(readyQueues.quotas(), this::rules);
   private final RunIndexes indexes = new RunIndexes(readyQueues, this::held);
@@ -326,9 +331,9 @@ public final class State implements AttemptView, LineageView, SettingView {
       }
       case RegistryEvent.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
       case RegistryEvent.TicksSkipped(String job) -> plans.skipUntil(job, clockMs());
-      case ValueEvent.ValueShared(SharedValue value) -> values = charges.value(value, false);
-      case ValueEvent.ValueGone(SharedValue gone) -> values = charges.value(gone, true);
-      case SettingsChanged e -> setSettings(charges.settings(e));
+      case ValueEvent.ValueShared(SharedValue value) -> changeValue(value, false);
+      case ValueEvent.ValueGone(SharedValue gone) -> changeValue(gone, true);
+      case SettingsChanged e -> changeSettings(e);
       case AlertsChanged(Alerts after) -> alerts = after;
       case DatasetsChanged e -> {
         datasets.change(e.record(), e.removed());
@@ -354,11 +359,11 @@ public final class State implements AttemptView, LineageView, SettingView {
       }
       case ScheduleEvent.TimeZoneSet e -> zones.put(e.zone());
       case ScheduleEvent.BackfillBegun e ->
-          backfills = charges.backfills(backfills.begin(e.order(), clockMs()));
+          setBackfills(backfills.begin(e.order(), clockMs()));
       case ScheduleEvent.BackfillRan e ->
-          backfills = charges.backfills(backfills.began(e.backfill(), e.run()));
+          setBackfills(backfills.began(e.backfill(), e.run()));
       case ScheduleEvent.BackfillChanged e ->
-          backfills = charges.backfills(backfills.change(e.backfill(), e.action(), clockMs()));
+          setBackfills(backfills.change(e.backfill(), e.action(), clockMs()));
     }
   }
 
@@ -371,6 +376,14 @@ public final class State implements AttemptView, LineageView, SettingView {
     return evolveRun(event);
   }
 
+  /** A new version rejects the commands that the earlier settings have authorized. */
+  private void changeSettings(SettingsChanged change) {
+    Settings after = settings.changed(change.removed(), change.added());
+    chargeSettings(change, after);
+    setSettings(
+        level().has(Feature.SETTINGS_VERSIONS) ? after.withVersion(settings.version() + 1) : after);
+  }
+
   void setSettings(Settings other) {
     auth = new AuthState(other);
     settings = other; // Set last, so that records are never older than the version read.
@@ -378,7 +391,7 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
-    charges.jobs(changed, gone);
+    chargeJobs(changed, gone);
     if (gone.isEmpty() && changed.stream().allMatch(jobs::placesRunsAs)) {
       jobs = jobs.with(changed, gone);
     } else {
@@ -388,7 +401,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     gone.forEach(plans::remove);
     gone.forEach(results::remove);
     alerts = alerts.without(gone);
-    gone.forEach(job -> backfills = charges.backfills(backfills.without(job, clockMs())));
+    gone.forEach(job -> setBackfills(backfills.without(job, clockMs())));
   }
 
   private void admit(Run run) {
@@ -429,8 +442,7 @@ public final class State implements AttemptView, LineageView, SettingView {
       long backfill = after.submission().origin().backfill();
       if (backfill > 0) {
         boolean succeeded = after.state() == RunState.SUCCEEDED;
-        backfills =
-            charges.backfills(backfills.ended(backfill, after.id().value(), succeeded, clockMs()));
+        setBackfills(backfills.ended(backfill, after.id().value(), succeeded, clockMs()));
       }
       return after;
     }
@@ -444,7 +456,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   private void done(String job, long tickMs) {
     plans.done(job, tickMs);
-    backfills = charges.backfills(backfills.done(job, tickMs));
+    setBackfills(backfills.done(job, tickMs));
   }
 
   /** Sets the wall clock offset, and shifts the times of runs with timers or live attempts. */
@@ -485,6 +497,79 @@ public final class State implements AttemptView, LineageView, SettingView {
     return admissionRules().limitsOf(run, jobs);
   }
 
+  // The immutable parts are charged to the budget here. The mutable parts charge it themselves.
+
+  /** Call before the jobs change. */
+  private void chargeJobs(List<RegisteredJob> changed, List<String> gone) {
+    gone.forEach(name -> jobs.get(name).ifPresent(old -> charge(old, -1)));
+    for (RegisteredJob job : changed) {
+      jobs.get(job.name()).ifPresent(old -> charge(old, -1));
+      charge(job, 1);
+    }
+  }
+
+  /** An event can name one record twice. */
+  private void chargeSettings(SettingsChanged change, Settings after) {
+    Set<String> seen = new TreeSet<>();
+    Stream.concat(change.removed().stream(), change.added().stream())
+        .filter(each -> seen.add(each.kind().tag() + " " + each.key()))
+        .forEach(
+            each -> {
+              settings.get(each.kind(), each.key()).ifPresent(old -> charge(old, -1));
+              after.get(each.kind(), each.key()).ifPresent(next -> charge(next, 1));
+            });
+  }
+
+  private void changeValue(SharedValue value, boolean removed) {
+    SharedValues before = values;
+    Optional<SharedValue> old = before.get(value.kind(), value.name());
+    long bytes = (removed ? 0 : value.bytes()) - old.map(SharedValue::bytes).orElse(0L);
+    int added = (removed ? 0 : 1) - (old.isPresent() ? 1 : 0);
+    boolean counts = value.kind() != SharedValue.Kind.RETIRED_SECRET;
+    budget.charge(value.name(), StateKind.VALUES, bytes, counts ? added : 0);
+    values = removed ? before.without(value.kind(), value.name()) : before.with(value);
+  }
+
+  /** Recomputes the charge for all backfills, which are a few hundred at most. */
+  private void setBackfills(Backfills after) {
+    if (!after.equals(backfills)) {
+      backfills.all().forEach(each -> charge(each, -1));
+      after.all().forEach(each -> charge(each, 1));
+    }
+    backfills = after;
+  }
+
+  private void charge(RegisteredJob job, int sign) {
+    budget.charge(job.name(), StateKind.JOBS, sign * job.heapBytes(), sign);
+  }
+
+  private void charge(Setting setting, int sign) {
+    budget.chargeNamespace(setting.owner(), StateKind.TOKENS, sign * Settings.RECORD_BYTES, sign);
+  }
+
+  private void charge(Backfill backfill, int sign) {
+    budget.charge(backfill.job(), StateKind.BACKFILLS, sign * backfill.order().bytes(), sign);
+  }
+
+  private final class BudgetLimits implements StateBudget.Limits {
+    private static final long FAILURE_BYTES = 400;
+
+    @Override
+    public long clusterBytes() {
+      return readyQueues.heaps().smallestBytes();
+    }
+
+    @Override
+    public long policyBytes(String namespace) {
+      return readyQueues.quotas().access().quota(namespace).stateBytesMax();
+    }
+
+    @Override
+    public long overheadBytes() {
+      return FAILURE_BYTES * alerts.failingCount() + lineageOutbox.bytes();
+    }
+  }
+
   // Accessors for StateMachine and StateCodec.
 
   RunIndexes indexes() {
@@ -520,12 +605,12 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   /** Call before restoring the runs, which depend on the jobs. */
   void restore(List<RegisteredJob> kept) {
-    charges.jobs(kept, List.of());
+    chargeJobs(kept, List.of());
     jobs = jobs.with(kept, List.of());
   }
 
   void restore(Backfill backfill) {
-    backfills = charges.backfills(backfills.with(backfill));
+    setBackfills(backfills.with(backfill));
   }
 
   void restoreAhead(long restoredMs) {

@@ -136,7 +136,7 @@ class StateBudgetTest {
             "lineageOutbox");
     List<String> chargedWithJobsOrRuns = List.of("plans", "results", "indexes");
     List<String> boundedOrDerived =
-        List.of("forwarded", "zones", "levels", "auth", "budget", "charges");
+        List.of("forwarded", "zones", "levels", "auth", "budget");
     assertThat(
             Stream.of(State.class.getDeclaredFields())
                 .filter(field -> !field.getType().isPrimitive())

@@ -461,13 +461,13 @@ final class ArchitectureTest {
           "StateMachine.decideForCluster",
           // These reject or omit what a level cannot store.
           "AlertChannel.at",
-          "Charges.settings",
           "ChildTaskRetry.isPossible",
           "JobResults.record",
           "QueueCommand.storableAt",
           "RunMetadata.atLocalTick",
           "RunMetadata.inZone",
           "RunMetadata.mayBeRead",
+          "State.changeSettings",
           "TaskSecrets.at",
           "TaskSpec.storableAt",
           "Token.start");
