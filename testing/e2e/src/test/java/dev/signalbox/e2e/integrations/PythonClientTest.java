@@ -9,13 +9,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pytest files of {@code python/signalbox}, in one session, so that they share servers. */
+/** The pytest files of {@code python/signalbox} that {@link PythonJobsTest} does not run. */
 @Tag("slow")
 @Tag("python")
 final class PythonClientTest {
   @TestFactory
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   Stream<DynamicTest> pytest(@TempDir Path temp) throws Exception {
-    return Pytest.run(Pytest.clientEnvironment(), temp, "python/signalbox/tests");
+    return Pytest.run(Pytest.clientEnvironment(), temp, Stream.concat(Stream.of("python/signalbox/tests"), PythonJobsTest.FILES.stream().map(file -> "--ignore=" + file)).toArray(String[]::new));
   }
 }
