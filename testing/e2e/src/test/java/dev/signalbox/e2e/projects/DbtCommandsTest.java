@@ -135,6 +135,16 @@ class DbtCommandsTest {
   }
 
   @Test
+  void aJobWithTheRulesOfRelease04BuildsTheRangeOfDbt() throws Exception {
+    project.write(
+        "dbt/models/b.sql",
+        "{{ config(materialized='incremental', incremental_strategy='microbatch', event_time='ts', batch_size='year', begin='2025-01-01') }} select * from {{ ref('a') }}");
+    apply("shop", "", "", "schedule: '0 3 1 1 *'\nwindow: 1d\nrules: 0.4");
+    project.cli().succeeds("run", "shop", "-p", "tick=2026-01-03T03:00:00Z");
+    assertThat(sql("select count(*) from b")).endsWith("\n3\n");
+  }
+
+  @Test
   void aRetryNoticesTheFilesAndVariablesThatModelsRead() throws Exception {
     project.write("dbt/models/filed.sql", "select n from read_csv('n.csv')");
     project.write(

@@ -378,6 +378,12 @@ class UiJobsTest {
   }
 
   @Test
+  void aJobShowsTheReleaseOfItsRules() throws Exception {
+    ui.apply("pinned", "{rules: 0.4, script: x}");
+    expect(ui.open("jobs/pinned").getByRole(AriaRole.MAIN)).containsText("Release 0.4");
+  }
+
+  @Test
   void ownersAndTagsAreTextAndFilterTheList() throws Exception {
     ui.apply(
         "tagged-a",
