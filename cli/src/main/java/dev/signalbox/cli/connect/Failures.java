@@ -45,7 +45,7 @@ public final class Failures {
   }
 
   /** Whether a submission may have taken effect despite this failure. */
-  public static boolean leavesOpen(@Nullable Throwable cause) {
+  public static boolean isOutcomeUnknown(@Nullable Throwable cause) {
     if (!(cause instanceof StatusRuntimeException failure) || !isAnswerLost(failure)) {
       return false;
     }

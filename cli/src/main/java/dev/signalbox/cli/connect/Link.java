@@ -146,7 +146,7 @@ public final class Link implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       if (Failures.isConnection(e)) {
         disconnect(used);
-        if (Failures.leavesOpen(e) && !sent.mayRepeat()) {
+        if (Failures.isOutcomeUnknown(e) && !sent.mayRepeat()) {
           throw Failures.changeUnknown(e, describe());
         }
       } else if (OldServer.rejectedAsInvalid(e, used)) {

@@ -17,7 +17,7 @@ final class RateLimitWait {
   private static final long WAIT_MS_MAX = 5_000;
 
   private final Consumer<String> notices;
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean notified = new AtomicBoolean();
 
   RateLimitWait(Consumer<String> notices) {
     this.notices = notices;
@@ -29,7 +29,7 @@ final class RateLimitWait {
     if (!ErrorCode.RATE_LIMITED.isCodeOf(description)) {
       return false;
     }
-    if (told.compareAndSet(false, true)) {
+    if (notified.compareAndSet(false, true)) {
       notices.accept(description.replaceFirst("; retry in ", "; waiting up to "));
     }
     Metadata trailers = failure.getTrailers();

@@ -17,7 +17,7 @@ final class StaleNotice implements ClientInterceptor {
       Metadata.Key.of("signalbox-stale", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Consumer<String> notices;
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean notified = new AtomicBoolean();
 
   private final AtomicBoolean seen = new AtomicBoolean();
 
@@ -41,7 +41,7 @@ final class StaleNotice implements ClientInterceptor {
               @Override
               public void onHeaders(Metadata answer) {
                 seen.compareAndSet(false, answer.containsKey(STALE));
-                if (answer.containsKey(STALE) && told.compareAndSet(false, true)) {
+                if (answer.containsKey(STALE) && notified.compareAndSet(false, true)) {
                   notices.accept(
                       "this response may be stale: the server cannot reach the leader; see"
                           + " signalbox cluster status");

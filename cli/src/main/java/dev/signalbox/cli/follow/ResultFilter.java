@@ -11,8 +11,8 @@ abstract class ResultFilter implements Results {
   }
 
   @Override
-  public List<String> unsaid() {
-    return results.unsaid();
+  public List<String> pendingLines() {
+    return results.pendingLines();
   }
 
   @Override

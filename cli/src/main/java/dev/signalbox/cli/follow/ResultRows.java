@@ -56,8 +56,8 @@ final class ResultRows implements Results {
   }
 
   @Override
-  public List<String> unsaid() {
-    return ends.unsaid();
+  public List<String> pendingLines() {
+    return ends.pendingLines();
   }
 
   @Override

@@ -65,13 +65,13 @@ public record ResultShape(
    * only the last attempt's.
    */
   Results results(Screen screen, boolean prefixed) {
-    return results(screen, prefixed, format.isForPrograms());
+    return results(screen, prefixed, format.isMachineReadable());
   }
 
   Results results(Screen screen, boolean prefixed, boolean oneAttempt) {
     StatementEnds ends = new StatementEnds(screen, prefixed);
     Results shown =
-        format.isForPrograms()
+        format.isMachineReadable()
             ? new ResultRows(screen, this, ends)
             : new ResultTables(screen, prefixed, limit, ends);
     Results rows = new Pictures(shown, screen, pictures);

@@ -97,8 +97,8 @@ final class ResultTables implements Results {
   }
 
   @Override
-  public List<String> unsaid() {
-    return ends.unsaid();
+  public List<String> pendingLines() {
+    return ends.pendingLines();
   }
 
   @Override

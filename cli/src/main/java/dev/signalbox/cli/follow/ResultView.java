@@ -22,7 +22,7 @@ public final class ResultView implements FollowView {
   private ResultView(Screen screen, ResultShape shape, boolean rowsOnly, boolean prefixed) {
     this.screen = screen;
     this.rowsOnly = rowsOnly;
-    logs = new LogLines(screen, false, 0, shape.format().isForPrograms());
+    logs = new LogLines(screen, false, 0, shape.format().isMachineReadable());
     results = shape.results(screen, prefixed, true);
   }
 

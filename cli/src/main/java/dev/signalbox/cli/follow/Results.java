@@ -16,7 +16,7 @@ interface Results {
   void end(Response response);
 
   /** The pending summary lines, which are printed before the next other output. */
-  List<String> unsaid();
+  List<String> pendingLines();
 
   /** Called when an attempt changes state. */
   default void attempt(Response response) {}

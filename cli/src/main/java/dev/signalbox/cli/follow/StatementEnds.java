@@ -70,7 +70,7 @@ final class StatementEnds {
   }
 
   /** The summary lines that have not been printed yet. */
-  List<String> unsaid() {
+  List<String> pendingLines() {
     return done.entrySet().stream()
         .map(each -> label(each.getKey(), each.getValue().text()))
         .toList();
@@ -81,7 +81,7 @@ final class StatementEnds {
     if (done.isEmpty()) {
       return;
     }
-    unsaid().forEach(line -> screen.errLine(SafeText.of(line, style()::dim)));
+    pendingLines().forEach(line -> screen.errLine(SafeText.of(line, style()::dim)));
     done.clear();
     // Flush to preserve the order in case stdout and stderr go to the same file.
     screen.terminal().flush();

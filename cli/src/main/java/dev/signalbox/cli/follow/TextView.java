@@ -50,7 +50,7 @@ public final class TextView implements FollowView {
     boolean several = tasks.size() > 1;
     int width = tasks.stream().mapToInt(String::length).max().orElse(0);
     progress = new RunProgress(tasks);
-    logs = new LogLines(screen, several, Math.min(width, 24), shape.format().isForPrograms());
+    logs = new LogLines(screen, several, Math.min(width, 24), shape.format().isMachineReadable());
     results = shape.results(screen, several);
     frame = new ProgressFrame(title, screen.terminal().errStyle());
     ticker = Thread.ofPlatform().daemon().name("ticker").unstarted(this::tick);
@@ -177,7 +177,7 @@ public final class TextView implements FollowView {
       var size = screen.terminal().size();
       List<SafeText> lines = new ArrayList<>();
       results
-          .unsaid()
+          .pendingLines()
           .forEach(line -> lines.add(SafeText.of(Widths.fit(line, size.columns() - 1))));
       int room = size.lines() - 2 - lines.size();
       lines.addAll(frame.lines(progress, clock.instant(), size.columns(), room, beat));

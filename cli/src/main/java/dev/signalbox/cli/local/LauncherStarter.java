@@ -144,7 +144,7 @@ public final class LauncherStarter implements ServerStarter {
     }
 
     @Override
-    public String lastWords() {
+    public String lastLogLine() {
       try (var file = Files.newByteChannel(log)) {
         file.position(Math.max(0, file.size() - TAIL_BYTES));
         var buffer = java.nio.ByteBuffer.allocate(TAIL_BYTES);

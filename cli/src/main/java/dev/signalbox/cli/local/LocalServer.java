@@ -141,7 +141,7 @@ public final class LocalServer implements Endpoint {
   }
 
   private CliException ended(StartedServer node) {
-    String last = node.lastWords();
+    String last = node.lastLogLine();
     String what =
         ErrorCode.LOCAL_SERVER_EXITED.message(
             "the local server in " + dataDir + " exited during start-up");

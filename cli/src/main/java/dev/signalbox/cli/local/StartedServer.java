@@ -5,5 +5,5 @@ public interface StartedServer {
   boolean isAlive();
 
   /** The last line of the server's log, or an empty string. */
-  String lastWords();
+  String lastLogLine();
 }

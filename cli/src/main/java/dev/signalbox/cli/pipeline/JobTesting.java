@@ -42,7 +42,7 @@ import java.util.function.Function;
 /** Runs a job test and reports its unmet expectations. */
 public final class JobTesting {
 
-  private static final int TIMES_TOLD = 5;
+  private static final int TIMES_SHOWN = 5;
 
   private final List<JobDefinition> jobs;
   private final JobTest test;
@@ -479,7 +479,7 @@ public final class JobTesting {
   private void told(String what, List<Long> times) {
     if (!times.isEmpty()) {
       List<String> texts =
-          times.stream().limit(TIMES_TOLD).map(ms -> Instant.ofEpochMilli(ms).toString()).toList();
+          times.stream().limit(TIMES_SHOWN).map(ms -> Instant.ofEpochMilli(ms).toString()).toList();
       int more = times.size() - texts.size();
       differences.add(
           what + String.join(", ", texts) + (more > 0 ? ", and " + more + " more" : ""));

@@ -312,10 +312,10 @@ final class TestCluster {
 
   /** Performs the leader's duties after a state change. */
   private void settle() {
-    List<Plan> wanting = state.plans().wanting(PLANS_MAX);
-    while (!wanting.isEmpty()) {
-      wanting.forEach(this::findTicks);
-      wanting = state.plans().wanting(PLANS_MAX);
+    List<Plan> needsTicks = state.plans().needsTicks(PLANS_MAX);
+    while (!needsTicks.isEmpty()) {
+      needsTicks.forEach(this::findTicks);
+      needsTicks = state.plans().needsTicks(PLANS_MAX);
     }
     findOffTimes();
     if (state.nextDueMs().orElse(Long.MAX_VALUE) <= nowMs) {

@@ -15,7 +15,7 @@ public enum Format {
   ARROW;
 
   /** Whether the format is machine-readable, so that nothing else may be written to its stream. */
-  public boolean isForPrograms() {
+  public boolean isMachineReadable() {
     return this != TABLE;
   }
 

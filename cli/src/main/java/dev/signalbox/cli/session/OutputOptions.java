@@ -62,7 +62,7 @@ public final class OutputOptions {
     if (limit != null && limit < 0) {
       throw CliException.invalid("--limit", limit, "0 or more");
     }
-    long all = format.isForPrograms() ? Long.MAX_VALUE : ResultShape.TABLE_ROWS;
+    long all = format.isMachineReadable() ? Long.MAX_VALUE : ResultShape.TABLE_ROWS;
     return new ResultShape(format, limit == null ? all : limit, pictures);
   }
 

@@ -208,7 +208,7 @@ public final class Session implements AutoCloseable {
     try {
       return stub.run(request);
     } catch (StatusRuntimeException e) {
-      if (Failures.leavesOpen(e)) {
+      if (Failures.isOutcomeUnknown(e)) {
         open.set(true);
       }
       throw e;

@@ -41,7 +41,7 @@ public final class JobFiles {
   /** Larger requests are compressed. */
   private static final int PLAIN_BYTES_MAX = 1024 * 1024;
 
-  private static final int PROBLEMS_TOLD = 50;
+  private static final int PROBLEMS_SHOWN = 50;
 
   @Parameters(
       arity = "1..*",
@@ -117,7 +117,7 @@ public final class JobFiles {
       }
     }
     if (!problems.isEmpty()) {
-      throw CliException.usage(told(problems));
+      throw CliException.usage(formatProblems(problems));
     }
     List<JobDocument> documents = new ArrayList<>();
     Archiver shared = archiver.once();
@@ -159,7 +159,7 @@ public final class JobFiles {
               : List.of();
       throw problems.isEmpty()
           ? OldServer.explainValidJob(rejected, session.link().describe())
-          : CliException.usage(told(problems));
+          : CliException.usage(formatProblems(problems));
     }
   }
 
@@ -187,7 +187,7 @@ public final class JobFiles {
         // Validate locally, because the server would accept a job with only some of its files.
         List<String> problems = problems(context, files);
         if (!problems.isEmpty()) {
-          throw CliException.usage(told(problems));
+          throw CliException.usage(formatProblems(problems));
         }
       }
     }
@@ -236,10 +236,10 @@ public final class JobFiles {
     return context.variable("USER", System.getProperty("user.name", ""));
   }
 
-  private static String told(List<String> problems) {
-    int more = problems.size() - PROBLEMS_TOLD;
-    String told = String.join("\n", problems.subList(0, Math.min(problems.size(), PROBLEMS_TOLD)));
-    return more > 0 ? told + "\nand " + more + " more problems; nothing was changed" : told;
+  private static String formatProblems(List<String> problems) {
+    int more = problems.size() - PROBLEMS_SHOWN;
+    String formatProblems = String.join("\n", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN)));
+    return more > 0 ? formatProblems + "\nand " + more + " more problems; nothing was changed" : formatProblems;
   }
 
   private static ApplyJobsRequest compressed(ApplyJobsRequest request) {

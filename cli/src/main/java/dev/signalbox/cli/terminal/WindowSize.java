@@ -23,14 +23,14 @@ public interface WindowSize {
 
   /** The size of the window that this process runs in, asked for at most once a second. */
   static WindowSize ofProcess(Map<String, String> environment) {
-    return new Asked(environment);
+    return new Stty(environment);
   }
 
   /** A size that does not change. */
   record Fixed(int columns, int lines) implements WindowSize {}
 
   /** Queries the size with stty, which is portable. */
-  final class Asked implements WindowSize {
+  final class Stty implements WindowSize {
     private static final long FRESH_NS = 1_000_000_000L;
     private final int columnsFallback;
     private final int linesFallback;
@@ -38,7 +38,7 @@ public interface WindowSize {
     private long askedAt;
     private boolean asked;
 
-    Asked(Map<String, String> environment) {
+    Stty(Map<String, String> environment) {
       columnsFallback = number(environment.getOrDefault("COLUMNS", ""), COLUMNS_DEFAULT);
       linesFallback = number(environment.getOrDefault("LINES", ""), LINES_DEFAULT);
       last = new Fixed(columnsFallback, linesFallback);

@@ -47,7 +47,7 @@ class LocalServerTest {
         }
 
         @Override
-        public String lastWords() {
+        public String lastLogLine() {
           return "SB-TEST-000: last words";
         }
       };

@@ -13,7 +13,7 @@ public record Failing(String job, String group, long sinceMs, int runs, long tol
    * The reminder interval. A nightly job alerts on every failure, and a constantly failing job
    * twice a day.
    */
-  private static final long TELL_AGAIN_MS = 12 * 3_600_000;
+  private static final long REMINDER_INTERVAL_MS = 12 * 3_600_000;
 
   /** Builds a map key by which a job's groups sort next to each other. */
   static String name(String job, String group) {
@@ -25,7 +25,7 @@ public record Failing(String job, String group, long sinceMs, int runs, long tol
   }
 
   Failing again(long clockMs, String lastTick) {
-    long told = clockMs - toldMs >= TELL_AGAIN_MS ? clockMs : toldMs;
+    long told = clockMs - toldMs >= REMINDER_INTERVAL_MS ? clockMs : toldMs;
     return new Failing(job, group, sinceMs, runs + 1, told, lastTick);
   }
 }

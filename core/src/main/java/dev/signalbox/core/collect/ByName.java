@@ -67,8 +67,8 @@ public final class ByName<V> {
   }
 
   /** Returns a copy with the given entries put and the given names removed. */
-  public ByName<V> with(Map<String, V> changed, Collection<String> gone) {
-    if (size == 0 && gone.isEmpty() && !changed.isEmpty()) {
+  public ByName<V> with(Map<String, V> changed, Collection<String> removed) {
+    if (size == 0 && removed.isEmpty() && !changed.isEmpty()) {
       return of(inOrder(changed));
     }
     NavigableMap<String, NavigableMap<String, V>> all = new TreeMap<>(parts);
@@ -88,7 +88,7 @@ public final class ByName<V> {
         part = null;
       }
     }
-    for (String name : gone) {
+    for (String name : removed) {
       count -= own(all, name, copied).remove(name) == null ? 0 : 1;
     }
     // Drop empty parts, except the first: it receives names that sort before all others.

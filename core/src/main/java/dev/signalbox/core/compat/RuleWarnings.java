@@ -8,7 +8,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.LevelHistory;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
@@ -39,7 +39,7 @@ public final class RuleWarnings {
         Stream.of("this delivery has no id, and release 0.4 ignored an equal body for 24 hours")
             .filter(
                 _ ->
-                    run.submission().requestId().startsWith(RequestLookup.OF_WEBHOOK_BODY)
+                    run.submission().requestId().startsWith(Requests.OF_WEBHOOK_BODY)
                         && run.spec().rules() == JobRules.UNSET);
     Stream<String> ofTasks =
         IntStream.range(0, run.tasks().size())

@@ -382,7 +382,7 @@ public final class Readiness {
 
   private Optional<Blocker> ofPreviousRun() {
     Plan plan = state.plans().get(consumer).orElseThrow();
-    boolean failed = !state.plans().lastLives(plan);
+    boolean failed = !state.plans().isLastRunLive(plan);
     return state.scheduleRules().lacksLast(plan)
         .map(
             text ->

@@ -60,16 +60,16 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
    * @param taken the task names in use; the new names are added
    */
   public static List<TaskSpec> tasks(TaskSpec task, List<String> items, Set<String> taken) {
-    List<TaskSpec> made = new ArrayList<>(items.size());
+    List<TaskSpec> expanded = new ArrayList<>(items.size());
     for (String item : items) {
       String name = task.name() + "." + item;
-      for (int number = made.size() + 1; !Bounds.isName(name) || !taken.add(name); number++) {
+      for (int number = expanded.size() + 1; !Bounds.isName(name) || !taken.add(name); number++) {
         name = task.name() + "." + number;
       }
       TaskSpec copy = task(task, name, item);
-      made.add(task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
+      expanded.add(task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
     }
-    return made;
+    return expanded;
   }
 
   private static TaskSpec task(TaskSpec task, String name, String item) {

@@ -44,7 +44,7 @@ public record RunLimits(
   }
 
   /** Whether the number of concurrent runs is limited. */
-  public boolean ofRuns() {
+  public boolean limitsConcurrency() {
     return atMost > 0;
   }
 }

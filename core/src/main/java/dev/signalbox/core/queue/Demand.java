@@ -15,16 +15,16 @@ final class Demand {
    * The key of a ready queue.
    * @param queue the queue name for queued runs; empty for tasks of started runs
    */
-  record Line(String queue, String namespace) implements Comparable<Line> {
+  record QueueKey(String queue, String namespace) implements Comparable<QueueKey> {
     @Override
-    public int compareTo(Line other) {
+    public int compareTo(QueueKey other) {
       int byQueue = queue.compareTo(other.queue);
       return byQueue != 0 ? byQueue : namespace.compareTo(other.namespace);
     }
 
     /** The key for the tasks of a started run. */
-    static Line begun(Run run) {
-      return new Line("", FullName.namespace(run.spec().name()));
+    static QueueKey begun(Run run) {
+      return new QueueKey("", FullName.namespace(run.spec().name()));
     }
 
     boolean begun() {
@@ -34,7 +34,7 @@ final class Demand {
 
   private final List<String> labels;
   private final Requirements asked;
-  private final TreeMap<Line, TreeSet<QueuePosition>> lines = new TreeMap<>();
+  private final TreeMap<QueueKey, TreeSet<QueuePosition>> byQueue = new TreeMap<>();
 
   Demand(Requirements asked) {
     String all = asked.labels();
@@ -77,22 +77,22 @@ final class Demand {
   }
 
   boolean isEmpty() {
-    return lines.isEmpty();
+    return byQueue.isEmpty();
   }
 
   /** The non-empty ready queues, each in scheduling order. */
-  SortedMap<Line, ? extends NavigableSet<QueuePosition>> lines() {
-    return Collections.unmodifiableSortedMap(lines);
+  SortedMap<QueueKey, ? extends NavigableSet<QueuePosition>> byQueue() {
+    return Collections.unmodifiableSortedMap(byQueue);
   }
 
-  void add(Line line, QueuePosition position) {
-    lines.computeIfAbsent(line, any -> new TreeSet<>()).add(position);
+  void add(QueueKey line, QueuePosition position) {
+    byQueue.computeIfAbsent(line, any -> new TreeSet<>()).add(position);
   }
 
-  void remove(Line line, QueuePosition position) {
-    TreeSet<QueuePosition> positions = lines.get(line);
+  void remove(QueueKey line, QueuePosition position) {
+    TreeSet<QueuePosition> positions = byQueue.get(line);
     if (positions != null && positions.remove(position) && positions.isEmpty()) {
-      lines.remove(line);
+      byQueue.remove(line);
     }
   }
 }

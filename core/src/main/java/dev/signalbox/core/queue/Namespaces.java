@@ -79,7 +79,7 @@ public final class Namespaces {
   }
 
   /** Charges the namespace's fair share if the pending event starts a run or takes a slot. */
-  public void happens(RunEvent event, Run run) {
+  public void chargeFairShare(RunEvent event, Run run) {
     if (event instanceof RunEvent.RunStarted) {
       taken(run.spec().queue(), run);
     } else if (event instanceof RunEvent.AttemptAssigned assigned

@@ -30,15 +30,15 @@ public final class Placement {
   }
 
   /** A task that could start next. */
-  private record Candidate(Demand.Line line, long ahead, Choice choice, List<Claim> claims) {
+  private record Candidate(Demand.QueueKey queueKey, long ahead, Choice choice, List<Claim> claims) {
     /** Whether this candidate takes precedence over a competing one. */
     boolean before(@Nullable Candidate other) {
       if (other == null || ahead != other.ahead) {
         return other == null || ahead < other.ahead;
       }
-      return line.begun() == other.line.begun()
+      return queueKey.begun() == other.queueKey.begun()
           ? choice.position().compareTo(other.choice.position()) < 0
-          : line.begun();
+          : queueKey.begun();
     }
   }
 
@@ -83,8 +83,8 @@ public final class Placement {
     for (Candidate each : candidates(readyQueues, able)) {
       Candidate atSlots =
           new Candidate(
-              each.line(),
-              namespaces.aheadAtSlots(each.line().namespace()),
+              each.queueKey(),
+              namespaces.aheadAtSlots(each.queueKey().namespace()),
               each.choice(),
               each.claims());
       first = atSlots.before(first) ? atSlots : first;
@@ -94,9 +94,9 @@ public final class Placement {
 
   /** The next run of each queue that has room, and the next task of each namespace. */
   private static Collection<Candidate> candidates(ReadyQueues readyQueues, Workers able) {
-    TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
+    TreeMap<Demand.QueueKey, Candidate> next = new TreeMap<>();
     for (Candidate one : withinPools(readyQueues, heads(readyQueues, able))) {
-      Demand.Line want = one.line().begun() ? one.line() : new Demand.Line(one.line().queue(), "");
+      Demand.QueueKey want = one.queueKey().begun() ? one.queueKey() : new Demand.QueueKey(one.queueKey().queue(), "");
       next.merge(want, one, (before, now) -> now.before(before) ? now : before);
     }
     return next.values();
@@ -116,10 +116,10 @@ public final class Placement {
       }
       Reservations reserved = reservations == null ? new Reservations(readyQueues) : reservations;
       reservations = reserved;
-      for (var waiting : demand.lines().entrySet()) {
-        Demand.Line line = waiting.getKey();
-        boolean hasRoom = line.begun() ? demand.takesSlots() : readyQueues.hasRoom(line.queue());
-        var head = new Reservations.Head(demand, line, waiting.getValue().first());
+      for (var waiting : demand.byQueue().entrySet()) {
+        Demand.QueueKey queueKey = waiting.getKey();
+        boolean hasRoom = queueKey.begun() ? demand.takesSlots() : readyQueues.hasRoom(queueKey.queue());
+        var head = new Reservations.Head(demand, queueKey, waiting.getValue().first());
         Predicate<WorkerSlots> unreserved = each -> reserved.holderOf(each, head).isEmpty();
         WorkerSlots own =
             hasRoom && reserved.holderOfLimit(head).isEmpty()
@@ -128,8 +128,8 @@ public final class Placement {
         if (own != null) {
           heads.add(
               new Candidate(
-                  line,
-                  readyQueues.namespaces().ahead(line.queue(), line.namespace()),
+                  queueKey,
+                  readyQueues.namespaces().ahead(queueKey.queue(), queueKey.namespace()),
                   new Choice(head.position(), own),
                   demand.claims()));
         }
@@ -146,14 +146,14 @@ public final class Placement {
       WorkerSlots best,
       Predicate<WorkerSlots> unreserved) {
     Demand demand = head.demand();
-    Demand.Line line = head.line();
-    if (readyQueues.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
+    Demand.QueueKey queueKey = head.queueKey();
+    if (readyQueues.quotas().lacksForTask(queueKey.namespace(), demand.asked()).isPresent()) {
       return null;
     }
     Predicate<WorkerSlots> suitable =
         worker ->
             demand.fits(worker)
-                && readyQueues.mayUse(line.namespace(), demand.asked(), worker)
+                && readyQueues.mayUse(queueKey.namespace(), demand.asked(), worker)
                 && unreserved.test(worker);
     return suitable.test(best) ? best : able.best(demand, suitable);
   }
@@ -195,7 +195,7 @@ public final class Placement {
       if (worker == null) {
         continue;
       }
-      for (var waiting : demand.lines().entrySet()) {
+      for (var waiting : demand.byQueue().entrySet()) {
         QueuePosition first = waiting.getValue().first();
         if (waiting.getKey().begun() && (next == null || first.compareTo(next.position()) < 0)) {
           var head = new Reservations.Head(demand, waiting.getKey(), first);

@@ -116,7 +116,7 @@ public final class ReadyQueues {
   public Map<String, Integer> waitingForPools() {
     Map<String, Integer> counts = new TreeMap<>();
     for (Demand demand : demands.values()) {
-      int count = demand.lines().values().stream().mapToInt(Collection::size).sum();
+      int count = demand.byQueue().values().stream().mapToInt(Collection::size).sum();
       demand.claims().stream()
           .filter(claim -> claim.kind() == Claim.Kind.POOL)
           .forEach(claim -> counts.merge(claim.name(), count, Integer::sum));
@@ -163,7 +163,7 @@ public final class ReadyQueues {
   public NavigableSet<QueuePosition> ready() {
     TreeSet<QueuePosition> ready = new TreeSet<>();
     for (Demand demand : demands.values()) {
-      demand.lines().forEach((line, all) -> ready.addAll(line.begun() ? all : List.of()));
+      demand.byQueue().forEach((queueKey, all) -> ready.addAll(queueKey.begun() ? all : List.of()));
     }
     return ready;
   }
@@ -311,7 +311,7 @@ public final class ReadyQueues {
 
   /** Makes a queued run eligible for placement. */
   private void offer(Waiting run) {
-    run.beginnings().forEach((asked, place) -> demand(asked).add(run.line(), place));
+    run.beginnings().forEach((asked, place) -> demand(asked).add(run.queueKey(), place));
   }
 
   private void withdraw(Waiting run) {
@@ -319,7 +319,7 @@ public final class ReadyQueues {
         .forEach(
             (asked, place) -> {
               Demand demand = demand(asked);
-              demand.remove(run.line(), place);
+              demand.remove(run.queueKey(), place);
               dropIfEmpty(asked, demand);
             });
   }
@@ -341,7 +341,7 @@ public final class ReadyQueues {
   /** Adds one task of a RUNNING run to the index. */
   public void enlist(Run run, int task) {
     if (assignable(run, task)) {
-      demand(Requirements.of(run, task)).add(Demand.Line.begun(run), position(run, task));
+      demand(Requirements.of(run, task)).add(Demand.QueueKey.begun(run), position(run, task));
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, 1);
     }
@@ -351,7 +351,7 @@ public final class ReadyQueues {
     if (assignable(run, task)) {
       Requirements asked = Requirements.of(run, task);
       Demand demand = demand(asked);
-      demand.remove(Demand.Line.begun(run), position(run, task));
+      demand.remove(Demand.QueueKey.begun(run), position(run, task));
       dropIfEmpty(asked, demand);
     } else if (run.task(task).live().isPresent()) {
       countLive(run, task, -1);

@@ -23,13 +23,13 @@ final class Reservations {
   private static final int WAITERS_MAX = 16;
 
   /** The first task of a ready queue. */
-  record Head(Demand demand, Demand.Line line, QueuePosition position) {
+  record Head(Demand demand, Demand.QueueKey queueKey, QueuePosition position) {
     Requirements asked() {
       return demand.asked();
     }
 
     String namespace() {
-      return line.namespace();
+      return queueKey.namespace();
     }
 
     boolean isBefore(Head other) {
@@ -57,7 +57,7 @@ final class Reservations {
     List<Head> heads = new ArrayList<>(0);
     for (Demand demand : readyQueues.demands()) {
       if (!demand.asked().resources().isEmpty() && demand.isEligible(readyQueues.pools())) {
-        demand.lines().forEach((line, all) -> heads.add(new Head(demand, line, all.first())));
+        demand.byQueue().forEach((queueKey, all) -> heads.add(new Head(demand, queueKey, all.first())));
       }
     }
     heads.sort(Comparator.comparing(Head::position));
@@ -73,7 +73,7 @@ final class Reservations {
   private boolean add(Head head) {
     Quotas quotas = readyQueues.quotas();
     Requirements asked = head.asked();
-    if (!(head.line().begun() || readyQueues.hasRoom(head.line().queue()))
+    if (!(head.queueKey().begun() || readyQueues.hasRoom(head.queueKey().queue()))
         || quotas.lacksSlot(head.namespace(), asked).isPresent()
         || quotas.tooSmall(head.namespace(), asked).isPresent()) {
       return false;
@@ -152,9 +152,9 @@ final class Reservations {
   }
 
   private boolean takesLastRunOf(Head first, Head next) {
-    String queue = first.line().queue();
-    if (first.line().begun()
-        || !queue.equals(next.line().queue())
+    String queue = first.queueKey().queue();
+    if (first.queueKey().begun()
+        || !queue.equals(next.queueKey().queue())
         || readyQueues.queue(queue).orElseThrow().free() > 1) {
       return false;
     }

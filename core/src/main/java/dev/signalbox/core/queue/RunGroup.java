@@ -27,7 +27,7 @@ public final class RunGroup {
 
   /** The key of the run's group; empty if the run has no concurrency limit. */
   static String of(Submission run, RunLimits limits) {
-    return limits.ofRuns()
+    return limits.limitsConcurrency()
         ? run.spec().name() + "\n" + JobParameters.concurrencyKey(limits, run.effectiveParams())
         : "";
   }

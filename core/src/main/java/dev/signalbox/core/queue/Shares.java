@@ -11,7 +11,7 @@ import java.util.TreeMap;
  */
 final class Shares {
   /** The lead that one grant adds for a namespace of weight 1. */
-  private static final long TURN = 1_000_000;
+  private static final long STRIDE = 1_000_000;
 
   /** At this many namespaces all leads are reset, because each grant scans them all. */
   private static final int NAMESPACES_MAX = 10_000;
@@ -37,7 +37,7 @@ final class Shares {
     if (ahead.size() >= NAMESPACES_MAX) {
       ahead.clear();
     }
-    restore(namespace, TURN / weight);
+    restore(namespace, STRIDE / weight);
   }
 
   void restore(String namespace, long far) {

@@ -12,12 +12,12 @@ import java.util.TreeMap;
  * @param line the ready queue that it waits in
  * @param beginnings for each set of requirements, the first task that can start the run
  */
-record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePosition> beginnings)
+record Waiting(QueuePosition place, Demand.QueueKey queueKey, Map<Requirements, QueuePosition> beginnings)
     implements Comparable<Waiting> {
   static Waiting of(Run run) {
     return new Waiting(
         new QueuePosition(run.submission().priority(), run.id().value(), 0),
-        new Demand.Line(run.spec().queue(), FullName.namespace(run.spec().name())),
+        new Demand.QueueKey(run.spec().queue(), FullName.namespace(run.spec().name())),
         beginnings(run));
   }
 
@@ -48,7 +48,7 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePos
 
   /** A key shared by runs with the same queue and requirements. */
   String kind() {
-    return line.queue() + " " + beginnings.keySet();
+    return queueKey.queue() + " " + beginnings.keySet();
   }
 
   @Override

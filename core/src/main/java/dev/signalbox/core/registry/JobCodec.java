@@ -332,7 +332,7 @@ public final class JobCodec {
             in.varint(),
             in.oneOf(Schedule.Overlap.values()));
     Schedule whole = kind == SCHEDULE ? schedule : readData(schedule, in);
-    return kind == SCHEDULE_WITH_ALL ? whole.but(in.strings(), in.varint()) : whole;
+    return kind == SCHEDULE_WITH_ALL ? whole.withExceptAndJitter(in.strings(), in.varint()) : whole;
   }
 
   private static Schedule readData(Schedule schedule, ByteReader in) {

@@ -37,7 +37,7 @@ public final class JobRegistry implements JobLookup {
   public static final JobRegistry NONE =
       new JobRegistry(
           ByName.empty(),
-          new Marked(
+          new Indexes(
               new TreeSet<>(),
               new TreeMap<>(),
               new TreeMap<>(),
@@ -62,7 +62,7 @@ public final class JobRegistry implements JobLookup {
    * @param listening the jobs that events start
    * @param renamed the current names by the former ones
    */
-  private record Marked(
+  private record Indexes(
       Set<String> paused,
       Map<String, List<String>> needs,
       Map<String, List<String>> runs,
@@ -72,11 +72,11 @@ public final class JobRegistry implements JobLookup {
 
   private final ByName<RegisteredJob> byName;
 
-  private final Marked marked;
+  private final Indexes marked;
 
   private final long olderBytes;
 
-  private JobRegistry(ByName<RegisteredJob> byName, Marked marked, long olderBytes) {
+  private JobRegistry(ByName<RegisteredJob> byName, Indexes marked, long olderBytes) {
     this.byName = byName;
     this.marked = marked;
     this.olderBytes = olderBytes;
@@ -354,7 +354,7 @@ public final class JobRegistry implements JobLookup {
     }
     Map<String, String> renamed = renamedWith(jobs, gone);
     DatasetGraph graph = datasetsWith(jobs, gone);
-    Marked markedNow = new Marked(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
+    Indexes markedNow = new Indexes(pausedNow, needsNow, runsNow, listeningNow, renamed, graph);
     return new JobRegistry(byName.with(changed, gone), markedNow, older);
   }
 

@@ -20,7 +20,7 @@ public sealed interface RegistryCommand extends Command {
     }
 
     /** Whether the command creates or updates any job. */
-    public boolean keeps() {
+    public boolean registersAny() {
       return changes.stream().anyMatch(change -> change.definition() != null);
     }
 

@@ -140,7 +140,7 @@ public record Schedule(
   }
 
   /** Returns a copy with these excluded days and this jitter. */
-  public Schedule but(List<String> exceptDays, long otherJitterMs) {
+  public Schedule withExceptAndJitter(List<String> exceptDays, long otherJitterMs) {
     return new Schedule(
         cron,
         everyMs,

@@ -1,5 +1,6 @@
 package dev.signalbox.core.request;
 
+import dev.signalbox.core.run.RunKind;
 import dev.signalbox.core.budget.LimitRules;
 import dev.signalbox.core.budget.StateBudget;
 import dev.signalbox.core.budget.StateKind;
@@ -27,6 +28,11 @@ public final class Requests {
   public static final long OF_ONE_CALL_REMEMBERED_MS = 10L * 60 * 1000;
 
   static final String OF_ONE_CALL = "cli-";
+
+  /** The request id prefix for a webhook delivery that is identified only by its body. */
+  public static final String OF_WEBHOOK_BODY = "webhook-body-";
+
+
 
   /** The most ids in each ring. Further requests are rejected, so that no id is evicted. */
   public static final int COUNT_MAX = 2_000_000;
@@ -163,4 +169,26 @@ public final class Requests {
       step.emit(new RequestEvent.RequestsForgotten(step.state().timeMs()));
     }
   }
+
+  /**
+   * The earlier submission that this one repeats. A webhook's body identifies a repeat only while
+   * its run is live, because a sender may use the same body for every notification.
+   */
+  public static Optional<Entry> repeatedBy(RequestView state, Submission submission) {
+    boolean whileLive =
+        state.admissionRules().forgetsWebhookBodies()
+            && submission.origin().details().kind() == RunKind.WEBHOOK
+            && submission.requestId().startsWith(OF_WEBHOOK_BODY);
+    return state
+        .requests()
+        .find(submission, state.timeMs())
+        .filter(entry -> !whileLive || state.run(entry.run()).isPresent());
+  }
+
+  /** The run that was submitted with the same request id, whatever its body was. */
+  public static Optional<RunId> earlierRun(RequestView state, Submission submission) {
+    return repeatedBy(state, submission).map(Entry::run);
+  }
+
+
 }

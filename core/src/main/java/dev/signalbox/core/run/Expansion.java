@@ -134,30 +134,30 @@ final class Expansion {
       plain = plain.with(TaskOption.TYPED_ITEMS, true);
     }
     reserve(TaskSize.ofCopies(plain, items));
-    List<TaskSpec> made = FanOut.tasks(plain, items, names);
+    List<TaskSpec> expanded = FanOut.tasks(plain, items, names);
     if (one.action() instanceof Action.JobCall && context.rules().flow().recordsItems()) {
       // The state of the nested tasks belongs to the item, whatever its position is.
-      for (int i = 0; i < made.size(); i++) {
-        made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
+      for (int i = 0; i < expanded.size(); i++) {
+        expanded.set(i, expanded.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
       }
     }
     if (plain.get(TaskOption.TYPED_ITEMS)
         && !one.fanOut().over().isEmpty()
         && context.rules().values().of(one).refinesItems()) {
-      markStrings(made, list(one, inputs).text());
+      markStrings(expanded, list(one, inputs).text());
     }
     if (one.isRound()) {
-      chainRounds(made, one.get(TaskOption.REPEAT).until());
+      chainRounds(expanded, one.get(TaskOption.REPEAT).until());
     }
-    tasks.addAll(made);
+    tasks.addAll(expanded);
     // The loop's action, and the references in its settings, belong to the items.
     return plain
         .withAction(context.rules().flow().loopOf(one.action()))
         .withEnv(Map.of())
         .withWorkdir("")
         .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
-        .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
-        .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
+        .withNeeds(expanded.stream().map(TaskSpec::name).toArray(String[]::new))
+        .withWhen(expanded.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
   /** Each round runs after the one before it, unless the repetition's condition holds. */
@@ -236,22 +236,22 @@ final class Expansion {
     long reserved = context.rules().flow().reservedBytes(registered.spec());
     reserve(reserved);
     Values params = params(registered, call, inputs);
-    List<TaskSpec> made = new ArrayList<>(registered.spec().tasks().size());
+    List<TaskSpec> expanded = new ArrayList<>(registered.spec().tasks().size());
     long size = registered.spec().assets().bytes() + TaskSize.ofTexts(params.encoded().values());
     for (TaskSpec task : registered.spec().tasks()) {
-      made.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
-      size += TaskSize.of(made.getLast());
+      expanded.add(within(one, context.rules().recoveryOf(task).withJobTimeout(task, registered.spec())));
+      size += TaskSize.of(expanded.getLast());
       if (size > FlowRules.GENERATED_BYTES_MAX) {
         // Each task repeats the needs of its parent, so even one job can be too large to build.
         reserve(size);
       }
     }
-    accept(made);
+    accept(expanded);
     reserve(size - reserved);
     return one.withAction(
             new Action.NestedJob(
                 call.name(), params, registered.version(), registered.spec().assets()))
-        .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
+        .withNeeds(expanded.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
   }
 
@@ -302,27 +302,27 @@ final class Expansion {
     if (!Bounds.isName(prefix + task.name())) {
       throw new ExpansionFailure("the name " + prefix + task.name() + " would be too long");
     }
-    TaskSpec made = task.withName(prefix + task.name()).withParent(parent.name());
+    TaskSpec expanded = task.withName(prefix + task.name()).withParent(parent.name());
     if (context.rules().flow().recordsListLoops()) {
-      made = made.withListLoop(task.listLoop().isEmpty() ? "" : prefix + task.listLoop());
+      expanded = expanded.withListLoop(task.listLoop().isEmpty() ? "" : prefix + task.listLoop());
     }
     return task.needs().isEmpty()
-        ? made.withNeeds(parent.needs().toArray(String[]::new))
+        ? expanded.withNeeds(parent.needs().toArray(String[]::new))
             .withWhen(parent.when().withCondition(task.when().condition()))
-        : made.withNeeds(task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
+        : expanded.withNeeds(task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
   }
 
-  private void accept(List<TaskSpec> made) throws ExpansionFailure {
-    if (tasks.size() + made.size() > Bounds.TASKS_MAX) {
+  private void accept(List<TaskSpec> expanded) throws ExpansionFailure {
+    if (tasks.size() + expanded.size() > Bounds.TASKS_MAX) {
       throw new ExpansionFailure("the run would have more than " + Bounds.TASKS_MAX + " tasks");
     }
-    for (TaskSpec task : made) {
+    for (TaskSpec task : expanded) {
       if (names.contains(task.name())) {
         throw new ExpansionFailure(
             "the run has a task " + task.name() + " already; rename one of them");
       }
     }
-    made.forEach(task -> names.add(task.name()));
-    tasks.addAll(made);
+    expanded.forEach(task -> names.add(task.name()));
+    tasks.addAll(expanded);
   }
 }

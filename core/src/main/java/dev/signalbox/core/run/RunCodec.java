@@ -179,12 +179,12 @@ public final class RunCodec {
         .zigzag(submission.priority())
         .varint(submission.fetchTimeoutMs());
     Origin origin = submission.origin();
-    boolean made = !origin.equals(Origin.NONE);
-    int flags = (made ? HAS_ORIGIN : 0) | (origin.backfill() > 0 ? OF_BACKFILL : 0);
+    boolean hasOrigin = !origin.equals(Origin.NONE);
+    int flags = (hasOrigin ? HAS_ORIGIN : 0) | (origin.backfill() > 0 ? OF_BACKFILL : 0);
     boolean noted = origin.scope() != Origin.Scope.WHOLE || !origin.note().isEmpty();
     flags |= noted ? HAS_NOTE : 0;
     out.u8(submission.cause().ordinal() | flags).string(submission.requestId());
-    if (made) {
+    if (hasOrigin) {
       extensions(origin).write(out);
       RunId retried = origin.retried();
       out.varint(origin.version()).varint(retried == null ? 0 : retried.value());
@@ -233,7 +233,7 @@ public final class RunCodec {
     long fetchTimeoutMs = in.varint();
     int cause = in.u8();
     String requestId = in.string();
-    boolean made = (cause & HAS_ORIGIN) != 0;
+    boolean hasOrigin = (cause & HAS_ORIGIN) != 0;
     return new Submission(
         spec,
         params,
@@ -241,7 +241,7 @@ public final class RunCodec {
         fetchTimeoutMs,
         cause(cause & ~(HAS_ORIGIN | OF_BACKFILL | HAS_NOTE)),
         requestId,
-        made ? readOrigin(in, cause) : Origin.NONE);
+        hasOrigin ? readOrigin(in, cause) : Origin.NONE);
   }
 
   private static Cause cause(int ordinal) {

@@ -20,11 +20,11 @@ import java.util.stream.IntStream;
  */
 public final class RunRules {
   private final long nowMs;
-  private final Function<RunEvent, Run> happen;
+  private final Function<RunEvent, Run> applyEvent;
   private final RunContext context;
 
   /** The loops and nested jobs that are due for expansion. */
-  private final List<Integer> makers = new ArrayList<>(0);
+  private final List<Integer> dueToExpand = new ArrayList<>(0);
 
   private BiFunction<Run, Integer, Optional<Reuse.Result>> results = Reuse::resultOf;
 
@@ -33,13 +33,13 @@ public final class RunRules {
   /**
    * Creates the rules for one run.
    * @param nowMs the current wall time
-   * @param happen applies an event and returns the updated run
+   * @param applyEvent applies an event and returns the updated run
    */
-  public RunRules(Run run, long nowMs, RunContext context, Function<RunEvent, Run> happen) {
+  public RunRules(Run run, long nowMs, RunContext context, Function<RunEvent, Run> applyEvent) {
     this.run = run;
     this.nowMs = nowMs;
     this.context = context;
-    this.happen = happen;
+    this.applyEvent = applyEvent;
   }
 
   /**
@@ -51,7 +51,7 @@ public final class RunRules {
   }
 
   private void emit(RunEvent event) {
-    run = happen.apply(event);
+    run = applyEvent.apply(event);
   }
 
   // ---- stopping ------------------------------------------------------------------------------
@@ -191,7 +191,7 @@ public final class RunRules {
       case AttemptRules.Next.End(TaskState state, String message) -> {
         end(task, state, message);
         if (state == TaskState.FAILED && !run.stopped(task)) {
-          run = context.rules().flow().afterFailure(run, nowMs, happen);
+          run = context.rules().flow().afterFailure(run, nowMs, applyEvent);
         }
         settle(List.of(task));
         finishIfDone();
@@ -225,24 +225,24 @@ public final class RunRules {
    * @param makeRoom whether further items of the same loop may start in their place
    */
   private void settle(List<Integer> ended, boolean makeRoom) {
-    if (run.tasks().size() == 1 && makers.isEmpty()) {
+    if (run.tasks().size() == 1 && dueToExpand.isEmpty()) {
       return;
     }
     Deque<Integer> unsettled = new ArrayDeque<>(ended);
-    while (!unsettled.isEmpty() || !makers.isEmpty()) {
+    while (!unsettled.isEmpty() || !dueToExpand.isEmpty()) {
       if (unsettled.isEmpty()) {
-        unsettled.addAll(makeTasks());
+        unsettled.addAll(expandTasks());
         continue;
       }
       int over = unsettled.remove();
-      for (int task : Triggers.concerned(run, over)) {
+      for (int task : Triggers.affected(run, over)) {
         if (run.task(task).state() == TaskState.WAITING && endsBefore(task)) {
           unsettled.add(task);
         }
       }
       // An item that ended during this propagation had been admitted, so it frees a place.
       if (makeRoom || (context.rules().flow().admitsAfterMarks() && !ended.contains(over))) {
-        FanOutLimit.next(run, over, makers).stream()
+        FanOutLimit.next(run, over, dueToExpand).stream()
             .filter(this::endsOnEntry)
             .forEach(unsettled::add);
       }
@@ -356,7 +356,7 @@ public final class RunRules {
       return;
     }
     if (run.taskSpec(task).expands()) {
-      makers.add(task);
+      dueToExpand.add(task);
     } else {
       emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
     }
@@ -366,12 +366,12 @@ public final class RunRules {
    * Expands the due loops and nested jobs, and starts the new tasks that are ready. Returns the
    * tasks that ended without starting.
    */
-  private List<Integer> makeTasks() {
-    List<Integer> due = context.rules().flow().toExpand(makers);
-    makers.clear();
-    Expansion made = new Expansion(run, context);
+  private List<Integer> expandTasks() {
+    List<Integer> due = context.rules().flow().toExpand(dueToExpand);
+    dueToExpand.clear();
+    Expansion expansion = new Expansion(run, context);
     int before = run.tasks().size();
-    JobSpec more = made.of(due);
+    JobSpec more = expansion.of(due);
     long addedBytes = RunSize.of(more) - RunSize.of(run.spec());
     Optional<String> full =
         context.budget().rejection(run.spec().name(), addedBytes, StateBudget.Purpose.PROGRESS);
@@ -379,14 +379,14 @@ public final class RunRules {
       due.forEach(task -> failBeforeStart(task, full.get()));
       return due;
     }
-    if (made.rejected().size() < due.size()) {
+    if (expansion.rejected().size() < due.size()) {
       Reuse reuse = run.submission().origin().reuse();
       emit(new RunEvent.TasksExpanded(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
     }
-    List<Integer> ended = new ArrayList<>(made.rejected().keySet());
-    made.rejected().forEach(this::failBeforeStart);
+    List<Integer> ended = new ArrayList<>(expansion.rejected().keySet());
+    expansion.rejected().forEach(this::failBeforeStart);
     for (int task : due) {
-      if (!made.rejected().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
+      if (!expansion.rejected().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
         end(
             task,
             TaskState.SUCCEEDED,

@@ -46,29 +46,29 @@ public final class Triggers {
   private Triggers() {}
 
   /** The tasks to re-evaluate now that the given task has ended. */
-  static List<Integer> concerned(Run run, int ended) {
+  static List<Integer> affected(Run run, int ended) {
     TaskState state = run.task(ended).state();
-    List<Integer> concerned = new ArrayList<>();
+    List<Integer> affected = new ArrayList<>();
     for (int task : run.spec().tasks().dependents(ended)) {
       boolean allMustEnd =
           !state.failure() || run.taskSpec(task).when().rule() != TriggerRule.ALL_SUCCEEDED;
       if (run.task(task).state() == TaskState.WAITING
           && (!(allMustEnd && waitsForAnother(run, task)) || startsEarly(run, task, ended))) {
-        concerned.add(task);
+        affected.add(task);
       } else if (Upstream.isLoop(run.taskSpec(task))) {
         run.spec().tasks().dependents(task).stream()
             .filter(next -> startsEarly(run, next, ended))
-            .forEach(concerned::add);
+            .forEach(affected::add);
       }
     }
     if (run.spec().tasks().hasTeardowns()) {
-      addIndirectTeardowns(run, ended, concerned);
+      addIndirectTeardowns(run, ended, affected);
     }
-    return concerned;
+    return affected;
   }
 
   /** Adds the teardowns that depend on this task through tasks that have ended before it. */
-  private static void addIndirectTeardowns(Run run, int ended, List<Integer> concerned) {
+  private static void addIndirectTeardowns(Run run, int ended, List<Integer> affected) {
     BitSet seen = new BitSet();
     Deque<Integer> open = new ArrayDeque<>(List.of(ended));
     while (!open.isEmpty()) {
@@ -84,7 +84,7 @@ public final class Triggers {
         } else if (from != ended
             && state == TaskState.WAITING
             && !run.taskSpec(task).get(TaskOption.TEARS_DOWN).isEmpty()) {
-          concerned.add(task);
+          affected.add(task);
         }
       }
     }

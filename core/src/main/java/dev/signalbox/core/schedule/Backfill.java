@@ -143,7 +143,7 @@ public record Backfill(
   private Backfill failing(Optional<Ran> which) {
     List<Ran> all = new ArrayList<>(failed);
     which.ifPresent(all::add);
-    boolean stops = phase == Phase.RUNNING && !order.goesOn() && begun < count;
+    boolean stops = phase == Phase.RUNNING && !order.continuesOnFailure() && begun < count;
     String why =
         which.map(ran -> "r" + ran.run() + " for " + ran.tick().text()).orElse("a run")
             + " did not succeed";

@@ -44,7 +44,7 @@ public final class BackfillCodec {
     }
     fields.write(out);
     out.string(order.requestId()).string(order.job()).string(order.queue());
-    TickCodec.write(order.ticks(), out.varint(order.atMost()).bool(order.goesOn()));
+    TickCodec.write(order.ticks(), out.varint(order.atMost()).bool(order.continuesOnFailure()));
   }
 
   public static BackfillOrder readOrder(ByteReader in) {

@@ -173,7 +173,7 @@ public final class BackfillDecisions {
         state
             .backfills()
             .get(number)
-            .filter(each -> released ? each.next().isPresent() : mayGoOn(state, each));
+            .filter(each -> released ? each.next().isPresent() : mayContinue(state, each));
     if (found.isEmpty() || state.liveRuns() >= StateView.LIVE_RUNS_MAX) {
       return false;
     }
@@ -220,7 +220,7 @@ public final class BackfillDecisions {
   }
 
   /** Whether the backfill itself allows its next run to start. */
-  public static boolean mayGoOn(ScheduleView state, Backfill backfill) {
+  public static boolean mayContinue(ScheduleView state, Backfill backfill) {
     return !state.jobs().isPaused(backfill.job())
         && backfill.next().isPresent()
         && waitsFor(state, backfill, _ -> true).isEmpty();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param requestId makes the request idempotent
  * @param queue the queue for the runs; empty for the job's own
  * @param atMost the maximum number of concurrent runs
- * @param goesOn whether to continue after a run fails
+ * @param continuesOnFailure whether to continue after a run fails
  * @param ticks in execution order; cleared when the backfill ends
  * @param startedBy the authenticated caller; empty if there was none
  * @param params the parameters of every run
@@ -26,7 +26,7 @@ public record BackfillOrder(
     String job,
     String queue,
     int atMost,
-    boolean goesOn,
+    boolean continuesOnFailure,
     List<Tick> ticks,
     String startedBy,
     Map<String, String> params,
@@ -56,8 +56,8 @@ public record BackfillOrder(
   }
 
   public BackfillOrder(
-      String requestId, String job, String queue, int atMost, boolean goesOn, List<Tick> ticks) {
-    this(requestId, job, queue, atMost, goesOn, ticks, "", Map.of());
+      String requestId, String job, String queue, int atMost, boolean continuesOnFailure, List<Tick> ticks) {
+    this(requestId, job, queue, atMost, continuesOnFailure, ticks, "", Map.of());
   }
 
   public BackfillOrder(
@@ -65,7 +65,7 @@ public record BackfillOrder(
       String job,
       String queue,
       int atMost,
-      boolean goesOn,
+      boolean continuesOnFailure,
       List<Tick> ticks,
       String startedBy,
       Map<String, String> params) {
@@ -74,7 +74,7 @@ public record BackfillOrder(
         job,
         queue,
         atMost,
-        goesOn,
+        continuesOnFailure,
         ticks,
         startedBy,
         params,
@@ -89,7 +89,7 @@ public record BackfillOrder(
         job,
         queue,
         atMost,
-        goesOn,
+        continuesOnFailure,
         ticks,
         startedBy,
         params,
@@ -100,7 +100,7 @@ public record BackfillOrder(
 
   public BackfillOrder ignoringInputs() {
     return new BackfillOrder(
-        requestId, job, queue, atMost, goesOn, ticks, startedBy, params, triggers, true, rules);
+        requestId, job, queue, atMost, continuesOnFailure, ticks, startedBy, params, triggers, true, rules);
   }
 
   BackfillOrder withRules(JobRules others) {
@@ -109,7 +109,7 @@ public record BackfillOrder(
         job,
         queue,
         atMost,
-        goesOn,
+        continuesOnFailure,
         ticks,
         startedBy,
         params,
@@ -119,7 +119,7 @@ public record BackfillOrder(
   }
 
   BackfillOrder withoutTicks() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, List.of(), startedBy, Map.of());
+    return new BackfillOrder(requestId, job, queue, atMost, continuesOnFailure, List.of(), startedBy, Map.of());
   }
 
   /** The parameters of the run for one of its ticks. */

@@ -107,7 +107,7 @@ public record Plan(
   }
 
   /** Whether the leader should compute more ticks. */
-  public boolean wanting() {
+  public boolean needsTicks() {
     return !paused && ticks.size() < TICKS_MIN && knownMs < schedule.endMs();
   }
 
@@ -124,9 +124,9 @@ public record Plan(
 
   /**
    * Decides the next tick, assuming that nothing else blocks it.
-   * @param lastLives whether the previous tick's run is still live
+   * @param isLastRunLive whether the previous tick's run is still live
    */
-  public Verdict next(long clockMs, boolean lastLives) {
+  public Verdict next(long clockMs, boolean isLastRunLive) {
     long nowMs = clockMs - delayMs();
     if (paused || ticks.isEmpty() || ticks.getFirst().timeMs() > nowMs) {
       return Verdict.NOT_YET;
@@ -141,7 +141,7 @@ public record Plan(
         return missed;
       }
     }
-    return lastLives && schedule.overlap() == Schedule.Overlap.SKIP ? Verdict.SKIP : Verdict.RUN;
+    return isLastRunLive && schedule.overlap() == Schedule.Overlap.SKIP ? Verdict.SKIP : Verdict.RUN;
   }
 
   private Verdict missed(long nowMs, long lateMs) {
@@ -180,7 +180,7 @@ public record Plan(
   }
 
   /** Appends newly computed ticks. */
-  Plan knowing(List<Tick> next, long untilMs) {
+  Plan withNextTicks(List<Tick> next, long untilMs) {
     List<Tick> all = new ArrayList<>(ticks);
     all.addAll(next);
     return new Plan(
@@ -275,7 +275,7 @@ public record Plan(
     }
     // The next window is known once the leader has computed the next tick.
     return (downstream.byWindow() && !paused)
-        ? !wanting()
+        ? !needsTicks()
         : knownMs >= downstream.tick().needsUntilMs();
   }
 

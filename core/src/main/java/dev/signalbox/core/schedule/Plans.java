@@ -35,10 +35,10 @@ public final class Plans {
 
   private final TreeMap<String, Plan> plans = new TreeMap<>();
   private final TreeMap<Due, Plan> due = new TreeMap<>();
-  private final TreeSet<String> wanting = new TreeSet<>();
+  private final TreeSet<String> needsTicks = new TreeSet<>();
 
   /** The downstream jobs of each job or dataset. */
-  private final TreeMap<String, TreeSet<String>> followers = new TreeMap<>();
+  private final TreeMap<String, TreeSet<String>> dependents = new TreeMap<>();
 
   private final LongPredicate lives;
   private final BiFunction<String, Tick, Optional<String>> datasetLacks;
@@ -113,17 +113,17 @@ public final class Plans {
   }
 
   /** Up to {@code countMax} plans that need more ticks computed. */
-  public List<Plan> wanting(int countMax) {
-    return wanting.stream().limit(countMax).map(plans::get).toList();
+  public List<Plan> needsTicks(int countMax) {
+    return needsTicks.stream().limit(countMax).map(plans::get).toList();
   }
 
-  public boolean lastLives(Plan plan) {
+  public boolean isLastRunLive(Plan plan) {
     return plan.lastRun() > 0 && lives.test(plan.lastRun());
   }
 
   /** The scheduled jobs that name this one in {@code after}. */
   public Set<String> followersOf(String job) {
-    return Collections.unmodifiableSet(followers.getOrDefault(job, NOBODY));
+    return Collections.unmodifiableSet(dependents.getOrDefault(job, NOBODY));
   }
 
   public Delay delay(String job, long clockMs) {
@@ -140,7 +140,7 @@ public final class Plans {
   }
 
   private String waitsFor(Plan plan, Function<Plan, Optional<String>> inputs) {
-    return plan.schedule().overlap() == Schedule.Overlap.QUEUE && lastLives(plan)
+    return plan.schedule().overlap() == Schedule.Overlap.QUEUE && isLastRunLive(plan)
         ? "r" + plan.lastRun() + ", which is still running"
         : inputs.apply(plan).orElse("");
   }
@@ -208,7 +208,7 @@ public final class Plans {
   }
 
   public void learn(String job, List<Tick> ticks, long untilMs) {
-    get(job).ifPresent(plan -> put(plan.knowing(ticks, untilMs)));
+    get(job).ifPresent(plan -> put(plan.withNextTicks(ticks, untilMs)));
   }
 
   public void skipUntil(String job, long nowMs) {
@@ -221,7 +221,7 @@ public final class Plans {
 
   /** Re-evaluates waiting ticks, whose dependencies can change with the feature level. */
   public void reconsider() {
-    followers.keySet().forEach(this::relistFollowers);
+    dependents.keySet().forEach(this::relistFollowers);
   }
 
   public void datasetChanged(String dataset) {
@@ -275,7 +275,7 @@ public final class Plans {
     relistFollowers(plan.job());
   }
 
-  /** The plan's keys in {@link #followers}. */
+  /** The plan's keys in {@link #dependents}. */
   private static List<String> upstream(Plan plan) {
     List<String> jobs = plan.schedule().after().jobs();
     List<String> datasets = plan.schedule().datasets().after();
@@ -287,16 +287,16 @@ public final class Plans {
 
   private void enlist(Plan plan) {
     for (String other : upstream(plan)) {
-      followers.computeIfAbsent(other, any -> new TreeSet<>()).add(plan.job());
+      dependents.computeIfAbsent(other, any -> new TreeSet<>()).add(plan.job());
     }
-    if (plan.wanting()) {
-      wanting.add(plan.job());
+    if (plan.needsTicks()) {
+      needsTicks.add(plan.job());
     }
   }
 
   /** When the plan next needs a decision; empty while it is blocked. */
   private Optional<Due> next(Plan plan) {
-    boolean waits = plan.schedule().overlap() == Schedule.Overlap.QUEUE && lastLives(plan);
+    boolean waits = plan.schedule().overlap() == Schedule.Overlap.QUEUE && isLastRunLive(plan);
     if (plan.paused() || plan.ticks().isEmpty() || waits) {
       return Optional.empty();
     }
@@ -328,18 +328,18 @@ public final class Plans {
 
   private void delist(Plan plan) {
     delistDue(plan);
-    wanting.remove(plan.job());
+    needsTicks.remove(plan.job());
     for (String other : upstream(plan)) {
-      TreeSet<String> all = followers.get(other);
+      TreeSet<String> all = dependents.get(other);
       if (all != null && all.remove(plan.job()) && all.isEmpty()) {
-        followers.remove(other);
+        dependents.remove(other);
       }
     }
   }
 
   /** Re-evaluates the plans that depend on this job, which may now be unblocked. */
   private void relistFollowers(String job) {
-    for (String follower : followers.getOrDefault(job, NOBODY)) {
+    for (String follower : dependents.getOrDefault(job, NOBODY)) {
       get(follower)
           .ifPresent(
               plan -> {

@@ -85,7 +85,7 @@ public final class ScheduleDecisions {
   /** Whether the next tick has yet to cancel the run of the previous one. */
   private static boolean cancelsLast(ScheduleView state, Plan plan) {
     return plan.schedule().overlap() == Schedule.Overlap.CANCEL
-        && state.plans().lastLives(plan)
+        && state.plans().isLastRunLive(plan)
         && !state.run(new RunId(plan.lastRun())).orElseThrow().stop().requested();
   }
 
@@ -103,7 +103,7 @@ public final class ScheduleDecisions {
   /** Runs or skips the next tick. Returns false if that cannot be decided yet. */
   private static boolean decideNext(Step<? extends ScheduleView> step, Plan plan) {
     ScheduleView state = step.state();
-    return switch (plan.next(state.clockMs(), state.plans().lastLives(plan))) {
+    return switch (plan.next(state.clockMs(), state.plans().isLastRunLive(plan))) {
       case RUN -> run(step, plan, state.jobs().get(plan.job()).orElseThrow(), false);
       case SKIP -> {
         step.emit(new ScheduleEvent.TickDecided(plan.job(), 0));
@@ -122,7 +122,7 @@ public final class ScheduleDecisions {
   private static boolean run(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
     ScheduleView state = step.state();
-    if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().lastLives(plan)) {
+    if (plan.schedule().overlap() == Schedule.Overlap.QUEUE && state.plans().isLastRunLive(plan)) {
       return false;
     }
     Optional<String> lack = state.waitOf(plan, FullName.sameNamespace(plan.job()), false);
@@ -146,7 +146,7 @@ public final class ScheduleDecisions {
       return false;
     }
     // Wait until the leader computes the next tick, which shows whether this run is the latest.
-    if (plan.wanting()
+    if (plan.needsTicks()
         && plan.knownMs() < state.clockMs()
         && RunMetadata.mayBeRead(job.spec(), state.level())) {
       return false;

@@ -258,7 +258,7 @@ final class CommandStep implements Step<State> {
             .withVariables(variables);
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
     DefaultEngines engines = state.readyQueues().engines();
-    if (engines.concern(run.spec().queue())) {
+    if (engines.appliesTo(run.spec().queue())) {
       run = run.with(engines.applyTo(run.spec(), 0));
     }
     emit(
@@ -284,17 +284,17 @@ final class CommandStep implements Step<State> {
         state.run(run).orElseThrow(),
         state.clockMs(),
         context(),
-        event -> emit(event instanceof RunEvent.TasksExpanded made ? withEngines(made) : event));
+        event -> emit(event instanceof RunEvent.TasksExpanded expanded ? withEngines(expanded) : event));
   }
 
   /** Applies default engines to new tasks only. Others keep theirs, even if the default changed. */
-  private RunEvent withEngines(RunEvent.TasksExpanded made) {
-    Run run = state.run(made.run()).orElseThrow();
+  private RunEvent withEngines(RunEvent.TasksExpanded expanded) {
+    Run run = state.run(expanded.run()).orElseThrow();
     int before = run.tasks().size();
-    JobSpec placed = state.readyQueues().engines().applyTo(made.spec(), before);
+    JobSpec placed = state.readyQueues().engines().applyTo(expanded.spec(), before);
     JobSpec bound =
         Bindings.apply(placed, before, run.submission().params(), state.values(), state.rules().values());
-    return new RunEvent.TasksExpanded(made.run(), withDefaultResources(run.with(bound), before).spec());
+    return new RunEvent.TasksExpanded(expanded.run(), withDefaultResources(run.with(bound), before).spec());
   }
 
   private Run withDefaultResources(Run run, int fromTask) {

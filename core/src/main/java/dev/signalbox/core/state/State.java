@@ -419,7 +419,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     if (event instanceof RunEvent.AttemptAssigned assigned) {
       nextFence = assigned.fence() + 1;
     }
-    readyQueues.namespaces().happens(event, before);
+    readyQueues.namespaces().chargeFairShare(event, before);
     if (task == RunEvolution.WHOLE_RUN) {
       indexes.delist(before);
     } else {
@@ -604,9 +604,9 @@ public final class State implements AttemptView, LineageView, SettingView {
   }
 
   /** Call before restoring the runs, which depend on the jobs. */
-  void restore(List<RegisteredJob> kept) {
-    chargeJobs(kept, List.of());
-    jobs = jobs.with(kept, List.of());
+  void restore(List<RegisteredJob> registered) {
+    chargeJobs(registered, List.of());
+    jobs = jobs.with(registered, List.of());
   }
 
   void restore(Backfill backfill) {

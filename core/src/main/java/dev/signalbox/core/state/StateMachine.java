@@ -123,7 +123,7 @@ final class StateMachine {
   static OptionalLong nextDueMs(State state) {
     if (DatasetTriggers.anyDue(state)
         || state.backfills().live().stream()
-            .anyMatch(each -> BackfillDecisions.mayGoOn(state, each))) {
+            .anyMatch(each -> BackfillDecisions.mayContinue(state, each))) {
       return OptionalLong.of(state.timeMs());
     }
     long first =

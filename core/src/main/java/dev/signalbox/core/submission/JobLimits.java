@@ -28,12 +28,12 @@ public final class JobLimits {
   public static boolean rejects(SubmissionView state, Submission next) {
     RunLimits limits = next.spec().limits();
     return limits.whenFull() == WhenFull.REFUSE
-        && limits.ofRuns()
-        && rivals(state, next).limit(limits.atMost()).count() == limits.atMost();
+        && limits.limitsConcurrency()
+        && competingRuns(state, next).limit(limits.atMost()).count() == limits.atMost();
   }
 
   /** The live runs that share the submission's limit, oldest first, without backfill runs. */
-  private static Stream<Run> rivals(SubmissionView state, Submission next) {
+  private static Stream<Run> competingRuns(SubmissionView state, Submission next) {
     return state.readyQueues().group(next).stream()
         .flatMap(group -> group.all().stream())
         .map(id -> state.run(new RunId(id)).orElseThrow())
@@ -61,7 +61,7 @@ public final class JobLimits {
       return List.of();
     }
     List<RunId> others =
-        rivals(state, next).filter(run -> !run.stop().requested()).map(Run::id).toList();
+        competingRuns(state, next).filter(run -> !run.stop().requested()).map(Run::id).toList();
     return others.stream()
         .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))
         .toList();

@@ -13,7 +13,7 @@ import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.machine.StateView;
 import dev.signalbox.core.machine.Step;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.FlowRules;
 import dev.signalbox.core.run.Run;
@@ -46,7 +46,7 @@ public final class RunDecisions {
         state.admissionRules().asRead(submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
     Requests requests = state.requests();
     if (!submission.requestId().isEmpty()) {
-      var known = RequestLookup.find(state, submission);
+      var known = Requests.repeatedBy(state, submission);
       if (known.isPresent()) {
         boolean same = known.get().bodyHash() == RunCodec.bodyHash(submission);
         return same

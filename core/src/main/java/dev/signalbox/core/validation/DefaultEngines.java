@@ -23,13 +23,13 @@ public record DefaultEngines(String cluster, Map<String, String> queues) {
   }
 
   /** Whether the queue's default engine is not Docker, and so can change where tasks run. */
-  public boolean concern(String queue) {
+  public boolean appliesTo(String queue) {
     return !queues.getOrDefault(queue, cluster).equals(Engines.DOCKER);
   }
 
   /** Applies the queue's default engine to the tasks from this index on. */
   public JobSpec applyTo(JobSpec job, int from) {
-    if (!concern(job.queue())) {
+    if (!appliesTo(job.queue())) {
       return job;
     }
     String engine = queues.getOrDefault(job.queue(), cluster);

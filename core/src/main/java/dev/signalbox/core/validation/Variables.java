@@ -37,12 +37,12 @@ public record Variables(Values values, String problem) {
   /**
    * Resolves the variables for a new run of the job.
    * @param params the run's other parameters
-   * @param kept looks up a variable by its full name
+   * @param lookup looks up a variable by its full name
    */
   public static Variables of(
       JobSpec job,
       Map<String, String> params,
-      Function<String, Optional<String>> kept,
+      Function<String, Optional<String>> lookup,
       ValueRules rules) {
     Set<String> early =
         rules.bindsToNamespace() ? EarlyVariables.names(job, params) : Set.of();
@@ -57,7 +57,7 @@ public record Variables(Values values, String problem) {
     int bytes = 0;
     for (String name : names) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
-      Optional<String> value = kept.apply(fullName);
+      Optional<String> value = lookup.apply(fullName);
       if (value.isEmpty() && !required.contains(name)) {
         // A template may supply a default, and otherwise reports the missing variable itself.
         continue;

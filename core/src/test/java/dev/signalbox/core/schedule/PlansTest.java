@@ -38,7 +38,7 @@ class PlansTest {
   private void at(double minutes) {
     long nowMs = BEGAN + (long) (minutes * MINUTE);
     for (int round = 0; round < 100; round++) {
-      for (Plan plan : plans.wanting(10)) {
+      for (Plan plan : plans.needsTicks(10)) {
         List<Tick> ticks = new ArrayList<>();
         long timeMs = plan.findFromMs(nowMs) / MINUTE * MINUTE;
         for (int i = 0; i < 3; i++) {
@@ -48,7 +48,7 @@ class PlansTest {
         plans.learn("job", ticks, timeMs);
       }
       for (Plan plan : plans.due(nowMs, 10)) {
-        Verdict verdict = plan.next(nowMs, plans.lastLives(plan));
+        Verdict verdict = plan.next(nowMs, plans.isLastRunLive(plan));
         long run = verdict == Verdict.RUN ? nextRun++ : 0;
         if (run > 0) {
           live.add(run);
@@ -115,8 +115,8 @@ class PlansTest {
                 Schedule.CatchUp.ALL,
                 0,
                 Schedule.Overlap.QUEUE)
-            .but(List.of(), 60_000);
-    Plan plan = Plan.begin("a", daily, false, 0).knowing(List.of(new Tick(1_000, 0, 0)), 1_000);
+            .withExceptAndJitter(List.of(), 60_000);
+    Plan plan = Plan.begin("a", daily, false, 0).withNextTicks(List.of(new Tick(1_000, 0, 0)), 1_000);
     long dueMs = 1_000 + plan.delayMs();
     assertThat(plan.delayMs()).isEqualTo("a".hashCode()).isLessThan(60_000);
     assertThat(plan.next(dueMs - 1, false)).isEqualTo(Plan.Verdict.NOT_YET);
@@ -220,6 +220,6 @@ class PlansTest {
     plans.change("job", Schedule.NONE, false, BEGAN + 6 * MINUTE);
     at(9);
     assertThat(ran).hasSize(6);
-    assertThat(plans.wanting(1)).isEmpty();
+    assertThat(plans.needsTicks(1)).isEmpty();
   }
 }

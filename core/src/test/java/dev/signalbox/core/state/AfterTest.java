@@ -59,9 +59,9 @@ class AfterTest {
   }
 
   /** Registers both jobs, and computes their ticks. */
-  private void keep(long timeoutMs) {
-    story.keep(definition("first", After.NOTHING));
-    story.keep(definition("second", new After(List.of("first"), timeoutMs)));
+  private void registerJobs(long timeoutMs) {
+    story.registerJobs(definition("first", After.NOTHING));
+    story.registerJobs(definition("second", new After(List.of("first"), timeoutMs)));
     ticks("first", 1, 6);
     ticks("second", 3, 2);
   }
@@ -94,7 +94,7 @@ class AfterTest {
 
   @Test
   void aRunWaitsForAllRunsWithinItsWindow() {
-    keep(0);
+    registerJobs(0);
     passMinutes(3);
     assertThat(story.state.runs()).as("those of first").containsOnlyKeys(1L, 2L, 3L);
     assertThat(story.state.nextDueMs()).as("nobody asks again and again").isPresent();
@@ -108,7 +108,7 @@ class AfterTest {
 
   @Test
   void lateRerunOfAFailedTickUnblocksDownstream() {
-    keep(0);
+    registerJobs(0);
     passMinutes(3);
     end(1, AttemptState.SUCCEEDED);
     end(2, AttemptState.FAILED);
@@ -127,7 +127,7 @@ class AfterTest {
 
   @Test
   void aRunThatWaitsIsNotLostWhenTheClockIsSetBack() {
-    keep(0);
+    registerJobs(0);
     passMinutes(4);
     assertThat(lacks()).isPresent();
     story.accept(new ClusterCommand.SetClock(-MINUTE / 2));
@@ -138,7 +138,7 @@ class AfterTest {
 
   @Test
   void selfDependentJobWaitsForItsPreviousRunToSucceed() {
-    story.keep(definition("first", new After(List.of("first"), 0)));
+    story.registerJobs(definition("first", new After(List.of("first"), 0)));
     ticks("first", 1, 3);
     passMinutes(2);
     assertThat(story.state.liveRuns()).isEqualTo(1);
@@ -151,7 +151,7 @@ class AfterTest {
 
   @Test
   void waitForUpstreamTimesOut() {
-    keep(90_000);
+    registerJobs(90_000);
     passMinutes(4);
     assertThat(story.state.runs()).doesNotContainKey(5L);
     passMinutes(1);
@@ -165,7 +165,7 @@ class AfterTest {
 
   @Test
   void snapshotPreservesWaitingTicks() throws IOException {
-    keep(0);
+    registerJobs(0);
     passMinutes(3);
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(StateBytes.of(restored)).isEqualTo(StateBytes.of(story.state));
@@ -174,7 +174,7 @@ class AfterTest {
 
   @Test
   void rejectsCyclicAndMissingDependencies() {
-    keep(0);
+    registerJobs(0);
     JobDefinition first = definition("first", new After(List.of("second"), 0));
     JobDefinition lost = definition("lost", new After(List.of("nobody"), 0));
     List<JobChange> rejected =
@@ -197,8 +197,8 @@ class AfterTest {
 
   @Test
   void earlierWindowAlsoWaitsForRunsDueAfterItsEnd() {
-    story.keep(definition("first", After.NOTHING));
-    story.keep(definition("second", new After(List.of("first"), 0)));
+    story.registerJobs(definition("first", After.NOTHING));
+    story.registerJobs(definition("second", new After(List.of("first"), 0)));
     ticks("first", 2, 2);
     Tick tick = new Tick(Story.START_MS + 3 * MINUTE, Story.START_MS, Story.START_MS + MINUTE, 0);
     long knownMs = story.state.plans().get("second").orElseThrow().knownMs();
@@ -213,9 +213,9 @@ class AfterTest {
         AlertsTest.channels(
             new AlertChannel(
                 "ops", List.of(AlertEvent.LATE), List.of(AlertChannel.ALL), false, 1)));
-    keep(0);
+    registerJobs(0);
     JobDefinition second = definition("second", new After(List.of("first"), 0));
-    story.keep(
+    story.registerJobs(
         new JobDefinition(
             second.spec().withLimits(RunLimits.NONE.withTimes(0, MINUTE / 2)),
             0,
@@ -239,11 +239,11 @@ class AfterTest {
 
   @Test
   void scheduleChangePreservesFailedAndWaitingTicks() {
-    keep(0);
+    registerJobs(0);
     passMinutes(3);
     end(2, AttemptState.FAILED);
-    story.keep(definition("first", new After(List.of("first"), 0)));
-    story.keep(definition("second", new After(List.of("first"), 60 * MINUTE)));
+    story.registerJobs(definition("first", new After(List.of("first"), 0)));
+    story.registerJobs(definition("second", new After(List.of("first"), 60 * MINUTE)));
     Plan second = story.state.plans().get("second").orElseThrow();
     assertThat(second.knownMs()).isEqualTo(Story.START_MS + 3 * MINUTE - 1);
     ticks("second", 3, 2);
@@ -265,7 +265,7 @@ class AfterTest {
               CatchUp.ALL,
               0,
               overlap);
-      story.keep(new JobDefinition(job.spec(), 0, all, overlap.name(), ""));
+      story.registerJobs(new JobDefinition(job.spec(), 0, all, overlap.name(), ""));
       if (overlap == Overlap.ALLOW) {
         ticks("first", 1, 6);
         passMinutes(3);
@@ -276,7 +276,7 @@ class AfterTest {
 
   @Test
   void backfillDoesNotRunAfterAFailedOrCancelledBackfill() {
-    keep(0);
+    registerJobs(0);
     List<Tick> past = List.of(new Tick(10, 0, 0), new Tick(20, 10, 0));
     for (String job : List.of("first", "second")) {
       story.accept(

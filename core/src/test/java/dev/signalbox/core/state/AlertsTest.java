@@ -40,9 +40,9 @@ class AlertsTest {
     return new AlertCommand.ConfigureAlerts(List.of(channels));
   }
 
-  private void keep(String... jobs) {
+  private void registerJobs(String... jobs) {
     for (String job : jobs) {
-      story.keep(Story.definition(job, Story.task("a")));
+      story.registerJobs(Story.definition(job, Story.task("a")));
     }
   }
 
@@ -69,7 +69,7 @@ class AlertsTest {
   void batchesAThousandFailuresIntoOneMessageAndRecoveryIntoAnother() {
     story.accept(channels(OPS));
     for (int job = 0; job < 1_000; job++) {
-      keep("job" + job);
+      registerJobs("job" + job);
       story.pass(60);
       end("job" + job, AttemptState.FAILED);
       end("job" + job, AttemptState.FAILED);
@@ -104,7 +104,7 @@ class AlertsTest {
   @Test
   void aMessageStaysAsItIsUntilItIsDelivered() {
     story.accept(channels(OPS));
-    keep("a", "b");
+    registerJobs("a", "b");
     end("a", AttemptState.FAILED);
     story.pass(3_000);
     Digest first = owed();
@@ -128,7 +128,7 @@ class AlertsTest {
   private static Outbox afterDrop(FeatureLevel level) {
     Story story = Story.withSlots(1, level);
     story.accept(channels(OPS));
-    story.keep(Story.definition("a", Story.task("a")));
+    story.registerJobs(Story.definition("a", Story.task("a")));
     story.attempt(story.submit("a"), 0, AttemptState.FAILED);
     story.pass(3_000);
     story.accept(
@@ -148,7 +148,7 @@ class AlertsTest {
   @Test
   void nightlyFailureAlertsEachTime() {
     story.accept(channels(OPS));
-    keep("nightly");
+    registerJobs("nightly");
     end("nightly", AttemptState.FAILED);
     story.pass(3_000);
     deliver();
@@ -167,7 +167,7 @@ class AlertsTest {
     story.accept(channels(silent, OPS, TEAM));
     JobSpec spec = JobSpec.of("team-a/load", Story.task("a"));
     JobAlerts own = new JobAlerts(List.of(AlertEvent.SUCCESS), List.of("ops", "asked"));
-    story.keep(new JobDefinition(spec, 0, Schedule.NONE, own, "", ""));
+    story.registerJobs(new JobDefinition(spec, 0, Schedule.NONE, own, "", ""));
     end("team-a/load", AttemptState.FAILED);
     assertThat(box("asked").gathering().isEmpty()).isTrue();
     assertThat(box("ops").gathering().isEmpty()).isTrue();
@@ -177,7 +177,7 @@ class AlertsTest {
     assertThat(box("ops").gathering().count(AlertEvent.SUCCESS)).isEqualTo(1);
     assertThat(box("team").gathering().count(AlertEvent.RECOVERY)).isEqualTo(1);
 
-    keep("other");
+    registerJobs("other");
     end("other", AttemptState.FAILED);
     assertThat(box("team").gathering().count(AlertEvent.FAILURE)).isEqualTo(1);
     assertThat(box("ops").gathering().count(AlertEvent.FAILURE)).isEqualTo(1);
@@ -201,7 +201,7 @@ class AlertsTest {
   @Test
   void aRunThatHadBegunBeforeTheFailureIsNoRecovery() {
     story.accept(channels(OPS));
-    keep("job");
+    registerJobs("job");
     RunId slow = story.submit("job");
     story.pass(1);
     end("job", AttemptState.FAILED);
@@ -214,7 +214,7 @@ class AlertsTest {
   @Test
   void jobDeletedWhileRunningStillAlertsOnFailure() {
     story.accept(channels(OPS, TEAM));
-    keep("job");
+    registerJobs("job");
     RunId run = story.submit("job");
     story.accept(TransitionCases.away("job", 1));
     story.attempt(run, 0, AttemptState.FAILED);
@@ -245,7 +245,7 @@ class AlertsTest {
 
   @Test
   void deletionRemovesAlertState() {
-    keep("job");
+    registerJobs("job");
     end("job", AttemptState.FAILED);
     assertThat(story.state.alerts().failing()).isEmpty();
     story.accept(channels(OPS));
@@ -280,7 +280,7 @@ class AlertsTest {
   @Test
   void aFailedBackfillDoesNotSilenceTheJob() {
     story.accept(channels(OPS));
-    keep("job");
+    registerJobs("job");
     backfill("first", AttemptState.FAILED);
     end("job", AttemptState.FAILED);
     assertThat(gathered()).containsExactly(AlertEvent.FAILURE, AlertEvent.FAILURE);
@@ -289,7 +289,7 @@ class AlertsTest {
   @Test
   void aFailureThatABackfillHasRepairedDoesNotSilenceTheNext() {
     story.accept(channels(OPS));
-    keep("job");
+    registerJobs("job");
     end("job", new Tick(2_000, 1_000, 0).params(), AttemptState.FAILED);
     backfill("repair", AttemptState.SUCCEEDED);
     end("job", AttemptState.FAILED);
@@ -301,7 +301,7 @@ class AlertsTest {
   void eachConcurrencyKeyFailsAndRecoversByItself() {
     story.accept(channels(OPS));
     var limits = new RunLimits("${params.customer}", 1, RunLimits.WhenFull.WAIT);
-    story.keep(new JobDefinition(JobSpec.of("job", Story.task("a")).withLimits(limits), 0, "", ""));
+    story.registerJobs(new JobDefinition(JobSpec.of("job", Story.task("a")).withLimits(limits), 0, "", ""));
     end("job", Map.of("customer", "x"), AttemptState.FAILED);
     end("job", Map.of("customer", "y"), AttemptState.FAILED);
     end("job", Map.of("customer", "y"), AttemptState.FAILED);

@@ -105,7 +105,7 @@ class ArtifactsTest {
 
   @Test
   void artifactsPassThroughFanOutsAndOtherJobs() {
-    story.keep(Story.definition("inner", producer("make"), from(task("use", "make"), "make")));
+    story.registerJobs(Story.definition("inner", producer("make"), from(task("use", "make"), "make")));
     RunId run =
         story.submit(
             producer("each").withFanOut(FanOut.of(List.of("x", "y"), 2)),
@@ -151,7 +151,7 @@ class ArtifactsTest {
   void aSnapshotKeepsEveryReference() {
     Blob assets = new Blob("b".repeat(64), 2048);
     JobSpec job = JobSpec.of("job", task("t")).withAssets(Assets.of(Map.of(), assets));
-    story.keep(new JobDefinition(job, 0, "text", ""));
+    story.registerJobs(new JobDefinition(job, 0, "text", ""));
     RunId run = story.submit(producer("a"), task("b", "a"));
     end(run, 0, "a");
 

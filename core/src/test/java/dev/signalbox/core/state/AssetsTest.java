@@ -55,17 +55,17 @@ class AssetsTest {
 
   @Test
   void registeredJobRunGetsAssetsFromItsVersion() {
-    story.keep(job("j", files(1, 100_000)));
+    story.registerJobs(job("j", files(1, 100_000)));
     Submission submission = run("j");
     assertThat(Entry.encode(new RunCommand.SubmitRun(submission))).hasSizeLessThan(200);
-    story.keep(job("j", files(2, 100_000)));
+    story.registerJobs(job("j", files(2, 100_000)));
     RunId id = story.submit(submission);
     assertThat(story.run(id).assets(0)).isEqualTo(files(1, 100_000)).matches(Assets::isWhole);
   }
 
   @Test
   void aRunWhoseFilesNoVersionHasAnyMoreIsRejected() {
-    story.keep(job("j", files(1, 10)));
+    story.registerJobs(job("j", files(1, 10)));
     Submission submission = run("j");
     story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("j", 1, null)), "ann"));
     assertThat(story.reject(new RunCommand.SubmitRun(submission)))
@@ -74,8 +74,8 @@ class AssetsTest {
 
   @Test
   void snapshotStoresSharedAssetsOnce() {
-    story.keep(job("j", files(1, 100_000)));
-    story.keep(new JobDefinition(job("j", files(1, 100_000)).spec(), 0, "another text", ""));
+    story.registerJobs(job("j", files(1, 100_000)));
+    story.registerJobs(new JobDefinition(job("j", files(1, 100_000)).spec(), 0, "another text", ""));
     for (int i = 0; i < 10; i++) {
       story.submit("j");
     }
@@ -91,7 +91,7 @@ class AssetsTest {
 
   @Test
   void nestedJobTasksUseTheirOwnAssets() {
-    story.keep(job("load", files(1, 10)));
+    story.registerJobs(job("load", files(1, 10)));
     TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("load", Map.of()));
     JobSpec outer = JobSpec.of("j", runs, Story.task("b")).withAssets(files(2, 10));
     Run run = story.run(story.submit(Submission.of(outer)));

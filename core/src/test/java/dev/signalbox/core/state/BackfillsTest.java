@@ -36,8 +36,8 @@ class BackfillsTest {
   private final Story story = Story.withSlots(5);
 
   @BeforeEach
-  void keep() {
-    story.keep(Story.definition("job", Story.task("a")));
+  void registerJobs() {
+    story.registerJobs(Story.definition("job", Story.task("a")));
   }
 
   private static BackfillOrder order(String id, int atMost, boolean goesOn, int... days) {
@@ -184,7 +184,7 @@ class BackfillsTest {
   @Test
   void runsThatEndAsTheyBeginAreCounted() {
     Trigger never = new Trigger(TriggerRule.ALL_SUCCEEDED, "params.tick == \"never\"");
-    story.keep(Story.definition("job", Story.task("a").withWhen(never)));
+    story.registerJobs(Story.definition("job", Story.task("a").withWhen(never)));
     begin(order("x", 1, false, 1, 2, 3));
     assertThat(story.ended).hasSize(3);
     assertThat(backfill(1).live()).isEmpty();

@@ -80,13 +80,13 @@ class CodecTest {
   void malformedEntriesAreRejectedAsSuch() {
     RandomHistory history = new RandomHistory(11).go(100);
     List<byte[]> all = history.entries.stream().map(Entry::encode).toList();
-    spoil(all, Entry::decode);
+    corrupt(all, Entry::decode);
   }
 
   @Test
   void malformedRunsAreRejectedAsSuch() {
     List<byte[]> all = runs().stream().map(RunCodec::encode).limit(100).toList();
-    spoil(all, RunCodec::decode);
+    corrupt(all, RunCodec::decode);
   }
 
   @Test
@@ -95,11 +95,11 @@ class CodecTest {
     for (long seed = SEED; seed < SEED + 20; seed++) {
       all.add(StateBytes.of(new RandomHistory(seed).go(30).state));
     }
-    spoil(all, bytes -> StateCodec.read(new ByteArrayInputStream(bytes)));
+    corrupt(all, bytes -> StateCodec.read(new ByteArrayInputStream(bytes)));
   }
 
   /** Corrupts bytes at random, and checks that decoding either succeeds or fails cleanly. */
-  private static void spoil(List<byte[]> all, Decoder decoder) {
+  private static void corrupt(List<byte[]> all, Decoder decoder) {
     Random random = new Random(Long.getLong("signalbox.seed", 42));
     int rejected = 0;
     for (int round = 0; round < 20_000; round++) {

@@ -313,7 +313,7 @@ final class DiskFormatSamples {
 
   static Story withoutValues() {
     Story story = withoutBackfills();
-    story.keep(Story.definition("again", Story.task("a")));
+    story.registerJobs(Story.definition("again", Story.task("a")));
     List<Tick> ticks = backfill().ticks();
     story.accept(
         new ScheduleCommand.BeginBackfill(
@@ -323,7 +323,7 @@ final class DiskFormatSamples {
 
   static Story withoutBackfills() {
     Story story = withoutJobs();
-    story.keep(Story.definition("kept", Story.task("a")));
+    story.registerJobs(Story.definition("kept", Story.task("a")));
     story.accept(new RegistryCommand.PauseJob("kept", true));
     story.submit("kept");
     return story;
@@ -362,7 +362,7 @@ final class DiskFormatSamples {
 
   private static Story withAssets() {
     Story story = Story.withSlots(2, FeatureLevel.L2);
-    story.keep(definitionWithAssets());
+    story.registerJobs(definitionWithAssets());
     story.submit("j");
     return story;
   }

@@ -63,7 +63,7 @@ class EnvironmentsTest {
     source("dev/w", "postgresql://dev/");
     source("prod/w", "duckdb:/prod");
     set(Kind.VARIABLE, "prod/v", "w");
-    story.keep(Story.definition("prod/load", sql("${vars.v}")));
+    story.registerJobs(Story.definition("prod/load", sql("${vars.v}")));
     Run run =
         story.run(
             story.submit(

@@ -94,7 +94,7 @@ class ExpansionTest {
   @EnumSource(names = {"L2", "L3"})
   void thousandsOfLargeNestedJobsFailTheRun(FeatureLevel level) {
     Story story = Story.withSlots(4, level);
-    story.keep(
+    story.registerJobs(
         Story.definition("large", TaskSpec.of("s", new Action.Script("x".repeat(2_000_000)))));
     RunId run = submit(story, 4_000, TaskSpec.of("t", new Action.NestedJob("large", Map.of())));
     assertThat(story.run(run).state()).isEqualTo(RunState.FAILED);
@@ -105,7 +105,7 @@ class ExpansionTest {
   @EnumSource(names = {"L2", "L3"})
   void outputReferencedTooOftenFailsTheReadingTask(FeatureLevel level) {
     Story story = Story.withSlots(4, level);
-    story.keep(Story.definition("other", Story.task("s")));
+    story.registerJobs(Story.definition("other", Story.task("s")));
     Map<String, String> params = new TreeMap<>();
     IntStream.range(0, 30).forEach(i -> params.put("p" + i, "${tasks.first.v}".repeat(4_000)));
     RunId run =

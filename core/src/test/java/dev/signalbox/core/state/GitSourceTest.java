@@ -23,7 +23,7 @@ class GitSourceTest {
 
   private GitSource fetching(String commit) {
     if (story.state.jobs().get("sync").isEmpty()) {
-      story.keep(Story.definition("sync", Story.task("sync")));
+      story.registerJobs(Story.definition("sync", Story.task("sync")));
     }
     RunId run = story.submit("sync");
     story.assign(run, 0);
@@ -52,8 +52,8 @@ class GitSourceTest {
   void aRollbackLeavesAJobWithItsSync(FeatureLevel level, String owner) {
     story = Story.withSlots(5, level);
     deploy(fetching("abc"));
-    story.keep(Story.definition("job", Story.task("a"), Story.task("b")));
-    story.keep(Story.definition("job", Story.task("a")));
+    story.registerJobs(Story.definition("job", Story.task("a"), Story.task("b")));
+    story.registerJobs(Story.definition("job", Story.task("a")));
     assertThat(story.state.jobs().get("job").orElseThrow().versions())
         .map(version -> version.source().sync())
         .containsExactly("sync", "", owner);
@@ -70,7 +70,7 @@ class GitSourceTest {
         List.of(lost, cancelled, new GitSource("sync", "a", live.run(), lost.fence()))) {
       assertThat(deploy(stale)).isInstanceOf(Decision.Rejected.class);
     }
-    story.keep(Story.definition("sync", Story.task("other")));
+    story.registerJobs(Story.definition("sync", Story.task("other")));
     assertThat(deploy(live)).isInstanceOf(Decision.Rejected.class);
   }
 

@@ -175,7 +175,7 @@ class JobLimitsTest {
             Schedule.Overlap.ALLOW);
     JobSpec job =
         JobSpec.of("job", Story.task("a")).withLimits(new RunLimits("", 1, WhenFull.REFUSE));
-    story.keep(new JobDefinition(job, 0, each, "", ""));
+    story.registerJobs(new JobDefinition(job, 0, each, "", ""));
     long first = story.state.plans().get("job").orElseThrow().knownMs();
     List<Tick> ticks =
         List.of(new Tick(first + 1_000, first, 0), new Tick(first + 2_000, first + 1_000, 0));
@@ -201,7 +201,7 @@ class JobLimitsTest {
   private void register(int atMost) {
     JobSpec job =
         JobSpec.of("job", Story.task("a")).withLimits(new RunLimits("", atMost, WhenFull.WAIT));
-    story.keep(new JobDefinition(job, 0, "# " + atMost, ""));
+    story.registerJobs(new JobDefinition(job, 0, "# " + atMost, ""));
   }
 
   @Test

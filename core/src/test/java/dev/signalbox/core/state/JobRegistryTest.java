@@ -35,9 +35,9 @@ class JobRegistryTest {
 
   @Test
   void everyChangeCreatesAVersionWithAuthorAndTime() {
-    story.keep(definition(1));
+    story.registerJobs(definition(1));
     story.nowMs += 5_000;
-    story.keep(definition(2));
+    story.registerJobs(definition(2));
     assertThat(job().versions())
         .extracting(JobVersion::number, JobVersion::author, JobVersion::timeMs)
         .containsExactly(
@@ -48,8 +48,8 @@ class JobRegistryTest {
 
   @Test
   void unchangedJobIsANoOpRegardlessOfExpectedVersion() {
-    story.keep(definition(1));
-    assertThat(story.keep(definition(1)).events()).isEmpty();
+    story.registerJobs(definition(1));
+    assertThat(story.registerJobs(definition(1)).events()).isEmpty();
     JobChange late = new JobChange("job", 0, definition(1));
     assertThat(story.accept(new RegistryCommand.ChangeJobs(List.of(late), "bob")).events())
         .isEmpty();
@@ -57,7 +57,7 @@ class JobRegistryTest {
 
   @Test
   void changesAreAtomic() {
-    story.keep(definition(1));
+    story.registerJobs(definition(1));
     List<JobChange> changes =
         List.of(
             new JobChange("new", 0, Story.definition("new", Story.task("a"))),
@@ -70,7 +70,7 @@ class JobRegistryTest {
   @Test
   void theOldestVersionsAreForgotten() {
     for (int i = 1; i <= JobRegistry.VERSIONS_MAX + 5; i++) {
-      story.keep(definition(i));
+      story.registerJobs(definition(i));
     }
     assertThat(job().versions()).hasSize(JobRegistry.VERSIONS_MAX);
     assertThat(job().versions().getFirst().number()).isEqualTo(6);
@@ -78,7 +78,7 @@ class JobRegistryTest {
 
   @Test
   void runsOfAPausedJobWaitAndOthersDoNot() {
-    story.keep(definition(1));
+    story.registerJobs(definition(1));
     RunId before = story.submit("job");
     story.accept(new RegistryCommand.PauseJob("job", true));
     RunId after = story.submit("job");
@@ -94,7 +94,7 @@ class JobRegistryTest {
 
   @Test
   void runsThatWaitForAPausedJobNeverBeginWhenItIsDeleted() {
-    story.keep(definition(1));
+    story.registerJobs(definition(1));
     story.accept(new RegistryCommand.PauseJob("job", true));
     RunId run = story.submit("job");
     story.accept(new RegistryCommand.ChangeJobs(List.of(new JobChange("job", 1, null)), "ann"));

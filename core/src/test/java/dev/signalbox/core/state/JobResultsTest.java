@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class JobResultsTest {
   private static Story withJob(FeatureLevel level) {
     Story story = Story.withSlots(1, level);
-    story.keep(Story.definition("job", Story.task("a")));
+    story.registerJobs(Story.definition("job", Story.task("a")));
     return story;
   }
 

@@ -75,7 +75,7 @@ class JobSettingsTest {
 
   @Test
   void aRegisteredJobIsReadBack() {
-    story.keep(job(SCHEDULE, METADATA));
+    story.registerJobs(job(SCHEDULE, METADATA));
     RegisteredJob job = story.state.jobs().get("a").orElseThrow().paused(true);
     RegisteredJob read =
         JobCodec.read(new ByteReader(written(out -> JobCodec.write(job, out)).toByteArray()));
@@ -90,11 +90,11 @@ class JobSettingsTest {
             Schedule.NONE,
             new JobMetadata("", "", List.of(), JobRetention.NONE, true, "", List.of()));
     assertThat(feature(paused)).contains(Feature.INITIALLY_PAUSED);
-    story.keep(paused);
-    story.keep(job(Schedule.NONE, METADATA));
+    story.registerJobs(paused);
+    story.registerJobs(job(Schedule.NONE, METADATA));
     assertThat(story.state.jobs().isPaused("a")).isTrue();
     story.accept(new RegistryCommand.PauseJob("a", false));
-    story.keep(paused);
+    story.registerJobs(paused);
     assertThat(story.state.jobs().isPaused("a")).isFalse();
   }
 
@@ -114,7 +114,7 @@ class JobSettingsTest {
     story.accept(
         AlertsTest.channels(
             channel(AlertEvent.APPROVAL), channel(AlertEvent.FAILURE), channel(AlertEvent.LATE)));
-    story.keep(job(Schedule.NONE, METADATA));
+    story.registerJobs(job(Schedule.NONE, METADATA));
     Run run = story.run(story.submit("a"));
     List<Outbox> boxes =
         story.state.alerts().approval(run, "Publish?", story.state.jobs(), 1, 2).outboxes();

@@ -85,7 +85,7 @@ class LatenessTest {
     story.accept(
         new AlertCommand.ConfigureAlerts(
             List.of(new AlertChannel("ops", late, List.of(AlertChannel.ALL), false, 0))));
-    story.keep(new JobDefinition(job(0, 10_000), 0, "name: job", ""));
+    story.registerJobs(new JobDefinition(job(0, 10_000), 0, "name: job", ""));
     story.submit("job");
     story.pass(10_000);
     assertThat(story.state.alerts().outboxes().getFirst().gathering().incidents())

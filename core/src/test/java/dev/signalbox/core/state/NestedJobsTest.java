@@ -45,9 +45,9 @@ class NestedJobsTest {
     return task.withAction(new Action.Command(List.of(texts)));
   }
 
-  private void keep(String name, Map<String, String> params, TaskSpec... tasks) {
+  private void registerJobs(String name, Map<String, String> params, TaskSpec... tasks) {
     JobSpec spec = new JobSpec(name, params, "default", 0, List.of(tasks));
-    story.keep(new JobDefinition(spec, 0, "name: " + name + " # " + spec, ""));
+    story.registerJobs(new JobDefinition(spec, 0, "name: " + name + " # " + spec, ""));
   }
 
   private void succeed(RunId run, String task, Map<String, String> values) {
@@ -66,7 +66,7 @@ class NestedJobsTest {
   }
 
   private void keepLoad() {
-    keep(
+    registerJobs(
         "load-region",
         Map.of("region", "", "rows", "0"),
         Story.task("fetch"),
@@ -75,7 +75,7 @@ class NestedJobsTest {
 
   @Test
   void aMarkThatEndsAnItemOfALimitedLoopStartsTheNextItem() {
-    keep(
+    registerJobs(
         "idle",
         Map.of(),
         Story.task("a").withWhen(new Trigger(TriggerRule.ALL_SUCCEEDED, "1 > 2")));
@@ -140,7 +140,7 @@ class NestedJobsTest {
   void usesTheVersionRegisteredWhenTheTaskIsDue() {
     keepLoad();
     RunId run = story.submit(Story.task("a"), runs("b", "load-region", Map.of()).withNeeds("a"));
-    keep("load-region", Map.of(), Story.task("other"));
+    registerJobs("load-region", Map.of(), Story.task("other"));
     succeed(run, "a", Map.of());
     assertThat(story.tasks(run)).isEqualTo("a=SUCCEEDED b=WAITING b.other=READY");
     assertThat(story.run(run).taskSpec(1).action())
@@ -164,7 +164,7 @@ class NestedJobsTest {
 
   @Test
   void nestedConditionUsesItsOwnParametersAndTasks() {
-    keep(
+    registerJobs(
         "some",
         Map.of("mode", "full"),
         Story.task("all").withWhen(new Trigger(TriggerRule.ALL_SUCCEEDED, "params.mode == 'full'")),
@@ -184,8 +184,8 @@ class NestedJobsTest {
 
   @Test
   void jobsRunWithinJobsWithinJobs() {
-    keep("inner", Map.of("x", "?"), Story.task("t"));
-    keep("middle", Map.of("y", "?"), runs("m", "inner", Map.of("x", "<${params.y}>")));
+    registerJobs("inner", Map.of("x", "?"), Story.task("t"));
+    registerJobs("middle", Map.of("y", "?"), runs("m", "inner", Map.of("x", "<${params.y}>")));
     RunId run = story.submit(runs("a", "middle", Map.of("y", "1")), Story.task("end", "a"));
     assertThat(story.tasks(run)).isEqualTo("a=WAITING end=WAITING a.m=WAITING a.m.t=READY");
     assertThat(inputs(run, "a.m.t")).isEqualTo(Map.of("x", "<1>"));
@@ -223,7 +223,7 @@ class NestedJobsTest {
             0,
             List.of(Story.task("t")),
             List.of(new Parameter("n", Parameter.Type.INTEGER, List.of(), "")));
-    story.keep(new JobDefinition(strict, 0, "", ""));
+    story.registerJobs(new JobDefinition(strict, 0, "", ""));
     RunId run =
         story.submit(
             runs("a", "nowhere", Map.of()),
@@ -244,9 +244,9 @@ class NestedJobsTest {
 
   @Test
   void excessiveNestingFails() {
-    keep("j0", Map.of(), Story.task("t"));
+    registerJobs("j0", Map.of(), Story.task("t"));
     for (int i = 1; i <= 8; i++) {
-      keep("j" + i, Map.of(), runs("r", "j" + (i - 1), Map.of()));
+      registerJobs("j" + i, Map.of(), runs("r", "j" + (i - 1), Map.of()));
     }
     RunId good = story.submit(runs("r", "j7", Map.of()));
     assertThat(story.tasks(good)).endsWith(" r.r.r.r.r.r.r.r.t=READY");
@@ -258,7 +258,7 @@ class NestedJobsTest {
 
   @Test
   void oversizedNestedJobFailsOnlyItsCallingTask() {
-    keep("many", Map.of(), many(6_000));
+    registerJobs("many", Map.of(), many(6_000));
     RunId run =
         story.submit(runs("a", "many", Map.of()), runs("b", "many", Map.of()), Story.task("c"));
     assertThat(story.tasks(run)).startsWith("a=WAITING b=FAILED c=READY a.t0=READY");
@@ -276,7 +276,7 @@ class NestedJobsTest {
 
   @Test
   void cancellationStopsNestedTasksAndRunsTheirCleanup() {
-    keep(
+    registerJobs(
         "clean",
         Map.of(),
         Story.task("work"),
@@ -328,7 +328,7 @@ class NestedJobsTest {
   @Test
   void cannotDeleteAJobThatOthersCall() {
     keepLoad();
-    keep("nightly", Map.of(), runs("a", "load-region", Map.of()));
+    registerJobs("nightly", Map.of(), runs("a", "load-region", Map.of()));
     Command remove =
         new RegistryCommand.ChangeJobs(List.of(new JobChange("load-region", 1, null)), "ann");
     assertThat(story.apply(remove))

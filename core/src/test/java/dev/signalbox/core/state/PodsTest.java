@@ -113,7 +113,7 @@ class PodsTest {
         .isEqualTo(new Decision.Existing(run));
     assertThat(asked(story.submit(Submission.of(job.as("job", "pods", 0)))))
         .containsExactly("kubernetes", "", "gpu");
-    story.keep(Story.definition("inner", script));
+    story.registerJobs(Story.definition("inner", script));
     assertThat(asked(story.submit(TaskSpec.of("outer", new Action.NestedJob("inner", Map.of())))))
         .containsExactly("", "argo");
   }

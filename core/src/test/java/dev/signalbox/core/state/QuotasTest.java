@@ -121,7 +121,7 @@ class QuotasTest {
   @ValueSource(strings = {"a", "b"})
   void aNestedJobObeysTheQuotasOfBothNamespaces(String limited) {
     limit(limited, 2, 0, 0);
-    story.keep(new JobDefinition(job("b/inner", 5), 0, "", ""));
+    story.registerJobs(new JobDefinition(job("b/inner", 5), 0, "", ""));
     start(JobSpec.of("a/outer", TaskSpec.of("call", new Action.NestedJob("b/inner", Map.of()))));
     assertThat(List.of(usage("a").tasks(), usage("b").tasks())).containsOnly(2);
   }
@@ -129,7 +129,7 @@ class QuotasTest {
   @Test
   void submissionsPausedJobsAndStartedJobsShareTheLimitOfRuns() {
     limit("a", 0, 2, 0);
-    story.keep(Story.definition("a/paused", Story.task("t")));
+    story.registerJobs(Story.definition("a/paused", Story.task("t")));
     story.accept(new RegistryCommand.PauseJob("a/paused", true));
     story.submit("a/paused");
     RunId starter =
@@ -154,7 +154,7 @@ class QuotasTest {
             Schedule.CatchUp.NONE,
             0,
             Schedule.Overlap.ALLOW);
-    story.keep(new JobDefinition(job("a/daily", 1), 0, schedule, "", ""));
+    story.registerJobs(new JobDefinition(job("a/daily", 1), 0, schedule, "", ""));
     long dueMs = story.nowMs + MINUTE;
     story.accept(
         new ScheduleCommand.PlanTicks(
@@ -170,7 +170,7 @@ class QuotasTest {
   @Test
   void aBackfillWaitsForRoom() {
     limit("a", 0, 1, 0);
-    story.keep(Story.definition("a/job", Story.task("t")));
+    story.registerJobs(Story.definition("a/job", Story.task("t")));
     List<Tick> ticks = List.of(new Tick(MINUTE, 0, 0), new Tick(2 * MINUTE, MINUTE, 0));
     story.accept(
         new ScheduleCommand.BeginBackfill(new BackfillOrder("id", "a/job", "", 5, false, ticks)));

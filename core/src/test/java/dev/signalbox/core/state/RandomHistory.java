@@ -182,9 +182,9 @@ final class RandomHistory {
 
   /** Plans ticks for a schedule that needs more, or for "job0" if none does. */
   private Command ticks() {
-    List<Plan> wanting = state.plans().wanting(1);
-    String job = wanting.isEmpty() ? "job0" : wanting.getFirst().job();
-    long afterMs = wanting.isEmpty() ? 0 : wanting.getFirst().knownMs();
+    List<Plan> needsTicks = state.plans().needsTicks(1);
+    String job = needsTicks.isEmpty() ? "job0" : needsTicks.getFirst().job();
+    long afterMs = needsTicks.isEmpty() ? 0 : needsTicks.getFirst().knownMs();
     List<Tick> ticks = new ArrayList<>();
     for (int i = 1; i <= random.nextInt(4); i++) {
       ticks.add(new Tick(afterMs + i * 1_000L, afterMs + (i - 1) * 1_000L, 0));

@@ -68,7 +68,7 @@ final class RandomPipeline {
   RandomPipeline(Random random, boolean outcomes) {
     this.outcomes = outcomes;
     this.random = random;
-    story.keep(
+    story.registerJobs(
         Story.definition(
             "inner",
             plain("list"),
@@ -134,7 +134,7 @@ final class RandomPipeline {
 
   void register() {
     JobSpec job = new JobSpec("job", Map.of("mode", "delta"), JobSpec.QUEUE_DEFAULT, 0, tasks);
-    story.keep(new JobDefinition(job, 0, "# " + tasks.size(), ""));
+    story.registerJobs(new JobDefinition(job, 0, "# " + tasks.size(), ""));
   }
 
   Submission submission(Map<String, String> params) {

@@ -20,7 +20,7 @@ class ReasonsTest {
 
   @Test
   void pausedJobReasonExplainsHowToResume() {
-    story.keep(Story.definition("job", Story.task("a")));
+    story.registerJobs(Story.definition("job", Story.task("a")));
     story.accept(new RegistryCommand.PauseJob("job", true));
     assertThat(why(story.submit("job")))
         .containsExactly(": its job is paused; to resume it, run: signalbox job resume job");

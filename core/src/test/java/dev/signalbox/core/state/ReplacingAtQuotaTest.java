@@ -47,7 +47,7 @@ class ReplacingAtQuotaTest {
   private void schedule(JobSpec job, Overlap overlap) {
     var schedule =
         new Schedule(List.of(), MINUTE, "UTC", 0, Long.MAX_VALUE, Schedule.CatchUp.ALL, 0, overlap);
-    story.keep(new JobDefinition(job, 0, schedule, "", ""));
+    story.registerJobs(new JobDefinition(job, 0, schedule, "", ""));
     List<Tick> ticks =
         LongStream.rangeClosed(1, 9)
             .mapToObj(n -> new Tick(story.nowMs + n * MINUTE, 0, 0))
@@ -115,7 +115,7 @@ class ReplacingAtQuotaTest {
 
   @Test
   void aRunThatReplacesNothingNeedsRoom() {
-    story.keep(new JobDefinition(REPLACING, 0, "", ""));
+    story.registerJobs(new JobDefinition(REPLACING, 0, "", ""));
     story.submit(Submission.of(JobSpec.of("a/other", Story.task("t"))));
     assertThat(submit(REPLACING)).contains("SB-QUOTA-429");
     story.cancel(FIRST);

@@ -9,7 +9,7 @@ import dev.signalbox.core.machine.Command;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.machine.Decision.Reason;
 import dev.signalbox.core.queue.QueueCommand;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.request.RequestRing;
 import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.AttemptState;
@@ -42,9 +42,9 @@ class RequestsTest {
 
   @Test
   void theRunOfAnIdIsFoundWithAnotherBody() {
-    assertThat(RequestLookup.run(story.state, one.withPriority(1))).isEmpty();
+    assertThat(Requests.earlierRun(story.state, one.withPriority(1))).isEmpty();
     RunId id = story.submit(one);
-    assertThat(RequestLookup.run(story.state, one.withPriority(1))).contains(id);
+    assertThat(Requests.earlierRun(story.state, one.withPriority(1))).contains(id);
   }
 
   @Test

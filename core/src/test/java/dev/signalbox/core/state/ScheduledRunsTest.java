@@ -31,16 +31,16 @@ class ScheduledRunsTest {
 
   private final Story story = Story.withSlots(5);
 
-  private void keep(Overlap overlap) {
+  private void registerJobs(Overlap overlap) {
     JobDefinition job = Story.definition("job", Story.task("a"));
     Schedule schedule =
         new Schedule(List.of("* * * * *"), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, overlap);
-    story.keep(new JobDefinition(job.spec(), 7, schedule, job.text(), ""));
+    story.registerJobs(new JobDefinition(job.spec(), 7, schedule, job.text(), ""));
   }
 
   /** What a leader proposes when the state runs short of ticks. */
   private ScheduleCommand.PlanTicks ticks(int count) {
-    Plan plan = story.state.plans().wanting(1).getFirst();
+    Plan plan = story.state.plans().needsTicks(1).getFirst();
     long firstMs = (plan.knownMs() / MINUTE + 1) * MINUTE;
     List<Tick> ticks = new java.util.ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -52,7 +52,7 @@ class ScheduledRunsTest {
 
   @Test
   void aTickBeginsOneRunHoweverOftenItsTimeIsProposed() {
-    keep(Overlap.ALLOW);
+    registerJobs(Overlap.ALLOW);
     ScheduleCommand.PlanTicks found = ticks(3);
     story.accept(found);
     assertThat(story.accept(found).events()).as("an answer that comes twice").isEmpty();
@@ -72,7 +72,7 @@ class ScheduledRunsTest {
 
   @Test
   void snapshotPreservesScheduleProgress() throws IOException {
-    keep(Overlap.QUEUE);
+    registerJobs(Overlap.QUEUE);
     story.accept(ticks(3));
     story.pass(MINUTE);
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
@@ -85,7 +85,7 @@ class ScheduledRunsTest {
 
   @Test
   void theNextRunWaitsForTheOneBeforeOrEndsIt() {
-    keep(Overlap.QUEUE);
+    registerJobs(Overlap.QUEUE);
     story.accept(ticks(3));
     story.pass(2 * MINUTE);
     assertThat(story.state.runs()).hasSize(1);
@@ -95,7 +95,7 @@ class ScheduledRunsTest {
     story.pass(0);
     assertThat(story.state.runs()).containsOnlyKeys(2L);
 
-    keep(Overlap.CANCEL);
+    registerJobs(Overlap.CANCEL);
     story.accept(ticks(3));
     story.pass(MINUTE);
     story.pass(MINUTE);
@@ -105,7 +105,7 @@ class ScheduledRunsTest {
 
   @Test
   void aTickWaitsForItsQueueAndIsNotLost() {
-    keep(Overlap.QUEUE);
+    registerJobs(Overlap.QUEUE);
     story.accept(ticks(3));
     story.accept(new QueueCommand.ConfigureQueue("default", 0));
     story.pass(MINUTE);

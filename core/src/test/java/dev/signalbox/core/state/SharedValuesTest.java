@@ -55,7 +55,7 @@ class SharedValuesTest {
   void nestedJobTaskGetsTheNestedJobsSecrets() {
     set("team-b/db", "of team-b");
     JobSpec spec = JobSpec.of("team-b/load", names("db"));
-    story.keep(new JobDefinition(spec, 0, "name: load", ""));
+    story.registerJobs(new JobDefinition(spec, 0, "name: load", ""));
     RunId run =
         story.submit(TaskSpec.of("l", new Action.NestedJob("team-b/load", Map.of("user", "ann"))));
     Run begun = story.run(run);

@@ -72,7 +72,7 @@ class StartedByTest {
 
   @Test
   void theRunsOfABackfillHaveItsCaller() {
-    story.keep(Story.definition("job", Story.task("a")));
+    story.registerJobs(Story.definition("job", Story.task("a")));
     var order =
         new BackfillOrder(
             "", "job", "", 1, false, List.of(new Tick(2_000, 1_000, 0)), "etl-user", Map.of());

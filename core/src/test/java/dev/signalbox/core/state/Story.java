@@ -111,7 +111,7 @@ final class Story {
   }
 
   /** Registers a job, replacing any current version. */
-  Decision.Accepted keep(JobDefinition definition) {
+  Decision.Accepted registerJobs(JobDefinition definition) {
     String name = definition.spec().name();
     int version = state.jobs().get(name).map(job -> job.latest().number()).orElse(0);
     JobChange change = new JobChange(name, version, definition);
@@ -120,9 +120,9 @@ final class Story {
 
   /** Submits a run of a registered job. */
   RunId submit(String job) {
-    RegisteredJob kept = state.jobs().get(job).orElseThrow();
-    Origin origin = Origin.ofVersion(kept.latest().number());
-    return submit(Submission.of(kept.spec()).withOrigin(origin));
+    RegisteredJob registeredJob = state.jobs().get(job).orElseThrow();
+    Origin origin = Origin.ofVersion(registeredJob.latest().number());
+    return submit(Submission.of(registeredJob.spec()).withOrigin(origin));
   }
 
   RunId submit(TaskSpec... tasks) {

@@ -106,7 +106,7 @@ final class TransitionCases {
         "queued, its job paused",
         () -> {
           Story story = Story.withSlots(2);
-          story.keep(Story.definition("job", Story.task("a")));
+          story.registerJobs(Story.definition("job", Story.task("a")));
           story.accept(new RegistryCommand.PauseJob("job", true));
           story.submit("job");
           return story;
@@ -141,7 +141,7 @@ final class TransitionCases {
   private static Story alerted() {
     Story story = Story.withSlots(2);
     story.accept(AlertsTest.channels(AlertsTest.OPS));
-    story.keep(Story.definition("job", Story.task("a")));
+    story.registerJobs(Story.definition("job", Story.task("a")));
     story.attempt(story.submit("job"), 0, AttemptState.FAILED);
     story.pass(3_000);
     return story;
@@ -150,7 +150,7 @@ final class TransitionCases {
   private static Supplier<Story> backfill(Consumer<Story> then) {
     return () -> {
       Story story = Story.withSlots(2);
-      story.keep(Story.definition("job", Story.task("a")));
+      story.registerJobs(Story.definition("job", Story.task("a")));
       story.accept(new ScheduleCommand.BeginBackfill(backfill()));
       then.accept(story);
       return story;
@@ -225,7 +225,7 @@ final class TransitionCases {
         "a job within the run, its first task running",
         () -> {
           Story story = Story.withSlots(2);
-          story.keep(Story.definition("other", Story.task("x"), Story.task("y", "x")));
+          story.registerJobs(Story.definition("other", Story.task("x"), Story.task("y", "x")));
           TaskSpec runsOther = TaskSpec.of("b", new Action.NestedJob("other", Map.of()));
           story.submit(submission(Story.task("a"), runsOther.withNeeds("a")));
           story.attempt(RUN, 0, AttemptState.SUCCEEDED);

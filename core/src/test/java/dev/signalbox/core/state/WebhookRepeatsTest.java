@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.machine.Decision;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class WebhookRepeatsTest {
   private static final Submission OF_CLIENT =
       Submission.of(JobSpec.of("job", Story.task("t")))
-          .withRequestId(RequestLookup.OF_WEBHOOK_BODY + "1");
+          .withRequestId(Requests.OF_WEBHOOK_BODY + "1");
   private static final Submission DELIVERY = RunMetadata.startedByWebhook(OF_CLIENT);
 
   private static void assertRepeats(Story story, Submission submission, RunId run) {
@@ -35,7 +35,7 @@ class WebhookRepeatsTest {
     assertThat(second).isNotEqualTo(first);
     assertRepeats(story, DELIVERY, second);
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
-    assertThat(RequestLookup.run(restored, DELIVERY)).contains(second);
+    assertThat(Requests.earlierRun(restored, DELIVERY)).contains(second);
   }
 
   @Test

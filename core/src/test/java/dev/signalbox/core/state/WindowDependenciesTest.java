@@ -35,7 +35,7 @@ class WindowDependenciesTest {
     Schedule schedule =
         new Schedule(List.of("* * * * *"), 0, "UTC", 0, Long.MAX_VALUE, CatchUp.ALL, 0, overlap)
             .about(window, new After(List.of(after), 0));
-    story.keep(
+    story.registerJobs(
         new JobDefinition(
             JobSpec.of(name, Story.task("a")), 0, schedule, List.of(after).toString(), ""));
   }

@@ -130,7 +130,7 @@ final class EventStreams implements AutoCloseable {
   private void open(JobSet set, long nowMs) {
     if (streams.size() >= streamsMax) {
       set.subscription()
-          .because("all %,d streams allowed by armada.streams are in use".formatted(streamsMax));
+          .setStaleReason("all %,d streams allowed by armada.streams are in use".formatted(streamsMax));
       set.answer();
       return;
     }
@@ -227,8 +227,8 @@ final class EventStreams implements AutoCloseable {
       long nowMs = clock.millis();
       failures.increment();
       // An error from another server already has this prefix.
-      int told = why.indexOf(ENDED);
-      set.subscription().failed(nowMs, told < 0 ? ENDED + why : why.substring(told), chance());
+      int applyFromPeer = why.indexOf(ENDED);
+      set.subscription().failed(nowMs, applyFromPeer < 0 ? ENDED + why : why.substring(applyFromPeer), chance());
       set.answer();
       warn(set, why, nowMs);
     }
@@ -263,8 +263,8 @@ final class EventStreams implements AutoCloseable {
 
     @Override
     void take(EventStreamMessage message, long nowMs) {
-      cache.heard(set, message, nowMs);
-      set.subscription().heard(nowMs);
+      cache.onReceived(set, message, nowMs);
+      set.subscription().onReceived(nowMs);
       EventHead.of(message.getMessage())
           .ifPresent(head -> eventAgeSeconds = Math.max(0, nowMs / 1000 - head.seconds()));
     }
@@ -307,9 +307,9 @@ final class EventStreams implements AutoCloseable {
 
     @Override
     void take(FollowPage page, long nowMs) {
-      cache.told(set, page, nowMs);
+      cache.applyFromPeer(set, page, nowMs);
       if (page.getAsOfMs() == 0) {
-        set.subscription().heard(nowMs);
+        set.subscription().onReceived(nowMs);
       } else {
         set.caughtUp(page.getAsOfMs(), nowMs, chance());
       }

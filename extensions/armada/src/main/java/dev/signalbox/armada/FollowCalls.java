@@ -65,7 +65,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
       caller.onError(Status.RESOURCE_EXHAUSTED.withDescription(sets.noRoom()).asRuntimeException());
       return;
     }
-    Telling telling = new Telling(set.get(), caller);
+    PeerStream telling = new PeerStream(set.get(), caller);
     JobSet.Watcher watcher = telling::changed;
     set.get().watch(watcher);
     try {
@@ -78,7 +78,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
   }
 
   /** One caller's stream. */
-  private final class Telling {
+  private final class PeerStream {
     private final JobSet set;
     private final ServerCallStreamObserver<FollowPage> caller;
     private final Semaphore changes = new Semaphore(0);
@@ -89,7 +89,7 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     private boolean begun;
     private int staleRounds;
 
-    private Telling(JobSet set, ServerCallStreamObserver<FollowPage> caller) {
+    private PeerStream(JobSet set, ServerCallStreamObserver<FollowPage> caller) {
       this.set = set;
       this.caller = caller;
     }

@@ -23,7 +23,7 @@ record Job(
   static final Job UNKNOWN = new Job(JobState.UNKNOWN, State.SUBMITTED, 0, 0, "", 0);
 
   /** The states in the order in which a job normally passes through them. */
-  private static final List<JobState> WAY =
+  private static final List<JobState> STATE_ORDER =
       List.of(
           JobState.UNKNOWN,
           JobState.SUBMITTED,
@@ -116,7 +116,7 @@ record Job(
    * submission.
    */
   Job reached(JobState next) {
-    return !ended() && WAY.indexOf(next) > WAY.indexOf(state)
+    return !ended() && STATE_ORDER.indexOf(next) > STATE_ORDER.indexOf(state)
         ? in(next, next == JobState.RUNNING ? State.RUNNING : coarse, "")
         : this;
   }

@@ -18,7 +18,7 @@ final class JobCache {
   private final Map<JobSet.Key, JobSet> sets = new ConcurrentHashMap<>();
 
   /** The job set of each job. Job ids are globally unique, and some calls pass only the id. */
-  private final Map<JobId, JobSet> homes = new ConcurrentHashMap<>();
+  private final Map<JobId, JobSet> setsByJob = new ConcurrentHashMap<>();
 
   /** New job sets are rejected while the cache holds {@code jobsMax} jobs. */
   JobCache(Subscription.Timeouts timeouts, int jobsMax) {
@@ -29,7 +29,7 @@ final class JobCache {
   /** Gets or creates a job set. Empty if it is new and the cache is full. */
   Optional<JobSet> set(JobSet.Key key, long nowMs) {
     JobSet known = sets.get(key);
-    if (known != null || homes.size() >= jobsMax || sets.size() >= jobsMax) {
+    if (known != null || setsByJob.size() >= jobsMax || sets.size() >= jobsMax) {
       return Optional.ofNullable(known);
     }
     return Optional.of(
@@ -42,8 +42,8 @@ final class JobCache {
   }
 
   /** The job set of a job. */
-  Optional<JobSet> home(JobId job) {
-    return Optional.ofNullable(homes.get(job));
+  Optional<JobSet> jobSetOf(JobId job) {
+    return Optional.ofNullable(setsByJob.get(job));
   }
 
   Collection<JobSet> sets() {
@@ -51,7 +51,7 @@ final class JobCache {
   }
 
   int jobs() {
-    return homes.size();
+    return setsByJob.size();
   }
 
   /** The version of the newest change. */
@@ -60,22 +60,22 @@ final class JobCache {
   }
 
   /** Applies a message from the job set's event stream. */
-  void heard(JobSet set, EventStreamMessage message, long nowMs) {
-    set.heard(message, nowMs).ifPresent(job -> homes.put(job, set));
+  void onReceived(JobSet set, EventStreamMessage message, long nowMs) {
+    set.onReceived(message, nowMs).ifPresent(job -> setsByJob.put(job, set));
   }
 
   /** Applies a page of changes from another server. */
-  void told(JobSet set, FollowPage page, long nowMs) {
+  void applyFromPeer(JobSet set, FollowPage page, long nowMs) {
     for (FollowedJob job : page.getJobsList()) {
-      set.told(JobId.of(job.getId()), FollowCalls.job(job), nowMs)
-          .ifPresent(id -> homes.put(id, set));
+      set.applyFromPeer(JobId.of(job.getId()), FollowCalls.job(job), nowMs)
+          .ifPresent(id -> setsByJob.put(id, set));
     }
-    set.told(page.getCursor());
+    set.applyFromPeer(page.getCursor());
   }
 
   /** Records a job that Armada has just accepted. */
   void submitted(JobSet set, JobId id, long key, long nowMs) {
-    set.submitted(id, key, nowMs).ifPresent(job -> homes.put(job, set));
+    set.submitted(id, key, nowMs).ifPresent(job -> setsByJob.put(job, set));
   }
 
   /** Restores a saved job set. Its jobs are restored afterwards. */
@@ -89,13 +89,13 @@ final class JobCache {
   /** Restores a saved job. */
   void restore(JobSet set, JobId id, Job job) {
     set.restore(id, job);
-    homes.put(id, set);
+    setsByJob.put(id, set);
   }
 
   /** Forgets all about a job set. */
   void forget(JobSet set) {
     sets.remove(set.key(), set);
-    set.jobs().keySet().forEach(job -> homes.remove(job, set));
+    set.jobs().keySet().forEach(job -> setsByJob.remove(job, set));
     set.answer();
   }
 }

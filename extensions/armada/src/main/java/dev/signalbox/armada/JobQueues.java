@@ -10,7 +10,7 @@ record JobQueues(JobSets sets, JobFinder finder) {
   Map<String, String> cached(List<String> jobs) {
     Map<String, String> queues = new HashMap<>();
     for (String job : jobs) {
-      sets.home(JobId.of(job)).ifPresent(set -> queues.put(job, set.key().queue()));
+      sets.jobSetOf(JobId.of(job)).ifPresent(set -> queues.put(job, set.key().queue()));
     }
     return queues;
   }

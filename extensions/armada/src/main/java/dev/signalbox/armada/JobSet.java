@@ -80,11 +80,11 @@ final class JobSet {
 
   /** The job, if it is visible to clients. */
   Optional<Job> job(JobId id) {
-    return Optional.ofNullable(jobs.get(id)).filter(this::isTold);
+    return Optional.ofNullable(jobs.get(id)).filter(this::isVisible);
   }
 
   /** A partly read history has outdated states, so only its ended jobs are visible. */
-  private boolean isTold(Job job) {
+  private boolean isVisible(Job job) {
     return whole || job.ended();
   }
 
@@ -92,7 +92,7 @@ final class JobSet {
   void each(BiConsumer<JobId, Job> taker) {
     jobs.forEach(
         (id, job) -> {
-          if (isTold(job)) {
+          if (isVisible(job)) {
             taker.accept(id, job);
           }
         });
@@ -170,7 +170,7 @@ final class JobSet {
    * Applies a message. Duplicates have no effect.
    * @return the job, if it is new
    */
-  synchronized Optional<JobId> heard(EventStreamMessage message, long nowMs) {
+  synchronized Optional<JobId> onReceived(EventStreamMessage message, long nowMs) {
     if (!message.getId().equals(cursor)) {
       subscription.progressed();
     }
@@ -205,7 +205,7 @@ final class JobSet {
    * events come from several clocks.
    * @return the job, if it is new
    */
-  synchronized Optional<JobId> told(JobId id, Job job, long nowMs) {
+  synchronized Optional<JobId> applyFromPeer(JobId id, Job job, long nowMs) {
     Job before = jobs.getOrDefault(id, Job.UNKNOWN);
     return before.ended()
         ? Optional.empty()
@@ -218,7 +218,7 @@ final class JobSet {
   }
 
   /** Advances the cursor to the one received from another server. */
-  synchronized void told(String newCursor) {
+  synchronized void applyFromPeer(String newCursor) {
     if (!newCursor.isEmpty() && !newCursor.equals(cursor)) {
       cursor = newCursor;
       changed = true;

@@ -17,7 +17,7 @@ final class JobSets {
   private final Subscription.Timeouts timeouts;
   private final InstantSource clock;
   private final LongAdder answered = new LongAdder();
-  private final LongAdder passedOn = new LongAdder();
+  private final LongAdder forwarded = new LongAdder();
 
   JobSets(
       JobCache cache,
@@ -72,8 +72,8 @@ final class JobSets {
   }
 
   /** Finds a job's job set, and subscribes to it. */
-  Optional<JobSet> home(JobId job) {
-    Optional<JobSet> set = cache.home(job);
+  Optional<JobSet> jobSetOf(JobId job) {
+    Optional<JobSet> set = cache.jobSetOf(job);
     set.ifPresent(streams::asked);
     return set;
   }
@@ -85,7 +85,7 @@ final class JobSets {
 
   /** Records a job's state from one of Armada's status responses. */
   void answered(JobId id, JobState state) {
-    cache.home(id).ifPresent(set -> set.answered(id, state, clock.millis()));
+    cache.jobSetOf(id).ifPresent(set -> set.answered(id, state, clock.millis()));
   }
 
   /** The version of the newest change of any job. */
@@ -99,8 +99,8 @@ final class JobSets {
   }
 
   /** Counts the requests that were forwarded to Armada. */
-  LongAdder passedOn() {
-    return passedOn;
+  LongAdder forwarded() {
+    return forwarded;
   }
 
   /** The error message for a full cache. */

@@ -65,7 +65,7 @@ final class JobsApi {
     try {
       if (method.equals(STATUS)) {
         Statuses statuses = statuses(request);
-        finder.accept(statuses.homeless);
+        finder.accept(statuses.withoutJobSet);
         return statuses.complete && statuses.fresh
             ? Optional.of(statuses.answer.build().toByteArray())
             : Optional.empty();
@@ -101,7 +101,7 @@ final class JobsApi {
     private final JobStatusResponse.Builder answer = JobStatusResponse.newBuilder();
 
     /** Jobs whose job set is unknown. */
-    private final List<String> homeless = new ArrayList<>();
+    private final List<String> withoutJobSet = new ArrayList<>();
 
     private boolean complete = true;
     private boolean fresh = true;
@@ -114,19 +114,19 @@ final class JobsApi {
     Statuses statuses = new Statuses();
     for (String text : JobStatusRequest.parseFrom(request).getJobIdsList()) {
       JobId id = JobId.of(text);
-      Optional<JobSet> home = sets.home(id);
-      if (home.isEmpty()) {
-        statuses.homeless.add(text);
+      Optional<JobSet> jobSetOf = sets.jobSetOf(id);
+      if (jobSetOf.isEmpty()) {
+        statuses.withoutJobSet.add(text);
       }
-      Optional<Job> job = home.flatMap(set -> set.job(id));
+      Optional<Job> job = jobSetOf.flatMap(set -> set.job(id));
       if (job.isEmpty()) {
         statuses.complete = false;
         continue;
       }
       statuses.answer.putJobStates(text, job.get().state());
       if (!job.get().ended()) {
-        statuses.fresh &= sets.fresh(home.get());
-        home.get()
+        statuses.fresh &= sets.fresh(jobSetOf.get());
+        jobSetOf.get()
             .subscription()
             .stale()
             .ifPresent(stale -> statuses.asOfMs = Math.min(statuses.asOfMs, stale.asOfMs()));
@@ -141,7 +141,7 @@ final class JobsApi {
     for (String text : JobErrorsRequest.parseFrom(request).getJobIdsList()) {
       JobId id = JobId.of(text);
       Optional<Job> failed =
-          sets.home(id)
+          sets.jobSetOf(id)
               .flatMap(set -> set.job(id))
               .filter(job -> job.coarse() == State.FAILED && !job.reason().isEmpty())
               .filter(good);

@@ -125,7 +125,7 @@ final class Subscription {
     openedMs = nowMs;
     dueMs = nowMs + timeouts.silenceMs;
     if (failures == 0) {
-      because(READING);
+      setStaleReason(READING);
     }
   }
 
@@ -138,10 +138,10 @@ final class Subscription {
   }
 
   /** Records that a message arrived. */
-  synchronized void heard(long nowMs) {
+  synchronized void onReceived(long nowMs) {
     dueMs = Math.max(dueMs, nowMs + timeouts.silenceMs);
     if (reading) {
-      because(READING);
+      setStaleReason(READING);
     } else {
       knownMs = nowMs;
       failures = 0;
@@ -171,7 +171,7 @@ final class Subscription {
   }
 
   /** Updates the reason for staleness while the stream is closed or catching up. */
-  synchronized void because(String why) {
+  synchronized void setStaleReason(String why) {
     if (stale.isPresent() && !stale.get().why.equals(why)) {
       outdated(0, why);
     }

@@ -17,17 +17,17 @@ final class JobSetTest {
           new AtomicLong(),
           0);
 
-  private void told(JobState state, State coarse, int seconds) {
-    set.told(ID, new Job(state, coarse, seconds, 0, "", 0), 0);
+  private void applyFromPeer(JobState state, State coarse, int seconds) {
+    set.applyFromPeer(ID, new Job(state, coarse, seconds, 0, "", 0), 0);
   }
 
   /** The scheduler's clock and the executor's differ. */
   @Test
   void laterPeerUpdateWinsRegardlessOfTimestamp() {
-    told(JobState.RUNNING, State.RUNNING, 100);
-    told(JobState.SUCCEEDED, State.SUCCEEDED, 97);
+    applyFromPeer(JobState.RUNNING, State.RUNNING, 100);
+    applyFromPeer(JobState.SUCCEEDED, State.SUCCEEDED, 97);
     assertThat(set.job(ID)).get().extracting(Job::state).isEqualTo(JobState.SUCCEEDED);
-    told(JobState.RUNNING, State.RUNNING, 200);
+    applyFromPeer(JobState.RUNNING, State.RUNNING, 200);
     assertThat(set.job(ID)).get().extracting(Job::state).isEqualTo(JobState.SUCCEEDED);
   }
 

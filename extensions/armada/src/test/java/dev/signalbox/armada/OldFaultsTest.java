@@ -54,9 +54,9 @@ final class OldFaultsTest {
     set.submitted(JobId.of("a"), 0, 0);
     set.submitted(JobId.of("b"), 0, 0);
     assertThat(set.expired(1_000 * retention, retention)).isFalse();
-    set.heard(message("1", Events.succeeded("a")), 5);
+    set.onReceived(message("1", Events.succeeded("a")), 5);
     assertThat(set.expired(1_000 * retention, retention)).isFalse();
-    set.heard(message("2", Events.succeeded("b")), 1_000 * retention);
+    set.onReceived(message("2", Events.succeeded("b")), 1_000 * retention);
     assertThat(set.expired(1_001 * retention, retention)).isFalse();
     assertThat(set.expired(1_001 * retention + 1, retention)).isTrue();
   }

@@ -38,7 +38,7 @@ final class SubscriptionTest {
   void becomesFreshOnlyAfterCatchUp() {
     subscription.asked(1_000);
     subscription.opened(1_000);
-    subscription.heard(1_500);
+    subscription.onReceived(1_500);
     assertThat(stale().asOfMs()).isZero();
     subscription.caughtUp(1_000, 2_000, 0);
     assertThat(subscription.stale()).isEmpty();
@@ -50,7 +50,7 @@ final class SubscriptionTest {
   @Test
   void idleStreamClosesAndReopensOnDemand() {
     open(1_000);
-    subscription.heard(1_000 + IDLE - 1);
+    subscription.onReceived(1_000 + IDLE - 1);
     assertThat(subscription.next(1_000 + IDLE - 1)).isEqualTo(Step.NOTHING);
     assertThat(subscription.next(1_000 + IDLE)).isEqualTo(Step.PARK);
     subscription.parked(1_000 + IDLE);
@@ -62,7 +62,7 @@ final class SubscriptionTest {
   @Test
   void aSilentStreamIsRenewedAndGivenUpIfItStaysSilent() {
     open(0);
-    subscription.heard(10_000);
+    subscription.onReceived(10_000);
     long renewed = 10_000 + SILENCE;
     assertThat(subscription.next(renewed - 1)).isEqualTo(Step.NOTHING);
     assertThat(subscription.next(renewed)).isEqualTo(Step.OPEN);
@@ -100,7 +100,7 @@ final class SubscriptionTest {
     // A received message resets the backoff.
     subscription.opened(now);
     subscription.caughtUp(now, now, 0);
-    subscription.heard(now);
+    subscription.onReceived(now);
     subscription.failed(now, "cut", 1);
     assertThat(subscription.next(now + 250)).isEqualTo(Step.OPEN);
   }
@@ -109,8 +109,8 @@ final class SubscriptionTest {
     set.subscription().asked(nowMs);
     set.subscription().opened(nowMs);
     new JobCache(TIMEOUTS, 10)
-        .heard(set, EventStreamMessage.newBuilder().setId(eventId).build(), nowMs);
-    set.subscription().heard(nowMs);
+        .onReceived(set, EventStreamMessage.newBuilder().setId(eventId).build(), nowMs);
+    set.subscription().onReceived(nowMs);
     set.subscription().failed(nowMs, "cut", 1);
   }
 
@@ -156,7 +156,7 @@ final class SubscriptionTest {
   @Test
   void stalenessRecordsTheLastMessageAndTheFirstFailure() {
     open(0);
-    subscription.heard(3_000);
+    subscription.onReceived(3_000);
     subscription.failed(50_000, "cut", 0);
     subscription.opened(51_000);
     subscription.failed(51_001, "no route", 0);

@@ -33,7 +33,7 @@ final class PackedAppender implements RowVisitor {
 
   @Override
   public void row() {
-    if (goesOn()) {
+    if (canContinue()) {
       column = 0;
       stream.begin();
     }
@@ -41,7 +41,7 @@ final class PackedAppender implements RowVisitor {
 
   @Override
   public void rowEnd() {
-    if (goesOn()) {
+    if (canContinue()) {
       try {
         stream.end(column);
       } catch (IOException e) {
@@ -96,13 +96,13 @@ final class PackedAppender implements RowVisitor {
     append(value);
   }
 
-  private boolean goesOn() {
+  private boolean canContinue() {
     return unfit == null && broken == null;
   }
 
   /** Copies the raw bytes if the column has this layout, and otherwise converts the value. */
   private void append(Layout layout, byte[] from, int offset, int count, Supplier<Value> value) {
-    if (goesOn() && stream.vector(column).layout() == layout) {
+    if (canContinue() && stream.vector(column).layout() == layout) {
       stream.vector(column).appendBytes(from, offset, count);
       column++;
     } else {
@@ -111,7 +111,7 @@ final class PackedAppender implements RowVisitor {
   }
 
   private void append(Value value) {
-    if (!goesOn()) {
+    if (!canContinue()) {
       return;
     }
     if (!stream.append(column, value)) {

@@ -16,14 +16,14 @@ import java.util.function.Predicate;
 /** The health reports that members send to the leader. Thread-safe. */
 final class Conditions {
   private static final Condition GOOD = new Condition("", false, false, Map.of(), "", 0);
-  private static final long LATELY_NS = 3_000_000_000L;
+  private static final long RECENT_NS = 3_000_000_000L;
 
   /**
    * A member's latest health report.
    * @param rejection why it rejects new writes; empty if it accepts them
    * @param lacksRuns whether it has yet to fetch runs that ended before it joined
    * @param settings empty from a worker, or from a release that does not report them
-   * @param toldNs the monotonic time of the report
+   * @param reportedNs the monotonic time of the report
    */
   record Condition(
       String rejection,
@@ -31,7 +31,7 @@ final class Conditions {
       boolean stopping,
       Map<String, String> settings,
       String uiUrl,
-      long toldNs) {}
+      long reportedNs) {}
 
   private final Map<String, Condition> told = new ConcurrentHashMap<>();
 
@@ -48,7 +48,7 @@ final class Conditions {
   }
 
   boolean renewedLately(String member) {
-    return told.containsKey(member) && System.nanoTime() - of(member).toldNs() < LATELY_NS;
+    return told.containsKey(member) && System.nanoTime() - of(member).reportedNs() < RECENT_NS;
   }
 
   /** A sentence for each setting of a server that differs from the leader's. */

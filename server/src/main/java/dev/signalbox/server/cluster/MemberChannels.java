@@ -196,7 +196,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     if (identity.isEmpty()) {
       builder.intercept(proving(new MemberKey(clusterKey).proof()));
     }
-    ManagedChannel channel = builder.intercept(new Listening(address)).build();
+    ManagedChannel channel = builder.intercept(new OutcomeRecorder(address)).build();
     links.put(channel, new MemberLink(channel, status -> ended(address, status)));
     return channel;
   }
@@ -233,10 +233,10 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   /** Records the outcome of each call to an address. */
-  private final class Listening implements ClientInterceptor {
+  private final class OutcomeRecorder implements ClientInterceptor {
     private final String address;
 
-    private Listening(String address) {
+    private OutcomeRecorder(String address) {
       this.address = address;
     }
 

@@ -92,11 +92,11 @@ public final class WorkerCredentials {
    * failure is logged and retried in the next round.
    * @return whether the channel must be replaced, because it does not use TLS
    */
-  public boolean refresh(Channel channel, GoOnResponse said) {
+  public boolean refresh(Channel channel, GoOnResponse leaseResponse) {
     var server =
         WorkersGrpc.newBlockingStub(channel).withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS);
     try {
-      if (certified.isEmpty() && said.getEnroll()) {
+      if (certified.isEmpty() && leaseResponse.getEnroll()) {
         save(
             server.enroll(
                 EnrollRequest.newBuilder()
@@ -109,7 +109,7 @@ public final class WorkerCredentials {
       if (certified
           .filter(
               own ->
-                  own.caVersion() < said.getCaVersion()
+                  own.caVersion() < leaseResponse.getCaVersion()
                       || CertificateAuthority.isDue(own.certificate(), Instant.now()))
           .isPresent()) {
         save(server.renewCertificate(RenewCertificateRequest.getDefaultInstance()));

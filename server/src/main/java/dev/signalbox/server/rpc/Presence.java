@@ -63,7 +63,7 @@ public final class Presence {
   }
 
   /** Sets the waiter to wake when the client disconnects. */
-  public void waitsAt(Wakeups.Waiter place) {
+  public void wakeOnDisconnect(Wakeups.Waiter place) {
     Consumer<Presence> start;
     synchronized (this) {
       waiter = place;

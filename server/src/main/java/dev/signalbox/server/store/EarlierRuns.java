@@ -30,7 +30,7 @@ public final class EarlierRuns {
   private static final int PAGE = 50;
 
   /** Runs are copied concurrently, because each takes several round trips and syncs. */
-  private static final int AT_ONCE = 8;
+  private static final int CONCURRENCY = 8;
 
   private static final long ROUND_MS = 2_000;
   private static final long ROUND_MS_MAX = 600_000;
@@ -114,7 +114,7 @@ public final class EarlierRuns {
     }
     List<Run> missing =
         unknown.stream()
-            .gather(Gatherers.mapConcurrent(AT_ONCE, history::findElsewhere))
+            .gather(Gatherers.mapConcurrent(CONCURRENCY, history::findElsewhere))
             .flatMap(Optional::stream)
             .filter(run -> run.state().terminal())
             .map(history::withAssets)
@@ -123,7 +123,7 @@ public final class EarlierRuns {
     archive.restore(missing);
     runs.addAll(missing);
     List<Boolean> complete =
-        runs.stream().gather(Gatherers.mapConcurrent(AT_ONCE, this::hasOutputs)).toList();
+        runs.stream().gather(Gatherers.mapConcurrent(CONCURRENCY, this::hasOutputs)).toList();
     return runs.size() == page.size() && !complete.contains(false);
   }
 

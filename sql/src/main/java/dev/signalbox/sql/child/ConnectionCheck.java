@@ -73,7 +73,7 @@ final class ConnectionCheck {
       // An operator's driver may throw anything.
       String message =
           e instanceof RejectedException ? String.valueOf(e.getMessage()) : e.toString();
-      return log.secrets().blot(message).replaceAll("\\s+", " ");
+      return log.secrets().mask(message).replaceAll("\\s+", " ");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return "interrupted";

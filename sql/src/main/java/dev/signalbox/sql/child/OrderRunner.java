@@ -148,7 +148,7 @@ final class OrderRunner {
       if (copy == null) {
         taskOutputs.write();
       }
-      sayIfLost(database);
+      warnIfUncommitted(database);
     }
     return whole;
   }
@@ -191,7 +191,7 @@ final class OrderRunner {
   }
 
   /** Warns if the program ends with an open transaction, which is rolled back. */
-  private void sayIfLost(Database database) {
+  private void warnIfUncommitted(Database database) {
     try {
       if (database.inTransaction()) {
         terminal.line(

@@ -146,7 +146,7 @@ final class StatementRunner {
   }
 
   private Failure failure(SQLException error, String body, boolean query) {
-    String asking = database.asksWhy(error);
+    String asking = database.diagnosticPrefix(error);
     Optional<Failure> reason =
         asking.isEmpty() || cancellation.cancelled() || !query
             ? Optional.empty()

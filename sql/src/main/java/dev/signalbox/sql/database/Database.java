@@ -73,7 +73,7 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
    * A line to prepend to a failed query, so that rerunning it reveals the real error without side
    * effects. Empty if the error already has the cause.
    */
-  default String asksWhy(SQLException error) {
+  default String diagnosticPrefix(SQLException error) {
     return "";
   }
 

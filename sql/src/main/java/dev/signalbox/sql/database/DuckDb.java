@@ -172,7 +172,7 @@ public final class DuckDb implements Database {
 
   /**
    * The driver loses the message of an error that precedes the first rows of a streamed result.
-   * {@link #asksWhy} cannot repeat a query that has aborted a transaction or used a sequence, so
+   * {@link #diagnosticPrefix} cannot repeat a query that has aborted a transaction or used a sequence, so
    * such a query streams only if it is large.
    */
   private void chooseStreaming(String query) throws SQLException {
@@ -218,7 +218,7 @@ public final class DuckDb implements Database {
 
   /** Repeats the query without a streamed result. The transaction rejects any write. */
   @Override
-  public String asksWhy(SQLException error) {
+  public String diagnosticPrefix(SQLException error) {
     String repeat = "begin transaction read only; explain analyze\n";
     if (retrying && DuckDbErrors.isBadResult(error)) {
       return "rollback; " + repeat;

@@ -31,7 +31,7 @@ public final class DuckDbs {
     DuckDbEngine engine = engine(Path.of(path));
     boolean readOnly = reads && Files.exists(Path.of(path));
     try {
-      DatabaseLock lock = turn(path, readOnly, terminal);
+      DatabaseLock lock = acquireLock(path, readOnly, terminal);
       return attach(new Attached(engine, path, "default", readOnly, lock), terminal);
     } catch (RejectedException e) {
       if (readOnly) {
@@ -42,7 +42,7 @@ public final class DuckDbs {
     }
   }
 
-  private static DatabaseLock turn(String path, boolean readOnly, StderrLog terminal)
+  private static DatabaseLock acquireLock(String path, boolean readOnly, StderrLog terminal)
       throws RejectedException, InterruptedException {
     try {
       return DatabaseLock.acquire(Path.of(path + ".lock"), readOnly, terminal);
@@ -208,7 +208,7 @@ public final class DuckDbs {
     @Override
     public void resume(boolean reads, StderrLog terminal)
         throws RejectedException, InterruptedException {
-      DatabaseLock turn = turn(path, reads, terminal);
+      DatabaseLock acquireLock = acquireLock(path, reads, terminal);
       try {
         lock =
             open(
@@ -216,12 +216,12 @@ public final class DuckDbs {
                 terminal,
                 () -> {
                   engine.attach(path, name, reads);
-                  return turn;
+                  return acquireLock;
                 });
         readOnly = reads;
       } finally {
         if (lock == null) {
-          release(turn);
+          release(acquireLock);
         }
       }
     }
@@ -229,7 +229,7 @@ public final class DuckDbs {
     /** Closes the file before releasing the lock. Checks the engine only afterwards. */
     @Override
     public void leave(boolean untouched) throws SQLException {
-      boolean good = untouched && left();
+      boolean good = untouched && tryDetach();
       try {
         if (!good) {
           discard();
@@ -243,7 +243,7 @@ public final class DuckDbs {
     }
 
     /** Detaches the database, and returns false on failure. Committed data is safe either way. */
-    private boolean left() {
+    private boolean tryDetach() {
       try {
         engine.detach(name);
         return true;

@@ -24,7 +24,7 @@ public record Failure(String message, String sqlState, int line, int column) {
   }
 
   public Failure without(Secrets secrets) {
-    return new Failure(secrets.blot(message), sqlState, line, column);
+    return new Failure(secrets.mask(message), sqlState, line, column);
   }
 
   public static Failure withoutPlace(String message, String sqlState) {

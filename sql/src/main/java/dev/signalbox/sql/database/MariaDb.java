@@ -98,7 +98,7 @@ final class MariaDb extends JdbcDatabase {
   @Override
   public Statement statement(String body) throws SQLException {
     if (!ROW_COUNT.matcher(body).find()) {
-      tellWarnings();
+      logWarnings();
     }
     if (SETS_CHARSET.matcher(body).lookingAt() && !UNSAFE_CHARSET.matcher(body).find()) {
       allowOtherCharsets();
@@ -125,7 +125,7 @@ final class MariaDb extends JdbcDatabase {
    * Logs the previous statement's warnings. Called before the next statement, unless that uses
    * ROW_COUNT(), which fetching the warnings would change.
    */
-  private void tellWarnings() throws SQLException {
+  private void logWarnings() throws SQLException {
     Context context = maria.getContext();
     if (context.getWarning() == 0) {
       return;
@@ -151,7 +151,7 @@ final class MariaDb extends JdbcDatabase {
 
   @Override
   public boolean inTransaction() throws SQLException {
-    tellWarnings();
+    logWarnings();
     // Every reply but an error carries the status. MySQL has no @@in_transaction.
     try (Statement ask = connection().createStatement()) {
       ask.execute("select 1");

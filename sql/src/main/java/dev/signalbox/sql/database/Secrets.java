@@ -29,7 +29,7 @@ public final class Secrets {
     secrets.sort(Comparator.comparingInt(String::length).reversed());
   }
 
-  public String blot(String text) {
+  public String mask(String text) {
     String blotted = text;
     for (String secret : secrets) {
       blotted = blotted.replace(secret, "***");

@@ -36,7 +36,7 @@ public final class StderrLog {
 
   public void line(String text) {
     // Clients pass a task's output on unchanged, and database errors quote data.
-    String shown = ControlCharacters.escape(secrets.blot(text));
+    String shown = ControlCharacters.escape(secrets.mask(text));
     err.println(shown);
     // The task supervisor looks for the error in the last 2 KiB, so repeat a long error's first
     // line.

@@ -22,7 +22,7 @@ class ClickHouseContractTest extends WarehouseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return false;
   }
 

@@ -47,7 +47,7 @@ abstract class DatabaseContract {
   abstract String unknownColumnState();
 
   /** Whether the database says where in a statement an unknown column is. */
-  abstract boolean tellsPlace();
+  abstract boolean reportsErrorPosition();
 
   /** SQL that creates a temporary table whose one column, n, holds 5. */
   String temporaryTable() {
@@ -175,11 +175,11 @@ abstract class DatabaseContract {
     assertThat(result.stderr().lines().findFirst().orElseThrow())
         .containsIgnoringCase("nope")
         .containsPattern("SQLSTATE:? " + unknownColumnState());
-    String place = tellsPlace() ? "statement 4 failed at line 3, column 3: " : "statement 4 failed";
+    String place = reportsErrorPosition() ? "statement 4 failed at line 3, column 3: " : "statement 4 failed";
     assertThat(result.stderr())
         .startsWith("SB-SQL-422: " + place)
         .endsWith("The statements after it did not run.\n");
-    if (tellsPlace()) {
+    if (reportsErrorPosition()) {
       assertThat(result.stderr()).contains("\n  3 |   nope from t;\n    |   ^\n");
     }
     assertThat(rows("select i from t")).containsExactly(List.of(new Value.Int(1)));

@@ -89,7 +89,7 @@ class DropInContractTest extends DriverContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return false;
   }
 

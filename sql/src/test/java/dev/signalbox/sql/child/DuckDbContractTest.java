@@ -46,7 +46,7 @@ class DuckDbContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return true;
   }
 }

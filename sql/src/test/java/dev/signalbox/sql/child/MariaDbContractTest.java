@@ -101,7 +101,7 @@ class MariaDbContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return false;
   }
 

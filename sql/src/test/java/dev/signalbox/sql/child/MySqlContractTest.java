@@ -137,7 +137,7 @@ class MySqlContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return false;
   }
 

@@ -131,7 +131,7 @@ class PostgresContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return true;
   }
 

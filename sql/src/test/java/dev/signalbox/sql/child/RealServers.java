@@ -20,18 +20,18 @@ public final class RealServers {
 
   /** The port of PostgreSQL. The user postgres needs no password. */
   public static int postgresPort() {
-    assumeThereAreSome();
+    assumeSupportedPlatform();
     return Postgres.SERVER.getPort();
   }
 
   /** The port of MariaDB, which has the database test and the fully privileged user tester. */
   public static int mariaDbPort() {
-    assumeThereAreSome();
+    assumeSupportedPlatform();
     return Maria.PORT;
   }
 
   /** Skips the test except on Linux amd64, the only platform whose server binaries we fetch. */
-  private static void assumeThereAreSome() {
+  private static void assumeSupportedPlatform() {
     String machine = System.getProperty("os.name") + " " + System.getProperty("os.arch");
     assumeTrue(machine.equals("Linux amd64"), machine);
   }

@@ -103,7 +103,7 @@ class SourceTest {
     secrets.replace(
         source("x://u:gehe%m&m@h/", Map.of("SIGNALBOX_SQL_PASSWORD", "p ss&1")).secrets());
 
-    assertThat(secrets.blot("at p ss&1 and p+ss%261 and gehe%m&m."))
+    assertThat(secrets.mask("at p ss&1 and p+ss%261 and gehe%m&m."))
         .isEqualTo("at *** and *** and ***.");
   }
 }

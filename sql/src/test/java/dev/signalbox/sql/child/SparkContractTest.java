@@ -28,7 +28,7 @@ class SparkContractTest extends WarehouseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return true;
   }
 

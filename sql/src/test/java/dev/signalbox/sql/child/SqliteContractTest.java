@@ -53,7 +53,7 @@ class SqliteContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return true;
   }
 

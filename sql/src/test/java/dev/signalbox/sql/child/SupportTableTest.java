@@ -31,7 +31,7 @@ class SupportTableTest {
     for (Capability capability : Capability.values()) {
       table.append(row(capability.label, all, each -> each.has(capability)));
     }
-    table.append(row("position of an unknown column", all, DatabaseContract::tellsPlace));
+    table.append(row("position of an unknown column", all, DatabaseContract::reportsErrorPosition));
     Path guide = Path.of("../docs/guides/data-sources.md");
     if ("write".equals(System.getProperty("signalbox.golden"))) {
       Files.writeString(

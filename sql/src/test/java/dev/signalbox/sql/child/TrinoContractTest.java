@@ -19,7 +19,7 @@ class TrinoContractTest extends WarehouseContract {
   }
 
   @Override
-  boolean tellsPlace() {
+  boolean reportsErrorPosition() {
     return true;
   }
 

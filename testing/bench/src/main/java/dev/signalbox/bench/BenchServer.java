@@ -228,7 +228,7 @@ final class BenchServer implements AutoCloseable {
   }
 
   static void delete(Path directory) throws IOException {
-    endWhatRuns(directory);
+    killRemainingProcesses(directory);
     try (Stream<Path> all = Files.walk(directory)) {
       for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(path);
@@ -257,7 +257,7 @@ final class BenchServer implements AutoCloseable {
   }
 
   /** Kills the directory's task supervisor and its tasks, which outlive the server by design. */
-  private static void endWhatRuns(Path directory) {
+  private static void killRemainingProcesses(Path directory) {
     processesOf(directory)
         .forEach(
             keeper -> {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /** Benchmarks many registered jobs, and runs with many tasks. */
 final class Jobs {
-  private static final int KEPT = 10_000;
+  private static final int REGISTERED = 10_000;
   private static final int WIDTH = 10_000;
   private static final int LENGTH = 1_000;
 
@@ -25,7 +25,7 @@ final class Jobs {
   static List<Figure> apply() throws Exception {
     Path directory = Files.createTempDirectory("signalbox-bench-jobs");
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
-      for (int i = 0; i < KEPT; i++) {
+      for (int i = 0; i < REGISTERED; i++) {
         String job =
             "params: {day: \"2026-01-30\"}\ntasks:\n  load: {script: ./load.sh "
                 + i

@@ -153,14 +153,14 @@ final class Checker implements SimLog.Witness {
     for (Command command : read.commands()) {
       Decision decision = reference.apply(entryIndex, read.timeMs(), command);
       if (decision instanceof Decision.Accepted accepted) {
-        world.trace("  accepted", new Told(command));
+        world.trace("  accepted", new TracedCommand(command));
         accepted(accepted, command instanceof AttemptCommand.LoseWorker);
         if (hashes != null && command.unwrapped() instanceof AttemptCommand.ReportEnded end) {
           Violation.unless(
               copied.contains(end.key()), "copy", end.key(), " ends, and its output has no copy");
         }
       } else {
-        world.trace("  refused", new Told(command));
+        world.trace("  refused", new TracedCommand(command));
       }
       if (workload == Workload.FLOW) {
         flow.applied(command, decision);
@@ -179,7 +179,7 @@ final class Checker implements SimLog.Witness {
    * A command's short form for the trace. Only its type is hashed, because the trace already covers
    * the entry's bytes.
    */
-  private record Told(Command command) {
+  private record TracedCommand(Command command) {
     @Override
     public int hashCode() {
       return command.getClass().getSimpleName().hashCode();
@@ -187,7 +187,7 @@ final class Checker implements SimLog.Witness {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Told told && told.command.equals(command);
+      return other instanceof TracedCommand told && told.command.equals(command);
     }
 
     @Override
@@ -300,8 +300,8 @@ final class Checker implements SimLog.Witness {
   }
 
   /** Records that a client will fetch this run often enough to avoid its fetch timeout. */
-  void fetchedWell(RunId id) {
-    rules.fetchedWell(id);
+  void fetchedRegularly(RunId id) {
+    rules.fetchedRegularly(id);
   }
 
   // ---- the executor --------------------------------------------------------------------------

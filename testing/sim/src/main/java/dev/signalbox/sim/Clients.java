@@ -169,7 +169,7 @@ final class Clients {
         }
         same(submission, id);
         if (fetched) {
-          checker.fetchedWell(id);
+          checker.fetchedRegularly(id);
           fetch(id, submission.fetchTimeoutMs() / 3);
         }
       }

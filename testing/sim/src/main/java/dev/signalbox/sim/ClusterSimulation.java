@@ -28,7 +28,7 @@ final class ClusterSimulation implements SimulatedSystem {
   private final Clients clients;
 
   /** The server that stays down after the faults end; -1 for none. */
-  private final int lostForGood;
+  private final int permanentlyLost;
 
   private int asked;
 
@@ -54,7 +54,7 @@ final class ClusterSimulation implements SimulatedSystem {
       members.add(new SimMember(shared, machines.getLast()));
     }
     clients = Clients.ofCluster(world, checker, () -> members.get(asked));
-    lostForGood = world.chance(0.3) ? world.below(SimGroup.SIZE) : -1;
+    permanentlyLost = world.chance(0.3) ? world.below(SimGroup.SIZE) : -1;
   }
 
   @Override
@@ -109,7 +109,7 @@ final class ClusterSimulation implements SimulatedSystem {
     for (int number = 0; number < SimGroup.SIZE; number++) {
       heal(number);
       SimMember member = members.get(number);
-      if (number == lostForGood) {
+      if (number == permanentlyLost) {
         if (member.life().alive()) {
           member.crash();
         }
@@ -205,7 +205,7 @@ final class ClusterSimulation implements SimulatedSystem {
   }
 
   private void restart(int number) {
-    boolean away = !world.faultsOn() && number == lostForGood;
+    boolean away = !world.faultsOn() && number == permanentlyLost;
     if (!members.get(number).life().alive() && !away) {
       members.set(number, new SimMember(shared, machines.get(number)));
       members.get(number).start();

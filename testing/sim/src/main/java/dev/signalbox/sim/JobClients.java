@@ -70,26 +70,26 @@ final class JobClients {
   }
 
   private void act() {
-    List<RegisteredJob> kept = List.copyOf(node.get().node().jobs().all());
+    List<RegisteredJob> registeredJobs = List.copyOf(node.get().node().jobs().all());
     if (gone) {
-      if (kept.stream().anyMatch(job -> !job.schedule().isNone())) {
+      if (registeredJobs.stream().anyMatch(job -> !job.schedule().isNone())) {
         // Delete all jobs in one command, because a job that others call cannot be deleted alone.
         List<JobChange> away =
-            kept.stream()
+            registeredJobs.stream()
                 .map(job -> new JobChange(job.name(), job.latest().number(), null))
                 .toList();
         ask(new RegistryCommand.ChangeJobs(away, "keeper"));
       }
-      kept.stream()
+      registeredJobs.stream()
           .filter(RegisteredJob::paused)
           .forEach(job -> ask(new RegistryCommand.PauseJob(job.name(), false)));
       node.get().node().backfills().live().stream()
           .filter(backfill -> backfill.phase() == Backfill.Phase.PAUSED)
           .forEach(backfill -> control(backfill, Backfill.Action.RESUME));
-    } else if (kept.isEmpty() || world.chance(0.3)) {
+    } else if (registeredJobs.isEmpty() || world.chance(0.3)) {
       change();
     } else if (world.chance(0.4)) {
-      ask(new RegistryCommand.PauseJob(world.pick(kept).name(), world.chance(0.5)));
+      ask(new RegistryCommand.PauseJob(world.pick(registeredJobs).name(), world.chance(0.5)));
     } else if (world.chance(0.1)) {
       ask(
           world.chance(0.5)
@@ -98,9 +98,9 @@ final class JobClients {
     } else if (world.chance(0.05)) {
       changeIdentity();
     } else if (world.chance(0.2)) {
-      backfill(world.pick(kept));
+      backfill(world.pick(registeredJobs));
     } else {
-      run(world.pick(kept));
+      run(world.pick(registeredJobs));
     }
   }
 
@@ -145,7 +145,7 @@ final class JobClients {
     for (int i = 0; i <= world.below(2); i++) {
       String name = name((first + i) % JOBS);
       int version = node.get().node().jobs().get(name).map(job -> job.latest().number()).orElse(0);
-      JobSpec spec = ruled(specs.submission("", 0, false).spec());
+      JobSpec spec = withRandomTriggerRules(specs.submission("", 0, false).spec());
       JobDefinition definition =
           new JobDefinition(
               spec.as(name, spec.queue(), spec.timeoutMs()).withLimits(limits()),
@@ -192,7 +192,7 @@ final class JobClients {
    * Adds random trigger rules and task timeouts. Only its own timeout can stop a task with the rule
    * ALWAYS, or a task of a nested job.
    */
-  private JobSpec ruled(JobSpec spec) {
+  private JobSpec withRandomTriggerRules(JobSpec spec) {
     List<TaskSpec> tasks = new ArrayList<>();
     for (TaskSpec task : spec.tasks()) {
       // More rules here would change what existing seeds do. FlowJobs has all of them.

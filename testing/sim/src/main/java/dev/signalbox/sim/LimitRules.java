@@ -26,12 +26,12 @@ final class LimitRules {
    */
   void begun(Run run, Collection<Run> live) {
     atMost(run, live);
-    turns(run, live);
+    checkFairShare(run, live);
   }
 
   private static void atMost(Run run, Collection<Run> live) {
     RunLimits limits = run.spec().limits();
-    if (!limits.ofRuns()) {
+    if (!limits.limitsConcurrency()) {
       return;
     }
     String key = JobParameters.concurrencyKey(limits, run.submission().effectiveParams());
@@ -40,7 +40,7 @@ final class LimitRules {
     for (Run other : live) {
       RunLimits theirs = other.spec().limits();
       if (other.spec().name().equals(run.spec().name())
-          && theirs.ofRuns()
+          && theirs.limitsConcurrency()
           && JobParameters.concurrencyKey(theirs, other.submission().effectiveParams())
               .equals(key)) {
         running += other.state() == RunState.RUNNING ? 1 : 0;
@@ -51,7 +51,7 @@ final class LimitRules {
         running <= atMost, "I8", run.id(), " is one of ", running, " at a time, not ", atMost);
   }
 
-  private void turns(Run run, Collection<Run> live) {
+  private void checkFairShare(Run run, Collection<Run> live) {
     String queue = run.spec().queue();
     String namespace = FullName.namespace(run.spec().name());
     Map<String, Integer> before = new TreeMap<>(passed);
@@ -60,7 +60,7 @@ final class LimitRules {
       String theirs = FullName.namespace(other.spec().name());
       if (other.state() == RunState.QUEUED
           && other.spec().queue().equals(queue)
-          && !other.spec().limits().ofRuns()
+          && !other.spec().limits().limitsConcurrency()
           && !theirs.equals(namespace)) {
         String waits = queue + " " + theirs;
         int times = before.getOrDefault(waits, 0) + 1;

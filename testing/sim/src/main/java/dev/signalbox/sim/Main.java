@@ -166,12 +166,12 @@ public final class Main {
     return true;
   }
 
-  private Simulation.Settings settings(long of, boolean tells) {
+  private Simulation.Settings settings(long of, boolean tracing) {
     return new Simulation.Settings(
         of,
         steps,
         bug,
-        tells,
+        tracing,
         cluster || bug.ofCluster(),
         workload == Workload.RUNS ? bug.workload() : workload);
   }

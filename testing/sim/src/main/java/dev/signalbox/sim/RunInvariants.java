@@ -34,7 +34,7 @@ final class RunInvariants {
   private final Map<Long, AttemptKey> fences = new HashMap<>();
   private final Map<RunId, Long> fetchedLedNs = new HashMap<>();
   private final Map<AttemptKey, Long> assignedNs = new HashMap<>();
-  private final Set<RunId> fetchedWell = new HashSet<>();
+  private final Set<RunId> fetchedRegularly = new HashSet<>();
   private long ledNs;
   private long leadsSinceNs = -1;
 
@@ -52,7 +52,7 @@ final class RunInvariants {
     if (before == null) {
       fetchedLedNs.put(run.id(), ledNs());
     } else {
-      storyGrown(before, run);
+      checkHistoryAppendOnly(before, run);
     }
     boolean sameJob = before != null && Objects.equals(before.spec(), run.spec());
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -97,13 +97,13 @@ final class RunInvariants {
 
   /** Checks that a run's history is append-only. */
   static void grown(Run before, Run after) {
-    storyGrown(before, after);
+    checkHistoryAppendOnly(before, after);
     for (int task = 0; task < before.tasks().size(); task++) {
       taskGrown(before, after, task);
     }
   }
 
-  private static void storyGrown(Run before, Run after) {
+  private static void checkHistoryAppendOnly(Run before, Run after) {
     List<Change> old = before.changes();
     boolean kept =
         after.changes().size() >= old.size() && after.tasks().size() >= before.tasks().size();
@@ -296,12 +296,12 @@ final class RunInvariants {
     fetchedLedNs.put(id, ledNs());
   }
 
-  void fetchedWell(RunId id) {
-    fetchedWell.add(id);
+  void fetchedRegularly(RunId id) {
+    fetchedRegularly.add(id);
   }
 
   private void notFetched(Run run) {
-    Violation.unless(!fetchedWell.contains(run.id()), "fetch", run.id(), " was fetched in time");
+    Violation.unless(!fetchedRegularly.contains(run.id()), "fetch", run.id(), " was fetched in time");
     long silentMs = (ledNs() - fetchedLedNs.getOrDefault(run.id(), 0L)) / NS_PER_MS;
     Violation.unless(
         silentMs >= run.submission().fetchTimeoutMs(),

@@ -33,7 +33,7 @@ final class SimArchive implements Archive {
       new HistoryConfig(SEGMENT_RUNS, 1_000_000, 1L << 40, 100, Duration.ofDays(1).toMillis());
 
   /** The write-ahead log size at which SQLite checkpoints and syncs. */
-  private static final long MOVED_BYTES = 8_000_000;
+  private static final long CHECKPOINT_BYTES = 8_000_000;
 
   private static final String LOG = ".db-wal";
 
@@ -99,7 +99,7 @@ final class SimArchive implements Archive {
   }
 
   /** Deletes the runs that ended before the given time, as the server's retention does. */
-  void expire(long endedBeforeMs, History.Dropping dropping) {
+  void expire(long endedBeforeMs, History.ExpiryListener dropping) {
     try {
       boolean more = true;
       while (more) {
@@ -153,7 +153,7 @@ final class SimArchive implements Archive {
     Written last = written();
     Written synced = disk.historySynced;
     long safe = last.file.equals(synced.file) ? synced.bytes : 0;
-    if (last.bytes <= safe || last.bytes >= MOVED_BYTES) {
+    if (last.bytes <= safe || last.bytes >= CHECKPOINT_BYTES) {
       return;
     }
     long length = safe + world.below((int) (last.bytes - safe));

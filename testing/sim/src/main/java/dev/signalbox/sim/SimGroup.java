@@ -20,7 +20,7 @@ final class SimGroup {
   private static final long ELECTION_NS = 400_000_000;
 
   /** A leader may step down after this long without responses from a quorum. */
-  private static final long LONELY_NS = 1_000_000_000;
+  private static final long STEP_DOWN_NS = 1_000_000_000;
 
   private final World world;
   private final List<byte[]> entries = new ArrayList<>();
@@ -172,12 +172,12 @@ final class SimGroup {
 
   long commit(SimMember leader, byte[] entry) {
     entries.add(entry);
-    spread(leader);
+    replicate(leader);
     return entries.size();
   }
 
   /** Replicates missing entries to the reachable followers, which apply them later. */
-  private void spread(SimMember leader) {
+  private void replicate(SimMember leader) {
     for (int to = 0; to < SIZE; to++) {
       SimMember follower = members[to];
       if (follower != null && talk(leader.number(), to)) {
@@ -207,7 +207,7 @@ final class SimGroup {
     }
     SimMember leader = elected;
     if (leader != null && leader.life().awake() && leader.log().leading()) {
-      spread(leader);
+      replicate(leader);
     }
     int first = world.below(SIZE);
     for (int i = 0; i < SIZE; i++) {
@@ -221,17 +221,17 @@ final class SimGroup {
         return true;
       }
     }
-    return !answered(number, LONELY_NS) && world.chance(0.01);
+    return !answered(number, STEP_DOWN_NS) && world.chance(0.01);
   }
 
   private void elect(int candidate) {
     SimMember member = members[candidate];
-    if (member == null || !deaf(candidate) || !world.chance(0.3)) {
+    if (member == null || !electionTimedOut(candidate) || !world.chance(0.3)) {
       return;
     }
     List<Integer> voters = new ArrayList<>();
     for (int voter = 0; voter < SIZE; voter++) {
-      if (talk(candidate, voter) && deaf(voter) && stored[voter] <= stored[candidate]) {
+      if (talk(candidate, voter) && electionTimedOut(voter) && stored[voter] <= stored[candidate]) {
         voters.add(voter);
       }
     }
@@ -253,7 +253,7 @@ final class SimGroup {
   }
 
   /** Whether the member is running and its election timeout has passed. */
-  private boolean deaf(int number) {
+  private boolean electionTimedOut(int number) {
     return awake(number) && world.nanos() - heardNs[number] >= ELECTION_NS;
   }
 

@@ -128,7 +128,7 @@ final class SimMember implements Served {
     log.open(machine.disk());
     shared.group().join(this);
     life.every(TICK_MS, node::tick);
-    life.every(LEASE_ROUND_MS, this::keepWorking);
+    life.every(LEASE_ROUND_MS, this::renewLease);
     life.every(WRITE_MS, archive::write);
     life.every(1_000 + shared.world().below(3_000), () -> log.takeSnapshot(machine.disk()));
   }
@@ -147,7 +147,7 @@ final class SimMember implements Served {
   }
 
   /** Renews the worker's lease. As in production, the lease is timed from before the request. */
-  private void keepWorking() {
+  private void renewLease() {
     int leader = shared.group().leaderFor(number());
     if (node.leads() || leader < 0 || leader == number()) {
       return;

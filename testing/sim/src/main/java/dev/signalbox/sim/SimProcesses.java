@@ -32,7 +32,7 @@ final class SimProcesses {
   private final World world;
   private final Checker checker;
   private final Bug bug;
-  private final FakeProcesses place;
+  private final FakeProcesses processes;
   private final SimOutputs outputs;
   private final Path directory;
   private final SimClock clock;
@@ -70,15 +70,15 @@ final class SimProcesses {
     this.directory = directory;
     this.clock = clock;
     outputs = checker.outputs();
-    place = new FakeProcesses(outputs::append, world.trueMs());
+    processes = new FakeProcesses(outputs::append, world.trueMs());
   }
 
-  FakeProcesses place() {
-    return place;
+  FakeProcesses processes() {
+    return processes;
   }
 
   boolean lives(AttemptKey key) {
-    return place.lives(key);
+    return processes.lives(key);
   }
 
   /** Returns the attempt's actual outcome; empty if it is unfinished or unknown. */
@@ -93,14 +93,14 @@ final class SimProcesses {
 
   /** Returns the running attempts. */
   List<AttemptKey> living() {
-    maybeLiving.removeIf(key -> !place.lives(key));
+    maybeLiving.removeIf(key -> !processes.lives(key));
     return List.copyOf(maybeLiving);
   }
 
   /** Simulates the loss of the supervisor and all its attempts. */
   void loseAll() {
     world.trace("keeper lost");
-    place.loseAll();
+    processes.loseAll();
     rejected.clear();
   }
 
@@ -112,11 +112,11 @@ final class SimProcesses {
     world.trace("reboot");
     files.forEach(
         (key, file) -> {
-          if (place.lives(key)) {
+          if (processes.lives(key)) {
             outputs.tear(file, world);
           }
         });
-    place.loseAll();
+    processes.loseAll();
     rejected.clear();
     Set<AttemptKey> journal = new LinkedHashSet<>(remembered);
     journal.removeIf(key -> world.chance(0.3));
@@ -154,8 +154,8 @@ final class SimProcesses {
   private void endIfOver() {
     if (leaseOver() && !living().isEmpty()) {
       world.trace("lease over", living().size());
-      place.advance(world.trueMs());
-      place.loseAll();
+      processes.advance(world.trueMs());
+      processes.loseAll();
     }
   }
 
@@ -164,8 +164,8 @@ final class SimProcesses {
    * crashes.
    */
   Engine open(AttemptListener listener, Consumer<Runnable> life) {
-    Told told = new Told(listener, life);
-    FakeEngine executor = new FakeEngine(place, told);
+    DelayingListener told = new DelayingListener(listener, life);
+    FakeEngine executor = new FakeEngine(processes, told);
     newest = executor;
     if (bug == Bug.REBOOT_REMEMBERED && beforeReboot != null) {
       anotherIncarnation();
@@ -186,16 +186,16 @@ final class SimProcesses {
   /** Intercepts every call to the fake engine. */
   private final class Watched implements Engine {
     private final Engine executor;
-    private final Told told;
+    private final DelayingListener told;
 
-    Watched(Engine executor, Told told) {
+    Watched(Engine executor, DelayingListener told) {
       this.executor = executor;
       this.told = told;
     }
 
     @Override
     public void start(AttemptOrder order) {
-      place.advance(world.trueMs());
+      processes.advance(world.trueMs());
       if (leaseOver()) {
         rejected.add(order.key());
       }
@@ -210,7 +210,7 @@ final class SimProcesses {
 
     @Override
     public Set<AttemptKey> recover(Set<AttemptKey> expected) {
-      place.advance(world.trueMs());
+      processes.advance(world.trueMs());
       for (AttemptKey key : living()) {
         Violation.unless(expected.contains(key), "I3", key, " lives, and nobody knows");
       }
@@ -250,7 +250,7 @@ final class SimProcesses {
 
     @Override
     public void stop(AttemptKey key, StopReason reason, long graceMs) {
-      place.advance(world.trueMs());
+      processes.advance(world.trueMs());
       world.trace("stop", key);
       executor.stop(key, reason, graceMs);
     }
@@ -267,7 +267,7 @@ final class SimProcesses {
 
     @Override
     public void forget(AttemptKey key) {
-      Violation.unless(!place.lives(key), "I3", key, " is forgotten while it lives");
+      Violation.unless(!processes.lives(key), "I3", key, " is forgotten while it lives");
       remembered.remove(key);
       rejected.remove(key);
       executor.forget(key);
@@ -280,12 +280,12 @@ final class SimProcesses {
   }
 
   /** Records each event immediately, and notifies the server after a delay. */
-  private final class Told implements AttemptListener {
+  private final class DelayingListener implements AttemptListener {
     private final AttemptListener listener;
     private final Consumer<Runnable> life;
     private final Map<AttemptKey, Long> lastNs = new HashMap<>();
 
-    Told(AttemptListener listener, Consumer<Runnable> life) {
+    DelayingListener(AttemptListener listener, Consumer<Runnable> life) {
       this.listener = listener;
       this.life = life;
     }

@@ -38,15 +38,15 @@ final class Simulation implements SimulatedSystem {
   /**
    * The parameters of a simulation.
    * @param steps the number of events before faults stop
-   * @param tells whether the result includes a trace of all events
+   * @param tracing whether the result includes a trace of all events
    * @param cluster whether there are several members
    */
   record Settings(
-      long seed, long steps, Bug bug, boolean tells, boolean cluster, Workload workload) {
+      long seed, long steps, Bug bug, boolean tracing, boolean cluster, Workload workload) {
     static final long STEPS_DEFAULT = 800;
 
-    Settings(long seed, long steps, Bug bug, boolean tells) {
-      this(seed, steps, bug, tells, bug.ofCluster(), bug.workload());
+    Settings(long seed, long steps, Bug bug, boolean tracing) {
+      this(seed, steps, bug, tracing, bug.ofCluster(), bug.workload());
     }
 
     static Settings ofCluster(long seed, Bug bug) {
@@ -97,7 +97,7 @@ final class Simulation implements SimulatedSystem {
   /** Runs one simulation and deletes its files. */
   static Result run(Settings settings) throws IOException {
     Path dir = SimDisk.newRoot();
-    World world = new World(settings.seed(), settings.tells());
+    World world = new World(settings.seed(), settings.tracing());
     Checker checker = new Checker(world, settings.workload());
     SimulatedSystem living =
         settings.cluster()
@@ -178,7 +178,7 @@ final class Simulation implements SimulatedSystem {
     node.log().leadAgain(500);
     long until = world.trueMs() + PEACE_MS;
     long earliest = world.trueMs() + settings.workload().drainMs();
-    while ((somethingGoesOn() || world.trueMs() < earliest) && world.trueMs() < until) {
+    while ((hasWork() || world.trueMs() < earliest) && world.trueMs() < until) {
       checker.places().next(world);
     }
     // Let the operations finish that were in flight when the last run ended.
@@ -189,7 +189,7 @@ final class Simulation implements SimulatedSystem {
   }
 
   /** Whether work remains, including a backfill whose next run has not started. */
-  private boolean somethingGoesOn() {
+  private boolean hasWork() {
     return checker.busy() || !node.node().backfills().live().isEmpty();
   }
 

@@ -12,18 +12,18 @@ final class World {
   private static final long START_MS = 1_700_000_000_000L;
   private static final long NS_PER_MS = 1_000_000;
 
-  private record Happening(long atNs, long order, Runnable what) implements Comparable<Happening> {
+  private record ScheduledEvent(long atNs, long order, Runnable what) implements Comparable<ScheduledEvent> {
     @Override
-    public int compareTo(Happening other) {
+    public int compareTo(ScheduledEvent other) {
       int byTime = Long.compare(atNs, other.atNs);
       return byTime != 0 ? byTime : Long.compare(order, other.order);
     }
   }
 
   private final Random random;
-  private final PriorityQueue<Happening> queue = new PriorityQueue<>();
+  private final PriorityQueue<ScheduledEvent> queue = new PriorityQueue<>();
   private final List<String> trace = new ArrayList<>();
-  private final boolean tells;
+  private final boolean tracing;
   private long nowNs = 1;
   private long wallOffsetMs;
   private long order;
@@ -31,11 +31,11 @@ final class World {
   private long hash = 0xcbf29ce484222325L;
   private boolean faults = true;
 
-  World(long seed, boolean tells) {
+  World(long seed, boolean tracing) {
     // Mix the bits, or consecutive seeds would give similar first numbers.
     long mixed = (seed + 1) * 0x9e3779b97f4a7c15L;
     random = new Random(mixed ^ (mixed >>> 29));
-    this.tells = tells;
+    this.tracing = tracing;
   }
 
   // ---- time ----------------------------------------------------------------------------------
@@ -60,12 +60,12 @@ final class World {
   void after(long ms, Runnable what) {
     // Add jitter, so that events do not all coincide.
     long jitterNs = random.nextInt((int) NS_PER_MS);
-    queue.add(new Happening(nowNs + ms * NS_PER_MS + jitterNs, order++, what));
+    queue.add(new ScheduledEvent(nowNs + ms * NS_PER_MS + jitterNs, order++, what));
   }
 
   /** Schedules an event. Events with equal times run in insertion order. */
   void at(long ns, Runnable what) {
-    queue.add(new Happening(Math.max(ns, nowNs), order++, what));
+    queue.add(new ScheduledEvent(Math.max(ns, nowNs), order++, what));
   }
 
   /**
@@ -73,7 +73,7 @@ final class World {
    * is none.
    */
   long nextMs() {
-    Happening next = queue.peek();
+    ScheduledEvent next = queue.peek();
     return next == null ? Long.MAX_VALUE : START_MS + next.atNs / NS_PER_MS;
   }
 
@@ -83,7 +83,7 @@ final class World {
 
   /** Runs the next event. */
   void step() {
-    Happening next = queue.remove();
+    ScheduledEvent next = queue.remove();
     nowNs = Math.max(nowNs, next.atNs);
     happened++;
     next.what.run();
@@ -138,7 +138,7 @@ final class World {
       h = h * 0x100000001b3L ^ detail.hashCode();
     }
     hash = h;
-    if (tells) {
+    if (tracing) {
       StringBuilder line = new StringBuilder().append(nowNs / NS_PER_MS).append(' ').append(what);
       for (Object detail : details) {
         line.append(' ').append(detail);

@@ -62,7 +62,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   // The latest waiting reason of each attempt. Only its report is retried.
   private final Map<AttemptKey, String> waits = new ConcurrentHashMap<>();
   // The engine of each attempt. Confined to the {@code orders} executor.
-  private final Map<AttemptKey, Engine> places = new HashMap<>();
+  private final Map<AttemptKey, Engine> enginesByAttempt = new HashMap<>();
 
   private final Map<AttemptKey, EndReports> endReports = new ConcurrentHashMap<>();
 
@@ -129,7 +129,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               delayed.remove(stop.key());
               // The grace period replaces the timeout from now on.
               deadlines.end(stop.key());
-              Engine place = places.get(stop.key());
+              Engine place = enginesByAttempt.get(stop.key());
               if (place == null) {
                 ended(stop.key(), reason(stop.cause()).outcome(""), 0, 0);
               } else {
@@ -157,7 +157,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               deadlines.end(key);
               endReports.remove(key);
               reports.forget(key);
-              Engine place = places.remove(key);
+              Engine place = enginesByAttempt.remove(key);
               if (place != null) {
                 how.accept(place, key);
               }
@@ -167,7 +167,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   @Override
   public CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
     return CompletableFuture.supplyAsync(
-            () -> Optional.ofNullable(places.get(key)), context.orders())
+            () -> Optional.ofNullable(enginesByAttempt.get(key)), context.orders())
         .thenCompose(
             place ->
                 place.isPresent()
@@ -179,7 +179,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     Map<Engine, Set<AttemptKey>> expected = new HashMap<>();
     engines.values().forEach(engine -> expected.put(engine, new HashSet<>()));
     for (Held attempt : held) {
-      Engine place = placeOf(attempt);
+      Engine place = engineOf(attempt);
       Optional<List<String>> masked = recoverMasks(attempt);
       if (place == null) {
         ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
@@ -199,7 +199,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     // Start no attempt until every engine has recovered.
     Set<AttemptKey> never = new HashSet<>();
     expected.forEach((engine, keys) -> never.addAll(engine.recover(keys)));
-    credentials.ifPresent(all -> all.retain(places.keySet()));
+    credentials.ifPresent(all -> all.retain(enginesByAttempt.keySet()));
     for (Held attempt : held) {
       if (never.contains(attempt.key())) {
         neverHeardOf(attempt, period);
@@ -221,14 +221,14 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void renewTokens(Held attempt) {
-    Engine place = places.get(attempt.key());
+    Engine place = enginesByAttempt.get(attempt.key());
     if (attempt.needsCredentials() && place != null) {
       credentials.orElseThrow().startRenewing(attempt, place);
     }
   }
 
   private void assign(Held attempt, Engine place) {
-    places.put(attempt.key(), place);
+    enginesByAttempt.put(attempt.key(), place);
     reports.watch(attempt);
     endReports.put(attempt.key(), EndReports.forAttempt(attempt));
     Adoption.of(attempt.run().task(attempt.task()))
@@ -238,7 +238,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void neverHeardOf(Held attempt, LeasePeriod period) {
     Attempt known = attempt.run().task(attempt.task()).live().orElseThrow();
-    Engine place = placeOf(attempt);
+    Engine place = engineOf(attempt);
     boolean mayStart = place != null && place.mayStartAgain();
     if (known.state() == AttemptState.RUNNING && !mayStart) {
       // The attempt has started before, so a restart could run it twice.
@@ -306,7 +306,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       // The attempt could not start in time, and that is already being reported.
       return;
     }
-    Engine place = placeOf(attempt);
+    Engine place = engineOf(attempt);
     if (place == null) {
       ended(attempt.key(), EngineKinds.missing(attempt), 0, 0);
       return;
@@ -351,7 +351,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void timedOut(AttemptKey key) {
-    Engine place = places.get(key);
+    Engine place = enginesByAttempt.get(key);
     if (place != null && !ending.contains(key)) {
       LOG.warn("event=timed-out-here attempt={} reason=\"no stop order from the leader\"", key);
       place.stop(key, Engine.StopReason.TIMEOUT, 0);
@@ -364,7 +364,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
   }
 
-  private @Nullable Engine placeOf(Held attempt) {
+  private @Nullable Engine engineOf(Held attempt) {
     return engines.get(EngineKinds.of(attempt));
   }
 
@@ -428,7 +428,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void reportStarted(AttemptKey key, long startedAtMs) {
-    if (toldByItsEnd(key)) {
+    if (isCoveredByEndReport(key)) {
       return;
     }
     Uncaught.watch(
@@ -438,8 +438,8 @@ public final class Worker implements WorkerPort, AttemptListener {
                 (decision, failure) -> {
                   if (failure != null) {
                     context.later().run(() -> reportStarted(key, startedAtMs), RETRY_MS);
-                  } else if (decision instanceof Decision.Rejected && !toldByItsEnd(key)) {
-                    stopStranger(key);
+                  } else if (decision instanceof Decision.Rejected && !isCoveredByEndReport(key)) {
+                    stopUnassigned(key);
                   }
                 }));
   }
@@ -448,17 +448,17 @@ public final class Worker implements WorkerPort, AttemptListener {
    * Whether the end report, which includes the start, is pending or applied. A start report is then
    * unnecessary, and might reach another server after the end.
    */
-  private boolean toldByItsEnd(AttemptKey key) {
+  private boolean isCoveredByEndReport(AttemptKey key) {
     return ending.contains(key) || !startedMs.containsKey(key);
   }
 
   /** Stops an attempt that the replicated state does not consider live. */
-  private void stopStranger(AttemptKey key) {
+  private void stopUnassigned(AttemptKey key) {
     context
         .orders()
         .execute(
             () -> {
-              Engine place = places.get(key);
+              Engine place = enginesByAttempt.get(key);
               if (place != null && !place.isShared()) {
                 LOG.warn("event=stranger-stopped attempt={}", key);
                 place.stop(key, Engine.StopReason.CANCEL, 0);

@@ -82,7 +82,7 @@ final class Lease {
   }
 
   /** Whether lease-end requests may still need to be sent, even if no process is left. */
-  boolean hasWords() {
+  boolean hasPendingRequests() {
     return requests.hasDue() || (endNs != ENDLESS && !requests.isEmpty());
   }
 

@@ -12,7 +12,7 @@ final class PendingStatuses {
   private static final long TELL_MS = 5;
 
   private final Timers timers;
-  private final Set<SupervisedAttempt> untold = new LinkedHashSet<>();
+  private final Set<SupervisedAttempt> unsent = new LinkedHashSet<>();
 
   PendingStatuses(Timers timers) {
     this.timers = timers;
@@ -20,30 +20,30 @@ final class PendingStatuses {
 
   /** Returns the next attempt whose status must be sent, or null. */
   @Nullable SupervisedAttempt next() {
-    if (untold.isEmpty()) {
+    if (unsent.isEmpty()) {
       return null;
     }
-    SupervisedAttempt attempt = untold.iterator().next();
-    untold.remove(attempt);
-    attempt.toldNs = System.nanoTime();
+    SupervisedAttempt attempt = unsent.iterator().next();
+    unsent.remove(attempt);
+    attempt.reportedNs = System.nanoTime();
     return attempt;
   }
 
   void tell(SupervisedAttempt attempt) {
-    untold.add(attempt);
+    unsent.add(attempt);
   }
 
   /** Queues the status now, or after a short delay if one was just sent. */
   void tellSoon(SupervisedAttempt attempt) {
-    long sinceMs = (System.nanoTime() - attempt.toldNs) / 1_000_000;
+    long sinceMs = (System.nanoTime() - attempt.reportedNs) / 1_000_000;
     if (sinceMs >= TELL_MS) {
       tell(attempt);
-    } else if (!attempt.tellDue) {
-      attempt.tellDue = true;
+    } else if (!attempt.statusDue) {
+      attempt.statusDue = true;
       timers.after(
           TELL_MS - sinceMs,
           () -> {
-            attempt.tellDue = false;
+            attempt.statusDue = false;
             if (!attempt.forgotten) {
               tell(attempt);
             }
@@ -54,6 +54,6 @@ final class PendingStatuses {
   /** Stops sending the attempt's status. */
   void forget(SupervisedAttempt attempt) {
     attempt.forgotten = true;
-    untold.remove(attempt);
+    unsent.remove(attempt);
   }
 }

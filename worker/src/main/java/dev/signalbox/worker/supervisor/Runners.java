@@ -154,10 +154,10 @@ final class Runners {
    */
   void listen(SupervisedAttempt attempt, Kind kind, int line, Runnable answered) {
     attempt.kind = kind;
-    attempt.line = poller.add(line, Poller.IN, () -> hear(attempt, answered));
+    attempt.line = poller.add(line, Poller.IN, () -> readExitCode(attempt, answered));
   }
 
-  private void hear(SupervisedAttempt attempt, Runnable answered) {
+  private void readExitCode(SupervisedAttempt attempt, Runnable answered) {
     Poller.Watch line = attempt.line;
     if (line == null) {
       return;

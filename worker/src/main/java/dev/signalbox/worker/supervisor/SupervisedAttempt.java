@@ -84,9 +84,9 @@ final class SupervisedAttempt {
   long outputBytes;
 
   /** When the status was last sent, and whether a timer will send it again. */
-  long toldNs;
+  long reportedNs;
 
-  boolean tellDue;
+  boolean statusDue;
   boolean forgotten;
   boolean drainDue;
   boolean graceLookDue;

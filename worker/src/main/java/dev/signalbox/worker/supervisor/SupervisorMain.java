@@ -87,7 +87,7 @@ public final class SupervisorMain {
   }
 
   private int run() throws IOException {
-    standApart();
+    detachFromServer();
     SupervisorDirectory.create(directory);
     // Use relative paths, so that the directory can be moved together with the output files.
     libc.chdir(directory.toString());
@@ -127,7 +127,7 @@ public final class SupervisorMain {
     supervisor.recover(past.attempts(), same);
     Lease lease = new Lease(timers, supervisor::loseAll, BootClock::nanos);
     ControlSocket socket = new ControlSocket(arena, poller, supervisor, lease, listen());
-    BooleanSupplier needed = () -> socket.hasClient() || supervisor.live() > 0 || lease.hasWords();
+    BooleanSupplier needed = () -> socket.hasClient() || supervisor.live() > 0 || lease.hasPendingRequests();
     loop(poller, timers, threads, socket, needed);
     Files.deleteIfExists(HERE.resolve(SupervisorDirectory.SOCKET));
     return 0;
@@ -163,7 +163,7 @@ public final class SupervisorMain {
    * Leaves the server's session, so that signals to its terminal or group do not kill the
    * supervisor.
    */
-  private void standApart() {
+  private void detachFromServer() {
     // This fails harmlessly if the process already has its own session.
     libc.setsid();
     libc.ignore(Libc.SIGHUP);

@@ -64,7 +64,7 @@ public final class ArmadaCommand extends ClientCommand {
    * The long-poll timeout during an Armada outage. It is short because only a job change ends a
    * poll early, not a recovery.
    */
-  private static final Duration SOON = Duration.ofSeconds(1);
+  private static final Duration OUTAGE_WAIT = Duration.ofSeconds(1);
 
   private static final Set<String> ENDS =
       Set.of("SUCCEEDED", "FAILED", "CANCELLED", "PREEMPTED", "REJECTED");
@@ -169,7 +169,7 @@ public final class ArmadaCommand extends ClientCommand {
     }
     warn(answer);
     while (follow && !over(jobs, answer)) {
-      request.setWait(Times.duration(answer.getProblem().isEmpty() ? WAIT : SOON));
+      request.setWait(Times.duration(answer.getProblem().isEmpty() ? WAIT : OUTAGE_WAIT));
       terminal.flush();
       answer = ask(session, request, jobs).getAnswers(0);
       if (!target.json) {

@@ -172,7 +172,7 @@ public final class ClusterCommand extends ClientCommand {
           member.getAddress(),
           roles.get(member.getLeads() ? 0 : member.getVotes() ? 1 : 2),
           Cell.right(member.hasBehind() ? Long.toString(member.getBehind()) : "?"),
-          member.hasSilent() ? heard(member.getSilent()) : "?");
+          member.hasSilent() ? formatLastContact(member.getSilent()) : "?");
     }
 
     String outlook = info.getSurvivesLoss() ? info.getOutlook() : style.red(info.getOutlook());
@@ -184,7 +184,7 @@ public final class ClusterCommand extends ClientCommand {
   }
 
   /** Formats the time since the last contact. */
-  static String heard(com.google.protobuf.Duration since) {
+  static String formatLastContact(com.google.protobuf.Duration since) {
     Duration silent = Times.duration(since);
     return silent.compareTo(LATELY) < 0 ? "now" : Durations.show(silent) + " ago";
   }

@@ -49,7 +49,7 @@ public final class WorkersCommand extends ClientCommand {
           worker.getId(),
           worker.getRunning(),
           Cell.right(worker.getDrained() ? "drained" : Integer.toString(worker.getSlots())),
-          worker.hasSilent() ? ClusterCommand.heard(worker.getSilent()) : "?",
+          worker.hasSilent() ? ClusterCommand.formatLastContact(worker.getSilent()) : "?",
           labels(worker),
           attempts(worker));
     }

@@ -215,11 +215,11 @@ public final class NextCommand extends ClientCommand {
     try (Session session = open()) {
       GetJobRequest request =
           GetJobRequest.newBuilder().setJob(namespace.job(context, job)).build();
-      KeptJob kept = session.jobs(stub -> stub.get(request));
-      if (kept.getPaused()) {
+      KeptJob registeredJob = session.jobs(stub -> stub.get(request));
+      if (registeredJob.getPaused()) {
         note(job + " is paused: no scheduled run starts until it is resumed");
       }
-      JobDocument document = kept.getDocument();
+      JobDocument document = registeredJob.getDocument();
       Map<String, byte[]> files = new TreeMap<>();
       document.getAssetsMap().forEach((name, bytes) -> files.put(name, bytes.toByteArray()));
       return parse(

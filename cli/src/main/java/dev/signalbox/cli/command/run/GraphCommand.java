@@ -88,13 +88,13 @@ public final class GraphCommand extends ClientCommand {
         if (!e.is(ErrorCode.RUN_NOT_FOUND) || RunId.parse(of).isPresent()) {
           throw e;
         }
-        return kept(session, request.getRun());
+        return fromRegisteredJob(session, request.getRun());
       }
     }
   }
 
   /** Builds a placeholder run from a registered job that has not run yet. */
-  private Run kept(Session session, String job) {
+  private Run fromRegisteredJob(Session session, String job) {
     GetJobRequest request = GetJobRequest.newBuilder().setJob(job).build();
     JobDocument document = session.jobs(stub -> stub.get(request)).getDocument();
     Map<String, byte[]> files = new TreeMap<>();

@@ -19,13 +19,13 @@ final class InterruptPolicy {
     void cancel();
 
     /** Returns the command line that resumes following the run from the current position. */
-    String comeBack();
+    String resumeCommand();
 
     /** Shows the link to the run's page. It may have to ask the server. */
     void showLink();
 
     /** Exits the program after the delay. A later call replaces the delay. */
-    void leaveAfter(Duration time);
+    void exitAfter(Duration time);
   }
 
   private final boolean local;
@@ -56,15 +56,15 @@ final class InterruptPolicy {
           "detaching in "
               + DETACH_AFTER.toSeconds()
               + " s; the run continues. Press Ctrl-C again to cancel it. To reattach: "
-              + actions.comeBack());
-      actions.leaveAfter(DETACH_AFTER);
+              + actions.resumeCommand());
+      actions.exitAfter(DETACH_AFTER);
       actions.showLink();
     } else if (count == cancelling) {
       actions.say("cancelling the run; press Ctrl-C again to exit immediately");
-      actions.leaveAfter(cancelTime);
+      actions.exitAfter(cancelTime);
       actions.cancel();
     } else {
-      actions.leaveAfter(Duration.ZERO);
+      actions.exitAfter(Duration.ZERO);
     }
   }
 

@@ -85,7 +85,7 @@ final class RunDisplay {
     }
     RunFollowing.Ended ended = following.follow(spec);
     if (!json) {
-      if (!shape.format().isForPrograms()
+      if (!shape.format().isMachineReadable()
           && spec.getTasksList().stream().anyMatch(TaskSpec::hasJob)) {
         new AwaitedLogs(session, screen).print(accepted.getId());
       }

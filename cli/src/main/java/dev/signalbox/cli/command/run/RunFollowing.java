@@ -117,7 +117,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
   }
 
   @Override
-  public String comeBack() {
+  public String resumeCommand() {
     String there =
         session.isLocal() ? session.options() : "--server " + session.link().describe() + " ";
     return "signalbox fetch --follow " + there + follower.token();
@@ -129,7 +129,7 @@ final class RunFollowing implements InterruptPolicy.Actions {
   }
 
   @Override
-  public void leaveAfter(Duration time) {
+  public void exitAfter(Duration time) {
     long mine = nextLeaving();
     Thread.ofPlatform()
         .daemon()

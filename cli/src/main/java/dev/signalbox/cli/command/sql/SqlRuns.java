@@ -56,7 +56,7 @@ final class SqlRuns {
     Job job = session.submit(request);
     submitted(job.getId());
     JobStatus status = follow(job, view);
-    boolean silent = status.getCode() == JobStatus.Code.SUCCEEDED || view.told;
+    boolean silent = status.getCode() == JobStatus.Code.SUCCEEDED || view.errorShown;
     if (!silent) {
       screen.errLine(Outcomes.summary("run", status, ""));
       screen.settle();
@@ -142,7 +142,7 @@ final class SqlRuns {
   /** A view that records whether it has shown a statement's error. */
   private static final class ErrorWatch implements FollowView {
     private final FollowView view;
-    private boolean told;
+    private boolean errorShown;
 
     ErrorWatch(FollowView view) {
       this.view = view;
@@ -155,7 +155,7 @@ final class SqlRuns {
 
     @Override
     public void page(FetchResponse page) {
-      told |=
+      errorShown |=
           page.getResponsesList().stream()
               .anyMatch(
                   response ->

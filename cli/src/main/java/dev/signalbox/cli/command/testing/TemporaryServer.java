@@ -111,8 +111,8 @@ final class TemporaryServer implements ServerStarter, AutoCloseable {
       }
 
       @Override
-      public String lastWords() {
-        return new LauncherStarter.Started(parent, log(dataDir)).lastWords();
+      public String lastLogLine() {
+        return new LauncherStarter.Started(parent, log(dataDir)).lastLogLine();
       }
     };
   }

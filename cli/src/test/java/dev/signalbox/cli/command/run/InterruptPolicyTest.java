@@ -22,7 +22,7 @@ class InterruptPolicyTest {
         }
 
         @Override
-        public String comeBack() {
+        public String resumeCommand() {
           return "signalbox fetch --follow t1";
         }
 
@@ -32,7 +32,7 @@ class InterruptPolicyTest {
         }
 
         @Override
-        public void leaveAfter(Duration time) {
+        public void exitAfter(Duration time) {
           done.add("leave after " + time.toSeconds());
         }
       };

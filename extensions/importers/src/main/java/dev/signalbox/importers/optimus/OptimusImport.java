@@ -216,7 +216,7 @@ public final class OptimusImport {
     specs.forEach(
         (path, spec) -> {
           String namespace = namespace(path).map(fields -> fields.text("name")).orElse("");
-          OptimusJob.Made made = new OptimusJob(spec, project, namespace).make(assets(path));
+          OptimusJob.Converted made = new OptimusJob(spec, project, namespace).make(assets(path));
           made.job()
               .ifPresentOrElse(
                   job -> needs(job, path),

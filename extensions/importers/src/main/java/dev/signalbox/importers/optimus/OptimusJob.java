@@ -45,13 +45,13 @@ final class OptimusJob {
    * @param notes the points to review
    * @param job the parsed job file; empty if it is invalid, which the notes explain
    */
-  record Made(Map<String, byte[]> files, List<String> notes, Optional<Good> job) {}
+  record Converted(Map<String, byte[]> files, List<String> notes, Optional<Good> job) {}
 
   /**
    * Generates the job's files.
    * @param assets the specification's assets, by name
    */
-  Made make(Map<String, byte[]> assets) {
+  Converted make(Map<String, byte[]> assets) {
     Map<String, byte[]> all = new TreeMap<>(assets);
     OptimusPlugin plugin = project.plugins().get(spec.map("task").text("name"));
     if (plugin != null) {
@@ -74,7 +74,7 @@ final class OptimusJob {
     made.put(
         JobFile.fileName(spec.text("name")),
         (comments(about, notes) + document).getBytes(StandardCharsets.UTF_8));
-    return new Made(made, notes, job);
+    return new Converted(made, notes, job);
   }
 
   private void asset(String name, byte[] content) {

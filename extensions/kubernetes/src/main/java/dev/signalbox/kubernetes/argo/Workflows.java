@@ -81,7 +81,7 @@ public final class Workflows implements Workload.Kind {
     try {
       return change(run, workflow -> workflow.suspend(suspended)).isPresent();
     } catch (KubernetesClientException e) {
-      throw new IOException(Pods.words(e), e);
+      throw new IOException(Pods.errorMessage(e), e);
     }
   }
 
@@ -141,7 +141,7 @@ public final class Workflows implements Workload.Kind {
               "the Kubernetes cluster has no Argo Workflows, or no namespace %s: see docs/guides/argo.md"
                   .formatted(pods.namespace()));
         }
-        if (e.getCode() == INVALID && Pods.words(e).contains("Too many")) {
+        if (e.getCode() == INVALID && Pods.errorMessage(e).contains("Too many")) {
           throw new CannotRunException(
               ErrorCode.ARGO_TOO_MANY_STEPS,
               "the run has more steps than this Argo allows in a workflow, which is "

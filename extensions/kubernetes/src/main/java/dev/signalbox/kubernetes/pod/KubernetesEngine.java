@@ -257,7 +257,7 @@ public final class KubernetesEngine implements Engine {
     try {
       tools.pods().updateSecret(key, pod(key), PodSpecs.tokenKey(variable), content);
     } catch (KubernetesClientException e) {
-      throw new IOException("cannot patch the pod's Secret: " + Pods.words(e), e);
+      throw new IOException("cannot patch the pod's Secret: " + Pods.errorMessage(e), e);
     } catch (IllegalStateException e) {
       throw new IOException("the connection to Kubernetes is closed", e);
     }

@@ -78,7 +78,7 @@ public final class KubernetesProbe {
       }
       throw new IOException(
           e.getStatus() != null
-              ? Pods.words(e)
+              ? Pods.errorMessage(e)
               : Objects.requireNonNullElse(root.getMessage(), "the connection failed"),
           e);
     }

@@ -212,7 +212,7 @@ final class PodAttempt {
           Outcome.lost(
               ErrorCode.CONTAINER_FORBIDDEN,
               "the account lacks a permission listed in docs/kubernetes-role.yaml: %s"
-                  .formatted(Pods.words(e))));
+                  .formatted(Pods.errorMessage(e))));
     }
     // A pod that exists keeps running, and is worth waiting for.
     return Pods.lacksCredentials(e) && specs.isPresent() && adoption.isEmpty()
@@ -282,11 +282,11 @@ final class PodAttempt {
     try {
       workload.create(wanted, adoption);
     } catch (KubernetesClientException e) {
-      String said = Pods.words(e);
+      String said = Pods.errorMessage(e);
       if (said.contains("exceeded quota") || said.contains("status unknown for quota")) {
         throw new Workload.NotYetException("a quota is exhausted: " + said);
       }
-      if (Pods.mayPass(e)) {
+      if (Pods.isRetryable(e)) {
         throw e;
       }
       throw new CannotRunException(

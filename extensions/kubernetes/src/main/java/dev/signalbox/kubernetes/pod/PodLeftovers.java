@@ -69,7 +69,7 @@ final class PodLeftovers implements AutoCloseable {
       workload.remove();
     } catch (KubernetesClientException e) {
       LOG.info("event=not-removed cause=\"{}\"", e.toString());
-      if (!thread.isShutdown() && Pods.mayPass(e) && !Pods.lacksRight(e)) {
+      if (!thread.isShutdown() && Pods.isRetryable(e) && !Pods.lacksRight(e)) {
         var _ = thread.schedule(() -> tryRemove(workload), RETRY_MS, TimeUnit.MILLISECONDS);
       }
     }

@@ -24,7 +24,7 @@ public final class PodSecurity {
 
   /** Whether the API server has rejected a pod under that standard. */
   public static boolean isViolation(KubernetesClientException e) {
-    return Pods.words(e).contains("violates PodSecurity \"restricted");
+    return Pods.errorMessage(e).contains("violates PodSecurity \"restricted");
   }
 
   /**

@@ -59,7 +59,7 @@ public final class Pods implements AutoCloseable {
   private final ClusterConnection connection;
 
   /** The listeners for pod changes, by pod name. */
-  private final Map<String, Consumer<PodState>> told = new ConcurrentHashMap<>();
+  private final Map<String, Consumer<PodState>> listeners = new ConcurrentHashMap<>();
 
   /** The watch cache, by pod name. */
   private final Map<String, Pod> watched = new ConcurrentHashMap<>();
@@ -113,7 +113,7 @@ public final class Pods implements AutoCloseable {
   }
 
   /** Returns the API server's error message. */
-  public static String words(KubernetesClientException e) {
+  public static String errorMessage(KubernetesClientException e) {
     return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
   }
 
@@ -121,11 +121,11 @@ public final class Pods implements AutoCloseable {
    * Whether RBAC denied the call. An API server that has just started denies all calls this way.
    */
   static boolean lacksRight(KubernetesClientException e) {
-    return e.getCode() == FORBIDDEN && words(e).matches("(?s).* cannot \\w+ resource .*");
+    return e.getCode() == FORBIDDEN && errorMessage(e).matches("(?s).* cannot \\w+ resource .*");
   }
 
   /** Whether the same call may succeed later. */
-  static boolean mayPass(KubernetesClientException e) {
+  static boolean isRetryable(KubernetesClientException e) {
     int code = e.getCode();
     return lacksRight(e)
         || code < CLIENT_ERRORS
@@ -167,7 +167,7 @@ public final class Pods implements AutoCloseable {
       watched.compute(
           pod.getMetadata().getName(),
           (name, before) -> state.phase() == PodState.Phase.GONE ? null : pod);
-      Consumer<PodState> to = told.get(pod.getMetadata().getName());
+      Consumer<PodState> to = listeners.get(pod.getMetadata().getName());
       if (to != null) {
         to.accept(state);
       }
@@ -176,8 +176,8 @@ public final class Pods implements AutoCloseable {
 
   /** Registers a listener for a pod's changes. Run the result to unregister it. */
   Runnable watch(String name, Consumer<PodState> to) {
-    told.put(name, to);
-    return () -> told.remove(name, to);
+    listeners.put(name, to);
+    return () -> listeners.remove(name, to);
   }
 
   Optional<PodState> watched(String name) {
@@ -213,7 +213,7 @@ public final class Pods implements AutoCloseable {
       pods().resource(pod).dryRun().create();
       return false;
     } catch (KubernetesClientException e) {
-      if (mayPass(e) && !lacksRight(e) && e.getCode() != CONFLICT) {
+      if (isRetryable(e) && !lacksRight(e) && e.getCode() != CONFLICT) {
         throw e;
       }
       // Ignore other policies, which may accept the pod once a controller creates it.

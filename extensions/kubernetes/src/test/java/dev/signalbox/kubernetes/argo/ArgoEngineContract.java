@@ -69,7 +69,7 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   }
 
   @Override
-  protected boolean partsStreams() {
+  protected boolean separatesStreams() {
     return false;
   }
 

@@ -39,7 +39,7 @@ final class RealArgoEngineTest extends ArgoEngineContract {
     assertThat(recorder.awaitEnd(key(1)).exitCode()).isEqualTo(3);
     AttemptKey next = new AttemptKey(key(1).run(), "next", 1, 2);
     current().start(order(next, new Action.Script("sleep 31; echo done")));
-    argo.await("the second step has ended", () -> recorder.told(next).outcome != null);
+    argo.await("the second step has ended", () -> recorder.recorded(next).outcome != null);
     assertThat(stdout(next)).isEqualTo("done\n");
     assertThat(argo.pods().list().getItems()).hasSize(2);
     assertThat(argo.kubectl("get", "workflows", "-ojsonpath={..displayName}{..message}"))

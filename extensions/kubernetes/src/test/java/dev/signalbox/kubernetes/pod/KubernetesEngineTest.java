@@ -93,7 +93,7 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Override
-  protected boolean partsStreams() {
+  protected boolean separatesStreams() {
     return false;
   }
 
@@ -222,7 +222,7 @@ final class KubernetesEngineTest extends ProgramContract {
     try {
       Files.createFile(directory.resolve("go"));
       current().start(order(other, new Action.Script("echo later")));
-      recorder.await(() -> recorder.told(other).waits.startsWith("SB-CONTAINER-503"));
+      recorder.await(() -> recorder.recorded(other).waits.startsWith("SB-CONTAINER-503"));
       Thread.sleep(Boolean.getBoolean(Recorder.LONG) ? 60_000 : 0);
     } finally {
       namespace.cluster().restartApiServer();
@@ -324,7 +324,7 @@ final class KubernetesEngineTest extends ProgramContract {
     namespace.kubectl("create", "quota", "none", "--hard=pods=0");
     namespace.await("quota/none", ".status.used.pods", "0");
     current().start(order(KEY, new Action.Script("true")));
-    recorder.await(() -> recorder.told(KEY).waits.contains("quota"));
+    recorder.await(() -> recorder.recorded(KEY).waits.contains("quota"));
     namespace.kubectl("delete", "quota", "none");
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
   }

@@ -87,7 +87,7 @@ public final class Select {
   private static SQLException withReason(Context context, String sql, SQLException error)
       throws SQLException, IOException {
     Database database = context.database();
-    String prefix = context.cancellation().cancelled() ? "" : database.asksWhy(error);
+    String prefix = context.cancellation().cancelled() ? "" : database.diagnosticPrefix(error);
     if (prefix.isEmpty()) {
       return error;
     }

@@ -167,7 +167,7 @@ public final class JobKeys {
               "concurrency",
               ConcurrencyKeys.TYPE,
               "The job's [concurrency limit](../guides/limits.md#job-concurrency): `3`, or `${params.customer}` for one run at a time for each customer.")
-          .from(job -> job.spec().limits().ofRuns() ? job.spec().limits() : null);
+          .from(job -> job.spec().limits().limitsConcurrency() ? job.spec().limits() : null);
   public static final Key<Job, Integer> AT_MOST =
       TABLE
           .key(

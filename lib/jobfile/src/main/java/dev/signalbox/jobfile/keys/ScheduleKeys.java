@@ -162,7 +162,7 @@ public final class ScheduleKeys {
             OVERLAP.get(map));
     return withCalendar(
         schedule
-            .but(except(map), JITTER.get(map))
+            .withExceptAndJitter(except(map), JITTER.get(map))
             .withDst(DST.get(map))
             .withBackfillStart(
                 BACKFILL_START

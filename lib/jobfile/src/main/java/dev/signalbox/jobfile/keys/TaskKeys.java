@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.access.TaskVariables;
 import java.util.stream.Stream;
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
@@ -44,7 +45,17 @@ import org.jspecify.annotations.Nullable;
 public final class TaskKeys {
   public static final KeyTable<TaskSpec> TABLE = new KeyTable<>("task");
 
-  public static final KeyTable<Void> RANGE = new KeyTable<>("range");
+    private static final String SEPARATE_RUN =
+      "`job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends ";
+
+  private static final Type<List<String>> VARIABLES =
+      oneOrMore(
+          name ->
+              !name.isNull()
+                  && (name.text().equals(TaskVariables.ALL) || Bounds.isVariable(name.text())),
+          "names of variables, or \"*\" for all");
+
+public static final KeyTable<Void> RANGE = new KeyTable<>("range");
   private static final Type<Integer> INTEGER = integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
   public static final Key<Void, Integer> FROM =
       RANGE.key("from", INTEGER, "The first item.").required();
@@ -232,7 +243,12 @@ public final class TaskKeys {
               "A scripted outcome for tests. A server rejects it unless its configuration allows it.")
           .alwaysWritten()
           .from(action(Action.Fake.class, Action.Fake::script));
-  public static final Key<TaskSpec, String> JOB = CallKeys.job(TABLE);
+  public static final Key<TaskSpec, String> JOB = TABLE
+        .key(
+            "job",
+            Type.FULL_NAME,
+            "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
+        .from(action(Action.JobCall.class, Action.JobCall::name));
   public static final Key<TaskSpec, Object> PARAMS =
       TABLE
           .key(
@@ -240,8 +256,14 @@ public final class TaskKeys {
               Type.VALUE.map(),
               "The parameters for `job`, the arguments for `python`, or the variables for `dbt`.")
           .from(TaskKeys::writeParams);
-  public static final Key<TaskSpec, Boolean> WAIT = CallKeys.waits(TABLE);
-  public static final Key<TaskSpec, Boolean> SEPARATE = CallKeys.separate(TABLE);
+  public static final Key<TaskSpec, Boolean> WAIT = TABLE
+        .key("wait", BOOLEAN, "If `false`, " + SEPARATE_RUN + "at once.")
+        .byDefault(true)
+        .from(task -> !task.startsRun());
+  public static final Key<TaskSpec, Boolean> SEPARATE = TABLE
+        .key("separate", BOOLEAN, "If `true`, " + SEPARATE_RUN + "as that run does.")
+        .byDefault(false)
+        .from(task -> task.action() instanceof Action.AwaitedJob);
   public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key(
@@ -355,8 +377,14 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
   public static final Key<TaskSpec, Map<String, String>> DESCRIPTIONS =
       DatasetKeys.descriptions(TABLE);
   public static final Key<TaskSpec, List<String>> SENDS = DatasetKeys.sends(TABLE);
-  static final Key<TaskSpec, List<String>> READS_VARS = VariableKeys.reads(TABLE);
-  static final Key<TaskSpec, List<String>> SETS_VARS = VariableKeys.sets(TABLE);
+  static final Key<TaskSpec, List<String>> READS_VARS = option(
+        "reads-vars", VARIABLES,
+        TaskOption.READS_VARS,
+        "The [variables](../guides/variables.md#variables-that-tasks-set) that each attempt gets with their current values, or `\"*\"` for all.");
+  static final Key<TaskSpec, List<String>> SETS_VARS = option(
+        "sets-vars", VARIABLES,
+        TaskOption.SETS_VARS,
+        "The variables that the task may set or delete, or `\"*\"` for all.");
   static final Key<TaskSpec, PoolUse> POOL =
       option(
           "pool",

@@ -212,15 +212,15 @@ final class ForEach {
     List<TaskSpec> tasks = defer(written);
     Set<String> taken = new HashSet<>();
     tasks.forEach(task -> taken.add(task.name()));
-    Map<String, List<TaskSpec>> made = new LinkedHashMap<>();
+    Map<String, List<TaskSpec>> itemsByLoop = new LinkedHashMap<>();
     for (TaskSpec task : tasks) {
       Items of = items.get(task.name());
-      made.put(task.name(), of == null ? List.of(task) : copies(task, of, taken));
+      itemsByLoop.put(task.name(), of == null ? List.of(task) : copies(task, of, taken));
     }
     List<TaskSpec> expanded = new ArrayList<>();
     for (TaskSpec task : tasks) {
-      List<TaskSpec> copies = made.getOrDefault(task.name(), List.of());
-      String[] needs = needs(task, made);
+      List<TaskSpec> copies = itemsByLoop.getOrDefault(task.name(), List.of());
+      String[] needs = needs(task, itemsByLoop);
       // Each copy needs every copy of the tasks before it.
       long added = TaskSize.ofTexts(List.of(needs)) - TaskSize.ofTexts(task.needs());
       Optional<Items> cause =
@@ -233,9 +233,9 @@ final class ForEach {
     return expanded;
   }
 
-  private static String[] needs(TaskSpec task, Map<String, List<TaskSpec>> made) {
+  private static String[] needs(TaskSpec task, Map<String, List<TaskSpec>> itemsByLoop) {
     return task.needs().stream()
-        .flatMap(need -> made.getOrDefault(need, List.of()).stream())
+        .flatMap(need -> itemsByLoop.getOrDefault(need, List.of()).stream())
         // One more than is allowed, so that the check of the job reports it.
         .limit(Bounds.NEEDS_MAX + 1)
         .map(TaskSpec::name)

@@ -168,7 +168,7 @@ class ScheduleTimesTest {
 
   @Test
   void excludedDaysHaveNoTickAndJoinTheNextWindow() {
-    Schedule daily = plan("0 6 * * *").schedule().but(List.of("2026-12-25", "2026-12-26"), 0);
+    Schedule daily = plan("0 6 * * *").schedule().withExceptAndJitter(List.of("2026-12-25", "2026-12-26"), 0);
     long fromMs = Instant.parse("2026-12-24T12:00:00Z").toEpochMilli();
     Tick next = new ScheduleTimes(daily).after(fromMs, 1).ticks().getFirst();
     assertThat(next.text()).isEqualTo("2026-12-27T06:00:00Z");

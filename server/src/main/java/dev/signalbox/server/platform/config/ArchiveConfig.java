@@ -12,7 +12,7 @@ import java.util.Optional;
 public record ArchiveConfig(Optional<BucketUrl> url, Duration after) {
   static ArchiveConfig from(Settings settings, S3Config s3) {
     Optional<BucketUrl> url =
-        settings.oneUnshown(
+        settings.oneRedacted(
             "archive.url", "none", text -> S3Config.given(text).map(BucketUrl::parse));
     if (url.isPresent() && s3.endpoint().isEmpty()) {
       settings.reject("archive.url", "needs s3.endpoint");

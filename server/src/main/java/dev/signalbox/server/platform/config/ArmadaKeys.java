@@ -48,7 +48,7 @@ public record ArmadaKeys(
     Optional<Path> ca = settings.one("armada.ca", NONE, orNone(ServerConfig::path));
     Optional<String> user = settings.one("armada.user", NONE, orNone(Function.identity()));
     Optional<String> password =
-        settings.oneUnshown("armada.password", NONE, orNone(DataSourceConfig::passwordReference));
+        settings.oneRedacted("armada.password", NONE, orNone(DataSourceConfig::passwordReference));
     Optional<URI> service = settings.one("armada.token-url", NONE, orNone(ArmadaKeys::url));
     Optional<String> scope = settings.one("armada.token-scope", NONE, orNone(Function.identity()));
     List<String> command = settings.many("armada.token-command", Function.identity());

@@ -12,8 +12,8 @@ public record OpenLineageConfig(String url, String apiKey, String namespace) {
 
   static OpenLineageConfig from(Settings settings) {
     return new OpenLineageConfig(
-        settings.oneUnshown("openlineage.url", NONE, OpenLineageConfig::parseUrl),
-        settings.oneUnshown(
+        settings.oneRedacted("openlineage.url", NONE, OpenLineageConfig::parseUrl),
+        settings.oneRedacted(
             "openlineage.api-key",
             NONE,
             text -> text.equals(NONE) ? "" : DataSourceConfig.passwordReference(text)),

@@ -40,15 +40,15 @@ public record S3Config(
 
   static S3Config from(Settings settings, Map<String, String> variables) {
     String accessKey =
-        settings.oneUnshown("s3.access-key", ACCESS_KEY, DataSourceConfig::passwordReference);
+        settings.oneRedacted("s3.access-key", ACCESS_KEY, DataSourceConfig::passwordReference);
     // The environment's session token is valid only with the environment's access key.
     String automatic = accessKey.equals(ACCESS_KEY) ? sessionTokenIn(variables) : "";
     return new S3Config(
-        settings.oneUnshown("s3.endpoint", NONE, text -> given(text).map(S3Config::parseEndpoint)),
+        settings.oneRedacted("s3.endpoint", NONE, text -> given(text).map(S3Config::parseEndpoint)),
         settings.one("s3.region", REGION, S3Config::parseRegion),
         accessKey,
-        settings.oneUnshown("s3.secret-key", SECRET_KEY, DataSourceConfig::passwordReference),
-        settings.oneUnshown(
+        settings.oneRedacted("s3.secret-key", SECRET_KEY, DataSourceConfig::passwordReference),
+        settings.oneRedacted(
             "s3.session-token",
             AUTO,
             text ->

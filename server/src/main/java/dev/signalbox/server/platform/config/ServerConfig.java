@@ -173,7 +173,7 @@ public record ServerConfig(
             grpc,
             settings.one("http", "127.0.0.1:7080", listen),
             settings.many("http-hosts", ServerConfig::hostName),
-            settings.oneUnshown("public-url", "none", PublicUrl::setting),
+            settings.oneRedacted("public-url", "none", PublicUrl::setting),
             settings.many("trusted-proxies", Network::parse),
             tls,
             trusted,

@@ -54,7 +54,7 @@ final class Settings {
   }
 
   /** Like {@link #one}, but error messages omit the value, which may contain a secret. */
-  <T> T oneUnshown(String key, String defaultText, Function<String, T> parser) {
+  <T> T oneRedacted(String key, String defaultText, Function<String, T> parser) {
     unshown.add(key);
     return one(key, defaultText, parser);
   }

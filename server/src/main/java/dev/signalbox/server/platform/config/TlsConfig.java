@@ -46,7 +46,7 @@ public record TlsConfig(
             "90d",
             ServerConfig.duration(Duration.ofSeconds(5), Duration.ofDays(825))),
         settings.one("tls.required", "true", ServerConfig::yesOrNo),
-        settings.oneUnshown("join-token", "none", TlsConfig::joinToken),
+        settings.oneRedacted("join-token", "none", TlsConfig::joinToken),
         settings.one("bootstrap", "none", TlsConfig::file).map(BootstrapDirectory::new));
   }
 

@@ -66,7 +66,7 @@ public final class Leader {
   private boolean findingOffTimes;
 
   /** Whether the last PassTime command made no progress, for example for lack of capacity. */
-  private boolean inVain;
+  private boolean madeNoProgress;
 
   private boolean settingClock;
   private boolean settingLease;
@@ -123,7 +123,7 @@ public final class Leader {
     switch (command) {
       case ClusterCommand.PassTime passed -> {
         timePasses = false;
-        inVain = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
+        madeNoProgress = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
       }
       case ClusterCommand.SetClock set -> settingClock = false;
       case QueueCommand.SetLease set -> settingLease = false;
@@ -248,12 +248,12 @@ public final class Leader {
 
   /** The time until the next timer is due, between {@link #MOMENT_MS} and {@code maxMs}. */
   public long idleMs(long maxMs) {
-    if (!state.plans().wanting(1).isEmpty()
+    if (!state.plans().needsTicks(1).isEmpty()
         || state.datasets().incompleteOffTimes().findAny().isPresent()) {
       return MOMENT_MS;
     }
     OptionalLong due = state.nextDueMs();
-    if (due.isEmpty() || inVain) {
+    if (due.isEmpty() || madeNoProgress) {
       return maxMs;
     }
     return Math.clamp(due.getAsLong() - clock.leader().millis(), MOMENT_MS, maxMs);
@@ -273,7 +273,7 @@ public final class Leader {
    */
   private void findTicks() {
     long nowMs = clock.leader().millis() + clock.leader().aheadMs();
-    for (Plan plan : state.plans().wanting(PLANS_MAX)) {
+    for (Plan plan : state.plans().needsTicks(PLANS_MAX)) {
       if (finding.add(plan.job())) {
         ScheduleTimes.Found found =
             new ScheduleTimes(plan.schedule()).next(plan, nowMs, TICKS_AHEAD);

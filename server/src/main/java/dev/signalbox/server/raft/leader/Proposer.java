@@ -36,16 +36,16 @@ public final class Proposer {
   private final ArrayDeque<Proposal> clients = new ArrayDeque<>();
   private final ArrayDeque<Proposal> internals = new ArrayDeque<>();
   private long queuedBytes;
-  private int underWay;
+  private int inFlight;
   private long lastEntryMs;
 
   /**
    * Limits on pending work.
-   * @param entriesUnderWay the maximum number of log entries in flight
+   * @param entriesInFlight the maximum number of log entries in flight
    * @param queuedBytesMax the size of queued client commands beyond which they are rejected as
    * OVERLOADED
    */
-  public record Limits(int entriesUnderWay, long queuedBytesMax) {}
+  public record Limits(int entriesInFlight, long queuedBytesMax) {}
 
   /** A pending command, already encoded by the proposing thread. */
   private record Proposal(
@@ -119,7 +119,7 @@ public final class Proposer {
       CompletionStage<Void> appended;
       // Dequeues and appends under one lock, so that entries keep the order of their commands.
       synchronized (this) {
-        if (underWay >= limits.entriesUnderWay() || (underWay > 0 && shouldWaitForMore())) {
+        if (inFlight >= limits.entriesInFlight() || (inFlight > 0 && shouldWaitForMore())) {
           return;
         }
         // Internal commands go first, because they finish running work and so free capacity.
@@ -131,7 +131,7 @@ public final class Proposer {
         if (taken.isEmpty()) {
           return;
         }
-        underWay++;
+        inFlight++;
         startMs = clock.millis();
         appended = append(taken, origin);
       }
@@ -195,7 +195,7 @@ public final class Proposer {
 
   private void completed(List<Proposal> batch, long startMs, Throwable failure) {
     synchronized (this) {
-      underWay--;
+      inFlight--;
       lastEntryMs = clock.millis() - startMs;
     }
     if (failure != null) {

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  */
 public final class DiskGate {
   /** How long the free space is cached, to avoid a system call for each entry. */
-  private static final long LOOK_AGE_MAX_NS = 2_000_000;
+  private static final long SAMPLE_AGE_MAX_NS = 2_000_000;
 
   /** Measures disk space. Tests supply a fake. */
   public interface SpaceProbe {
@@ -59,9 +59,9 @@ public final class DiskGate {
   private final LongSupplier nanoClock;
   private final long clientFreeMin;
   private final long hardFreeMin;
-  private volatile Look look;
+  private volatile SpaceSample look;
 
-  private record Look(long usable, long atNs) {}
+  private record SpaceSample(long usable, long atNs) {}
 
   /**
    * Creates a gate for the directory's file system.
@@ -75,7 +75,7 @@ public final class DiskGate {
     long total = probe.totalBytes();
     this.hardFreeMin = Math.min(limits.hardFreeMin(), total / 50) + reserve;
     this.clientFreeMin = Math.max(hardFreeMin, Math.min(limits.clientFreeMin(), total / 10));
-    this.look = new Look(probe.usableBytes(), nanoClock.getAsLong());
+    this.look = new SpaceSample(probe.usableBytes(), nanoClock.getAsLong());
   }
 
   /**
@@ -100,9 +100,9 @@ public final class DiskGate {
   }
 
   private long usable() {
-    Look last = look;
+    SpaceSample last = look;
     long now = nanoClock.getAsLong();
-    if (now - last.atNs < LOOK_AGE_MAX_NS) {
+    if (now - last.atNs < SAMPLE_AGE_MAX_NS) {
       return last.usable;
     }
     long usable;
@@ -112,7 +112,7 @@ public final class DiskGate {
       // Treat a disk that cannot be queried as full.
       usable = 0;
     }
-    look = new Look(usable, now);
+    look = new SpaceSample(usable, now);
     return usable;
   }
 

@@ -90,9 +90,9 @@ public final class AttachedWorker {
       port.begin(held);
       state.dueEffects(id).stream()
           .filter(Effect.StopAttempt.class::isInstance)
-          .forEach(stop -> tell(stop, state));
+          .forEach(stop -> deliver(stop, state));
     } else if (!worked) {
-      state.dueEffects(id).forEach(effect -> tell(effect, state));
+      state.dueEffects(id).forEach(effect -> deliver(effect, state));
     }
   }
 
@@ -107,7 +107,7 @@ public final class AttachedWorker {
   }
 
   /** Delivers the effect if it is addressed to this worker. */
-  void tell(Effect effect, State state) {
+  void deliver(Effect effect, State state) {
     if (leaseEndNs == null || !effect.worker().equals(id)) {
       return;
     }

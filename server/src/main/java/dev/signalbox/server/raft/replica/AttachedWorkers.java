@@ -97,7 +97,7 @@ public final class AttachedWorkers {
     for (Effect effect : effects) {
       AttachedWorker worker = attached.get(effect.worker());
       if (worker != null) {
-        worker.tell(effect, state.get());
+        worker.deliver(effect, state.get());
       }
     }
   }
@@ -113,7 +113,7 @@ public final class AttachedWorkers {
             .map(ref -> worker.held(ref, now))
             .filter(held -> cause == StopCause.AT_ONCE || !isCleanup(held))
             .map(held -> stop(held, worker.id(), cause))
-            .forEach(stop -> worker.tell(stop, now));
+            .forEach(stop -> worker.deliver(stop, now));
       }
     }
   }

@@ -136,7 +136,7 @@ public final class CommandRouter implements Proposals {
         return CompletableFuture.failedFuture(rejected.get());
       }
     }
-    if (command instanceof RegistryCommand.ChangeJobs change && change.keeps()) {
+    if (command instanceof RegistryCommand.ChangeJobs change && change.registersAny()) {
       if (addsTooMany(change) || exceedsHeap(StateKind.JOBS)) {
         String message =
             ErrorCode.TOO_MANY_JOBS.message(

@@ -69,7 +69,7 @@ public final class Wakeups {
   public final class Waiter implements AutoCloseable {
     private final @Nullable RunId run;
     private final Object lock = new Object();
-    private boolean news;
+    private boolean signalled;
 
     private Waiter(@Nullable RunId run) {
       this.run = run;
@@ -82,22 +82,22 @@ public final class Wakeups {
     public boolean await(Duration max) throws InterruptedException {
       long deadline = System.nanoTime() + max.toNanos();
       synchronized (lock) {
-        while (!news && !closed) {
+        while (!signalled && !closed) {
           long leftMs = Math.ceilDiv(deadline - System.nanoTime(), 1_000_000L);
           if (leftMs <= 0) {
             return false;
           }
           lock.wait(leftMs);
         }
-        boolean came = news;
-        news = false;
+        boolean came = signalled;
+        signalled = false;
         return came;
       }
     }
 
     public void wake() {
       synchronized (lock) {
-        news = true;
+        signalled = true;
         lock.notifyAll();
       }
     }

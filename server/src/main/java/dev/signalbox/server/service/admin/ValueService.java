@@ -43,15 +43,15 @@ public final class ValueService {
   private final ReplicatedState replica;
   private final Proposals proposals;
   private final Kind kind;
-  private final BinaryOperator<String> kept;
+  private final BinaryOperator<String> storedForm;
 
-  /** @param kept converts a name and value to the stored form, which is encrypted for a secret */
+  /** @param storedForm converts a name and value to the stored form, which is encrypted for a secret */
   private ValueService(
-      ReplicatedState replica, Proposals proposals, Kind kind, BinaryOperator<String> kept) {
+      ReplicatedState replica, Proposals proposals, Kind kind, BinaryOperator<String> storedForm) {
     this.replica = replica;
     this.proposals = proposals;
     this.kind = kind;
-    this.kept = kept;
+    this.storedForm = storedForm;
   }
 
   public static ValueService ofSecrets(
@@ -94,7 +94,7 @@ public final class ValueService {
             why -> {
               throw rejected("the value of " + Quoting.quote(name) + " " + why);
             });
-    String stored = kept.apply(name, value);
+    String stored = storedForm.apply(name, value);
     change(new ValueCommand.ShareValue(kind, name, stored, author), guard);
     return message(new SharedValue(kind, name, stored, author, System.currentTimeMillis()));
   }

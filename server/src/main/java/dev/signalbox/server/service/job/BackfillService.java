@@ -217,7 +217,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, RunHisto
                       job,
                       first.queue(),
                       first.atMost(),
-                      first.goesOn(),
+                      first.continuesOnFailure(),
                       ticks,
                       first.startedBy(),
                       params));

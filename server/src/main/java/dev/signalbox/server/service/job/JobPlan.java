@@ -48,10 +48,10 @@ final class JobPlan {
   /** The largest size that the log's decoder accepts, less room for the count of changes. */
   private static final int CHANGES_BYTES_MAX = JobCodec.CHANGES_BYTES_MAX - 16;
 
-  private static final int PROBLEMS_TOLD = 10;
+  private static final int PROBLEMS_SHOWN = 10;
 
   /** How many documents are parsed in parallel, and held in memory before their size is checked. */
-  private static final int AT_ONCE = 16;
+  private static final int PARSE_BATCH_SIZE = 16;
 
   private final Caller caller;
   private final JobRegistry now;
@@ -127,7 +127,7 @@ final class JobPlan {
     wanted.values().forEach(job -> renames.replaced(job, this::isOwn).ifPresent(this::delete));
     wanted.values().stream()
         .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
-        .limit(PROBLEMS_TOLD)
+        .limit(PROBLEMS_SHOWN)
         .forEach(answer::addWarnings);
   }
 
@@ -193,11 +193,11 @@ final class JobPlan {
       afterwards(job).ifPresent(spec -> missing.addTasks(job, spec));
       missing.addVariables(job, eventVariables(job));
     }
-    answer.addAllWarnings(missing.warnings(PROBLEMS_TOLD));
+    answer.addAllWarnings(missing.warnings(PROBLEMS_SHOWN));
     wanted.values().forEach(this::warnOfMove);
     wanted.keySet().stream()
         .filter(name -> RunId.parse(FullName.name(name)).isPresent())
-        .limit(PROBLEMS_TOLD)
+        .limit(PROBLEMS_SHOWN)
         .forEach(
             name ->
                 answer.addWarnings(
@@ -218,7 +218,7 @@ final class JobPlan {
     names.stream()
         .sorted()
         .flatMap(name -> calendarWarning(name, nowMs).stream())
-        .limit(PROBLEMS_TOLD)
+        .limit(PROBLEMS_SHOWN)
         .forEach(answer::addWarnings);
     return this;
   }
@@ -270,7 +270,7 @@ final class JobPlan {
   }
 
   /** Rejects missing or cyclic dependencies between jobs, as the state machine would. */
-  void rejectDisorder() {
+  void rejectInvalidDependencies() {
     List<RegisteredJob> changed = new ArrayList<>();
     List<String> gone = new ArrayList<>();
     for (JobChange change : changes) {
@@ -331,7 +331,7 @@ final class JobPlan {
   }
 
   /** Whether an identical document is already registered, so that parsing can be skipped. */
-  private boolean isThere(JobDocument document, Submitter from) {
+  private boolean isUnchanged(JobDocument document, Submitter from) {
     return now.get(name(document))
         .filter(job -> Roles.sees(caller, job.name()) && isOwn(job))
         // A calendar file that has gone missing must be reported.
@@ -353,15 +353,15 @@ final class JobPlan {
 
   private void read(List<JobDocument> documents, Submitter from) {
     List<ServiceException> problems = new ArrayList<>();
-    for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_TOLD; i += AT_ONCE) {
+    for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_SHOWN; i += PARSE_BATCH_SIZE) {
       // Parse in parallel, because YAML parsing takes most of a large plan's time.
-      List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + AT_ONCE));
+      List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + PARSE_BATCH_SIZE));
       some.parallelStream().map(document -> reading(document, from)).toList().stream()
           .flatMap(reading -> take(reading).stream())
           .forEach(problems::add);
     }
     if (!problems.isEmpty()) {
-      throw ApiErrors.badDocuments(problems.subList(0, Math.min(problems.size(), PROBLEMS_TOLD)));
+      throw ApiErrors.badDocuments(problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN)));
     }
   }
 
@@ -370,7 +370,7 @@ final class JobPlan {
   }
 
   private Reading reading(JobDocument document, Submitter from) {
-    if (document.getWorker().isEmpty() && isThere(document, from)) {
+    if (document.getWorker().isEmpty() && isUnchanged(document, from)) {
       return new Reading(name(document), null, null);
     }
     try {
@@ -431,7 +431,7 @@ final class JobPlan {
     }
     int version = version(name);
     SyncRules.check(definition.spec(), source, now)
-        .filter(_ -> answer.getWarningsCount() < PROBLEMS_TOLD)
+        .filter(_ -> answer.getWarningsCount() < PROBLEMS_SHOWN)
         .ifPresent(answer::addWarnings);
     before.ifPresent(job -> warnOfPausedKey(job, definition));
     changes.add(new JobChange(name, version, definition, source));
@@ -456,7 +456,7 @@ final class JobPlan {
     boolean paused = next.metadata().startsPaused();
     if (paused != job.metadata().startsPaused()
         && paused != job.paused()
-        && answer.getWarningsCount() < PROBLEMS_TOLD) {
+        && answer.getWarningsCount() < PROBLEMS_SHOWN) {
       answer.addWarnings(
           "%1$s stays %2$s, because \"paused\" applies only to new jobs; run: signalbox job %3$s %1$s"
               .formatted(job.name(), paused ? "active" : "paused", paused ? "pause" : "resume"));

@@ -84,7 +84,7 @@ public record JobService(
 
   public ApplyJobsResponse plan(Caller caller, ApplyJobsRequest request) {
     JobPlan plan = planned(caller, Role.VIEWER, request);
-    plan.rejectDisorder();
+    plan.rejectInvalidDependencies();
     return webhooks().answer(plan);
   }
 
@@ -169,7 +169,7 @@ public record JobService(
     }
     if (!Roles.seesAll(caller)) {
       // Check here, because the state machine's error could name jobs hidden from the caller.
-      plan.rejectDisorder();
+      plan.rejectInvalidDependencies();
     }
     Command command =
         new RegistryCommand.ChangeJobs(

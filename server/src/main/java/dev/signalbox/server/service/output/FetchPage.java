@@ -33,7 +33,7 @@ final class FetchPage {
 
   private final Run run;
   private final OutputSource output;
-  private final Room room;
+  private final PageOptions room;
   private final AdoptedOutput adopted;
 
   private final List<Response> responses = new ArrayList<>();
@@ -44,7 +44,7 @@ final class FetchPage {
   private int changes;
   private int turn;
 
-  private FetchPage(Run run, Cursor cursor, OutputSource output, Room room, boolean merged) {
+  private FetchPage(Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
     this.adopted = new AdoptedOutput(run, cursor.delivered(), merged);
     this.run = run;
     this.output = output;
@@ -61,7 +61,7 @@ final class FetchPage {
    * @param repeatHeads whether to start with the column headers of partly read results
    * @param longRowBytes the size allowed for a row that spans several frames
    */
-  record Room(
+  record PageOptions(
       int bytesMax,
       Sizing sizing,
       RowForm rowForm,
@@ -82,7 +82,7 @@ final class FetchPage {
    *
    * @param merged whether attempts that share a pod appear as one
    */
-  static Filled fill(Run run, Cursor cursor, OutputSource output, Room room, boolean merged) {
+  static Filled fill(Run run, Cursor cursor, OutputSource output, PageOptions room, boolean merged) {
     if (cursor.changes() > run.changes().size()) {
       // The token came from a server that is ahead. Return nothing until this one catches up.
       return new Filled(List.of(), cursor, false, 0);
@@ -272,7 +272,7 @@ final class FetchPage {
     long offset = reading.position.offset();
     List<Located> frames =
         new MissingOutput(output)
-            .told(
+            .framesOrNotice(
                 run,
                 reading.task,
                 reading.attempt,

@@ -28,7 +28,7 @@ final class Inputs {
   private static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
   /** The retry delay when a worker cannot accept a chunk, e.g. because it has just started. */
-  private static final Duration AGAIN = Duration.ofMillis(50);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   /** Limits waiting calls, so that their chunks total at most 64 MiB. */
   private static final int WAITING_MAX = 1_000;
@@ -73,7 +73,7 @@ final class Inputs {
   private InputTaken send(RunId id, InputPart part, Presence client) throws InterruptedException {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
     try (Wakeups.Waiter news = replica.wakeups().listen(id)) {
-      client.waitsAt(news);
+      client.wakeOnDisconnect(news);
       while (true) {
         Optional<Run> live = replica.live(id);
         if (live.isEmpty()) {
@@ -85,7 +85,7 @@ final class Inputs {
         if (taken.closed() || !taken.equals(part.notTaken()) || over) {
           return taken;
         }
-        news.await(AGAIN);
+        news.await(RETRY_DELAY);
       }
     }
   }

@@ -236,7 +236,7 @@ public final class LogReading {
     List<Located> frames =
         output.read(run.id(), place.task(), place.attempt(), place.offset(), bytesMax);
     return new MissingOutput(output)
-        .told(run, place.task(), place.attempt(), place.offset(), frames);
+        .framesOrNotice(run, place.task(), place.attempt(), place.offset(), frames);
   }
 
   /** More of a lost attempt may arrive when its server is back. */

@@ -10,7 +10,7 @@ final class LongRows {
   /** The heap divisor. It allows for two copies of each row: as read, and as encoded. */
   private static final int PART_OF_HEAP = 4;
 
-  private static final long LOOK_MS = 250;
+  private static final long POLL_MS = 250;
 
   private final long bytesMax;
   private long bytes;
@@ -33,7 +33,7 @@ final class LongRows {
       if (client.left() || deadlineNs - System.nanoTime() <= 0) {
         return false;
       }
-      wait(LOOK_MS);
+      wait(POLL_MS);
     }
     bytes += row;
     client.whenServed(() -> giveBack(row));

@@ -15,7 +15,7 @@ public record MissingOutput(OutputSource output) {
    * Returns the frames, or a notice if the attempt's output is lost.
    * @param frames the frames read at the offset
    */
-  List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
+  List<Located> framesOrNotice(Run run, int task, int attempt, long offset, List<Located> frames) {
     String text = offset > 0 || !frames.isEmpty() ? "" : notice(run, task, attempt);
     return text.isEmpty() ? frames : List.of(new Located(new Frame.Notice(text, 0), 1));
   }

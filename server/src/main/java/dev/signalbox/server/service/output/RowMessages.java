@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts packed rows to API messages. Text and binary values may be large, so are not copied. */
 final class RowMessages implements RowVisitor {
-  private final Taker taker;
+  private final RowSink taker;
   private Row.@Nullable Builder row;
 
-  RowMessages(Taker taker) {
+  RowMessages(RowSink taker) {
     this.taker = taker;
   }
 
   /** Receives the converted rows. */
-  interface Taker {
+  interface RowSink {
     /** Whether to build the next row, or skip it. */
     boolean wants();
 

@@ -67,7 +67,7 @@ final class RunWatch implements AutoCloseable {
                 .formatted(limit.max()));
       }
       waiter = replica.wakeups().listen(run);
-      client.waitsAt(waiter);
+      client.wakeOnDisconnect(waiter);
       return;
     }
     long leaseMs = replica.live(run).map(live -> live.submission().fetchTimeoutMs()).orElse(0L);

@@ -43,7 +43,7 @@ public record ChangeService(ReplicatedState replica) {
     }
     try (Wakeups.Waiter waiter = replica.wakeups().listen();
         ChangeLog.Reader reader = replica.changes().open(waiter)) {
-      call.client().waitsAt(waiter);
+      call.client().wakeOnDisconnect(waiter);
       long index = request.getAfter() == 0 ? replica.changes().index() : request.getAfter();
       long heartbeatNs = System.nanoTime();
       while (!call.client().left()) {

@@ -12,7 +12,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.machine.Decision;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -272,7 +272,7 @@ public final class SubmitService {
     Optional<String> missing = JobPools.missing(replica.state(), pools);
     // A repeated request gets its run, even if the pool was deleted since.
     if (missing.isPresent()
-        && replica.read(state -> RequestLookup.run(state, submission)).isEmpty()) {
+        && replica.read(state -> Requests.earlierRun(state, submission)).isEmpty()) {
       throw JobPools.notFound(missing.get());
     }
   }
@@ -335,7 +335,7 @@ public final class SubmitService {
     boolean current = replica.barrier().await();
     ServiceException rejection = ApiErrors.rejected(rejected);
     return replica
-        .read(state -> RequestLookup.run(state, submission))
+        .read(state -> Requests.earlierRun(state, submission))
         .map(run -> rejection.text() + " (it started run " + run + ")")
         .map(text -> new ServiceException(rejection.code(), rejection.status(), text))
         .orElseGet(() -> current ? rejection : ApiErrors.notAppliedYet());

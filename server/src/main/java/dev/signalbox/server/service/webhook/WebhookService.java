@@ -20,7 +20,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Webhook;
-import dev.signalbox.core.request.RequestLookup;
+import dev.signalbox.core.request.Requests;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
@@ -252,7 +252,7 @@ public final class WebhookService {
   private String requestId(RegisteredJob job, Payload.Item item) {
     boolean byBody =
         !item.unique() && job.rules().limit(replica.levels().latest()).has(Feature.RUN_ADMISSION);
-    return (byBody ? RequestLookup.OF_WEBHOOK_BODY : "webhook-")
+    return (byBody ? Requests.OF_WEBHOOK_BODY : "webhook-")
         + Hashes.sha256Hex((job.name() + " " + item.id()).getBytes(UTF_8));
   }
 
@@ -263,7 +263,7 @@ public final class WebhookService {
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {
     Submission same =
         RunMetadata.startedByWebhook(Submission.of(job.spec()).withRequestId(requestId));
-    Optional<RunId> earlier = replica.read(state -> RequestLookup.run(state, same));
+    Optional<RunId> earlier = replica.read(state -> Requests.earlierRun(state, same));
     earlier.ifPresent(
         run ->
             response

@@ -302,7 +302,7 @@ public final class History implements AutoCloseable {
   }
 
   /** Receives expiring runs, so that their output can be deleted first. */
-  public interface Dropping {
+  public interface ExpiryListener {
     /** Reports expired runs. A run may be reported again after a crash. */
     void expired(long[] runIds) throws IOException;
   }
@@ -313,7 +313,7 @@ public final class History implements AutoCloseable {
    *
    * @return true if there is more to do: call again
    */
-  public boolean expire(long endedBeforeMs, Dropping dropping)
+  public boolean expire(long endedBeforeMs, ExpiryListener dropping)
       throws IOException, InterruptedException {
     expiring.lockInterruptibly();
     try {
@@ -325,7 +325,7 @@ public final class History implements AutoCloseable {
     }
   }
 
-  private boolean expireOpen(long beforeMs, Dropping dropping)
+  private boolean expireOpen(long beforeMs, ExpiryListener dropping)
       throws IOException, InterruptedException {
     long open = segments.view().open();
     if (open < 0) {
@@ -350,7 +350,7 @@ public final class History implements AutoCloseable {
     return ids.length == EXPIRED_RUNS_MAX;
   }
 
-  private boolean expireSealed(long beforeMs, Dropping dropping) throws IOException {
+  private boolean expireSealed(long beforeMs, ExpiryListener dropping) throws IOException {
     Segments.View view = segments.view();
     List<Sealed> due =
         view.catalog().sealed().stream()

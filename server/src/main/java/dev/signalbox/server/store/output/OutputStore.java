@@ -46,7 +46,7 @@ public final class OutputStore implements OutputSource {
       List.of(FRAMES_SUFFIX, Checkpoints.INDEX_SUFFIX, Checkpoints.TEXT_SUFFIX);
 
   private final Path dir;
-  private final Set<Long> made = ConcurrentHashMap.newKeySet();
+  private final Set<Long> createdGroups = ConcurrentHashMap.newKeySet();
   private final FrameReader reader = new FrameReader((output, _) -> open(output));
   private volatile boolean used;
 
@@ -69,12 +69,12 @@ public final class OutputStore implements OutputSource {
   public Path file(RunId run, int task, int attempt) throws IOException {
     long group = group(run.value());
     used = true;
-    if (!made.contains(group)) {
+    if (!createdGroups.contains(group)) {
       Files.createDirectories(directory(group));
-      if (made.size() >= DIRECTORIES_REMEMBERED_MAX) {
-        made.clear();
+      if (createdGroups.size() >= DIRECTORIES_REMEMBERED_MAX) {
+        createdGroups.clear();
       }
-      made.add(group);
+      createdGroups.add(group);
     }
     return path(run, task, attempt);
   }
@@ -253,7 +253,7 @@ public final class OutputStore implements OutputSource {
     }
     if (directoryToo) {
       try {
-        made.remove(group);
+        createdGroups.remove(group);
         Files.deleteIfExists(directory);
       } catch (DirectoryNotEmptyException e) {
         // The directory is deleted later, with its remaining runs.

@@ -79,7 +79,7 @@ final class Bodies {
   }
 
   /** Reads and parses the body. Its bytes count against the inbound limit until it is parsed. */
-  private <T> T body(Exchange request, Function<byte[], T> made) throws IOException {
+  private <T> T body(Exchange request, Function<byte[], T> parseBody) throws IOException {
     if (request.contentLength() > bytesMax) {
       throw tooLarge();
     }
@@ -89,7 +89,7 @@ final class Bodies {
         throw tooLarge();
       }
       request.received();
-      return made.apply(bytes);
+      return parseBody.apply(bytes);
     }
   }
 

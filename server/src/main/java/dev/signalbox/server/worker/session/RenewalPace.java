@@ -34,7 +34,7 @@ final class RenewalPace {
   }
 
   /** Records the server's renewal interval. Servers of earlier releases send 0. */
-  synchronized void told(long intervalMs) {
+  synchronized void setServerInterval(long intervalMs) {
     wanted = Duration.ofMillis(Math.max(intervalMs, RenewalInterval.SHORTEST.toMillis()));
   }
 

@@ -98,7 +98,7 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   private final Self self;
   private final ManagedChannel channel;
-  private final Function<ServerSession, WorkerPort> made;
+  private final Function<ServerSession, WorkerPort> workerFactory;
   private final OutputUploads uploads;
   private final CompletableFuture<Void> open = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -113,16 +113,16 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   /**
    * @param channel the channel to the server; closed with the session
-   * @param made creates the worker when the first lease arrives
+   * @param workerFactory creates the worker when the first lease arrives
    */
   public ServerSession(
-      Self self, ManagedChannel channel, Function<ServerSession, WorkerPort> made) {
+      Self self, ManagedChannel channel, Function<ServerSession, WorkerPort> workerFactory) {
     this.self = self;
     this.channel = channel;
-    this.made = made;
+    this.workerFactory = workerFactory;
     this.uploads = new OutputUploads(self.outputs(), this::send);
     // The server of a large cluster may be slow to answer while all workers reconnect.
-    pace.told(self.intervalMs().get());
+    pace.setServerInterval(self.intervalMs().get());
   }
 
   /**
@@ -142,7 +142,7 @@ public final class ServerSession implements Reports, AutoCloseable {
             .addAllLabels(self.worker().labels())
             .setCapacity(UnsafeByteOperations.unsafeWrap(self.worker().capacity().toBytes()))
             .build();
-    WorkersGrpc.newStub(channel).work(request, new Told());
+    WorkersGrpc.newStub(channel).work(request, new ResponseObserver());
     CompletableFuture.anyOf(open, over)
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
@@ -185,7 +185,7 @@ public final class ServerSession implements Reports, AutoCloseable {
           WorkersGrpc.newBlockingStub(channel)
               .withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS)
               .goOn(request);
-      pace.told(response.getIntervalMs());
+      pace.setServerInterval(response.getIntervalMs());
       self.intervalMs().set(response.getIntervalMs());
       if (response.getReportCapabilities()) {
         reportCapabilities(response.getWantedCapabilitiesList());
@@ -244,14 +244,14 @@ public final class ServerSession implements Reports, AutoCloseable {
   private synchronized WorkerPort worker() {
     WorkerPort known = worker;
     if (known == null) {
-      known = made.apply(this);
+      known = workerFactory.apply(this);
       worker = known;
     }
     return known;
   }
 
   /** Handles the server's messages in order, one at a time. */
-  private final class Told implements StreamObserver<WorkResponse> {
+  private final class ResponseObserver implements StreamObserver<WorkResponse> {
     private final List<WorkerPort.Held> held = new ArrayList<>();
 
     @Override

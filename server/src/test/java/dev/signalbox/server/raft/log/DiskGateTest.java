@@ -42,7 +42,7 @@ final class DiskGateTest {
   @Test
   void rejectsClientWritesBelowTheSoftLimitAndAllBelowTheHardLimit() throws IOException {
     DiskGate gate = gate();
-    assertLines(gate, 64 * MIB, 9 * MIB);
+    assertThresholds(gate, 64 * MIB, 9 * MIB);
     assertThat(gate.rejection()).isEmpty();
     assertThat(gate.fits(4 * MIB)).isTrue();
 
@@ -61,11 +61,11 @@ final class DiskGateTest {
   void thresholdsShrinkOnASmallDisk() throws IOException {
     total = 64 * MIB;
     DiskGate gate = gate();
-    assertLines(gate, total / 10, total / 50 + MIB);
+    assertThresholds(gate, total / 10, total / 50 + MIB);
   }
 
   /** Checks both thresholds, and leaves the free space at the threshold for clients. */
-  private void assertLines(DiskGate gate, long clientFreeMin, long hardFreeMin) {
+  private void assertThresholds(DiskGate gate, long clientFreeMin, long hardFreeMin) {
     usable = clientFreeMin - 1;
     later();
     assertThat(gate.rejection()).isPresent();

@@ -43,8 +43,8 @@ final class BrokenJobFilesTest {
   /**
    * A mistake to inject: a pattern and its replacement, which may use groups such as {@code $1}.
    */
-  private record Slip(Pattern right, String wrong) {
-    Slip(String right, String wrong) {
+  private record Mistake(Pattern right, String wrong) {
+    Mistake(String right, String wrong) {
       this(Pattern.compile("(?m)" + right), wrong);
     }
   }
@@ -53,33 +53,33 @@ final class BrokenJobFilesTest {
       "^( *)(schedule|params|defaults|tasks|hooks|script|sql|command|needs|when|if|for-each"
           + "|retries|timeout|priority):";
 
-  private static final List<Slip> SLIPS =
+  private static final List<Mistake> SLIPS =
       List.of(
-          new Slip(KEY, "$1$2s:"),
-          new Slip(KEY, "$1x$2:"),
-          new Slip(KEY, "$1$2"),
-          new Slip(KEY, "$1- $2:"),
-          new Slip("^( +)(needs|when|if|for-each): .*$", "$0\n$0"),
-          new Slip("needs: ([a-z]+)", "needs: $1-gone"),
-          new Slip("needs: ([a-z-]+)", "needs: [$1, $1]"),
-          new Slip("^  ([a-z-]+):\n    needs: .*$", "  $1:\n    needs: $1"),
-          new Slip("^  ([a-z-]+):\n", "  $1 it:\n"),
-          new Slip("when: ([a-z]+)-", "when: $1 "),
-          new Slip("if: (.*)$", "if: $1 &&"),
-          new Slip("if: tasks\\.([a-z]+)", "if: tasks.gone.$1"),
-          new Slip("timeout: [0-9]+m", "timeout: soon"),
-          new Slip("timeout: ([0-9]+)m", "timeout: -$1m"),
-          new Slip("count: [0-9]+", "count: 1000"),
-          new Slip("multiplier: [0-9]+", "multiplier: twice"),
-          new Slip("type: [a-z]+", "type: day"),
-          new Slip("default: \"?[0-9-]+\"?", "default: []"),
-          new Slip("^( *[a-z-]+: )\\[([^\\]\n]+)\\]$", "$1[$2"),
-          new Slip("^( *[a-z-]+: )\\{([^}\n]+)\\}$", "$1{$2"),
-          new Slip("cron: \"[0-9]+", "cron: \"99"),
-          new Slip("timezone: [A-Za-z/_]+", "timezone: Europe/Berln"),
-          new Slip("overlap: [a-z]+", "overlap: maybe"),
-          new Slip("priority: -?[0-9]+", "priority: high"),
-          new Slip("\\$\\{params\\.([a-z]+)}", "\\${tasks.nobody.$1}"));
+          new Mistake(KEY, "$1$2s:"),
+          new Mistake(KEY, "$1x$2:"),
+          new Mistake(KEY, "$1$2"),
+          new Mistake(KEY, "$1- $2:"),
+          new Mistake("^( +)(needs|when|if|for-each): .*$", "$0\n$0"),
+          new Mistake("needs: ([a-z]+)", "needs: $1-gone"),
+          new Mistake("needs: ([a-z-]+)", "needs: [$1, $1]"),
+          new Mistake("^  ([a-z-]+):\n    needs: .*$", "  $1:\n    needs: $1"),
+          new Mistake("^  ([a-z-]+):\n", "  $1 it:\n"),
+          new Mistake("when: ([a-z]+)-", "when: $1 "),
+          new Mistake("if: (.*)$", "if: $1 &&"),
+          new Mistake("if: tasks\\.([a-z]+)", "if: tasks.gone.$1"),
+          new Mistake("timeout: [0-9]+m", "timeout: soon"),
+          new Mistake("timeout: ([0-9]+)m", "timeout: -$1m"),
+          new Mistake("count: [0-9]+", "count: 1000"),
+          new Mistake("multiplier: [0-9]+", "multiplier: twice"),
+          new Mistake("type: [a-z]+", "type: day"),
+          new Mistake("default: \"?[0-9-]+\"?", "default: []"),
+          new Mistake("^( *[a-z-]+: )\\[([^\\]\n]+)\\]$", "$1[$2"),
+          new Mistake("^( *[a-z-]+: )\\{([^}\n]+)\\}$", "$1{$2"),
+          new Mistake("cron: \"[0-9]+", "cron: \"99"),
+          new Mistake("timezone: [A-Za-z/_]+", "timezone: Europe/Berln"),
+          new Mistake("overlap: [a-z]+", "overlap: maybe"),
+          new Mistake("priority: -?[0-9]+", "priority: high"),
+          new Mistake("\\$\\{params\\.([a-z]+)}", "\\${tasks.nobody.$1}"));
 
   private static List<String> examples() throws IOException {
     List<String> texts = new ArrayList<>();
@@ -97,7 +97,7 @@ final class BrokenJobFilesTest {
     Set<String> broken = new LinkedHashSet<>();
     while (broken.size() < count) {
       String good = examples.get(random.nextInt(examples.size()));
-      Slip slip = SLIPS.get(random.nextInt(SLIPS.size()));
+      Mistake slip = SLIPS.get(random.nextInt(SLIPS.size()));
       List<MatchResult> places = slip.right().matcher(good).results().toList();
       if (!places.isEmpty()) {
         MatchResult place = places.get(random.nextInt(places.size()));

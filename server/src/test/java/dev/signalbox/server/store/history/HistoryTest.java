@@ -209,7 +209,7 @@ class HistoryTest {
   @Test
   void expiredRunsAreHiddenReportedOnceAndTheirFilesDropped() throws Exception {
     List<Long> reported = new ArrayList<>();
-    History.Dropping dropping = ids -> Arrays.stream(ids).forEach(reported::add);
+    History.ExpiryListener dropping = ids -> Arrays.stream(ids).forEach(reported::add);
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 350);
       assertThat(history.expire(1_510, dropping)).isTrue();

@@ -13,7 +13,7 @@ class RenewalPaceTest {
 
   private void renewAtZero(long intervalMs, long leaseMs) {
     pace.asking(0);
-    pace.told(intervalMs);
+    pace.setServerInterval(intervalMs);
     pace.leased(ms(leaseMs), 0);
   }
 
@@ -60,7 +60,7 @@ class RenewalPaceTest {
   @Test
   void manyWorkersReconnectSlowly() {
     pace.asking(0);
-    pace.told(5_000);
+    pace.setServerInterval(5_000);
 
     assertThat(pace.retry()).hasMillis(500);
     assertThat(pace.timedOut(ms(11_999))).isFalse();

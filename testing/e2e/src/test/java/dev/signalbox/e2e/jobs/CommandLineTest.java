@@ -75,7 +75,7 @@ class CommandLineTest {
     assertThat(second.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(List.of(first.exitValue(), second.exitValue())).containsOnly(0);
     assertThat(Files.readString(temp.resolve("first.out"))).isEqualTo("one\n");
-    stopNode();
+    stopLocalServer();
 
     Launcher.Result list = Launcher.run("list", "--data-dir", data(), "--json");
 
@@ -86,7 +86,7 @@ class CommandLineTest {
   void missingOutputIsReportedInsteadOfShownAsEmpty() throws Exception {
     Launcher.Result run = Launcher.run("run", "--data-dir", data(), "--", "echo", "one");
     assertThat(run.out()).isEqualTo("one\n");
-    stopNode();
+    stopLocalServer();
     Shell.Result removed = Shell.run("rm -rf \"$0\"/output/*", data());
     assertThat(removed.exitCode()).isZero();
 
@@ -161,7 +161,7 @@ class CommandLineTest {
     Shell.Result result = Shell.run(line, Launcher.path().toString(), directory.toString());
     assertThat(result.exitCode()).as(result.output()).isZero();
     assertThat(result.output()).contains("名", "größe", "жук in " + directory.toRealPath());
-    stopNode(directory.resolve("dätä"));
+    stopLocalServer(directory.resolve("dätä"));
   }
 
   @Test
@@ -246,11 +246,11 @@ class CommandLineTest {
 
   /** Stops the local server, which would otherwise exit only after an idle minute. */
   @AfterEach
-  void stopNode() throws Exception {
-    stopNode(Path.of(data()));
+  void stopLocalServer() throws Exception {
+    stopLocalServer(Path.of(data()));
   }
 
-  private static void stopNode(Path dataDir) throws Exception {
+  private static void stopLocalServer(Path dataDir) throws Exception {
     Path pid = dataDir.resolve("server.pid");
     if (!Files.exists(pid)) {
       return;

@@ -12,11 +12,11 @@ public final class SupervisorProcesses {
   public static void kill(Path dataDir) throws IOException {
     Path worker = dataDir.toRealPath().resolve("worker");
     ProcessHandle.allProcesses()
-        .filter(process -> workplace(process).startsWith(worker + "/keeper-"))
+        .filter(process -> workingDirectory(process).startsWith(worker + "/keeper-"))
         .forEach(ProcessHandle::destroyForcibly);
   }
 
-  private static String workplace(ProcessHandle process) {
+  private static String workingDirectory(ProcessHandle process) {
     try {
       return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).toString();
     } catch (IOException e) {

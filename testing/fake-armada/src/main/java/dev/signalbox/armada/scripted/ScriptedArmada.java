@@ -39,7 +39,7 @@ public final class ScriptedArmada implements AutoCloseable {
   private long messages;
 
   /** The number of the last message that may be delivered. See {@link #hold}. */
-  private long heardUpTo = Long.MAX_VALUE;
+  private long deliverableUpTo = Long.MAX_VALUE;
 
   private @Nullable Status rejection;
 
@@ -62,7 +62,7 @@ public final class ScriptedArmada implements AutoCloseable {
   public void begin() throws IOException {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-            .intercept(new Notes())
+            .intercept(new AuthorizationRecorder())
             .addService(new Events());
     for (BindableService service : jobs.services()) {
       builder.addService(service);
@@ -114,7 +114,7 @@ public final class ScriptedArmada implements AutoCloseable {
             .setMessage(event)
             .build();
     said.computeIfAbsent(queue + "/" + set, each -> new ArrayList<>()).add(message);
-    if (heardUpTo == Long.MAX_VALUE) {
+    if (deliverableUpTo == Long.MAX_VALUE) {
       streams.stream()
           .filter(stream -> stream.set.equals(queue + "/" + set))
           .forEach(stream -> stream.observer.onNext(message));
@@ -123,15 +123,15 @@ public final class ScriptedArmada implements AutoCloseable {
 
   /** Withholds new events and stream completions until {@link #release}. */
   public synchronized void hold() {
-    heardUpTo = messages;
+    deliverableUpTo = messages;
   }
 
   /** Delivers the events withheld since {@link #hold}. */
   public synchronized void release() {
-    long from = heardUpTo;
-    heardUpTo = Long.MAX_VALUE;
+    long from = deliverableUpTo;
+    deliverableUpTo = Long.MAX_VALUE;
     for (Stream stream : List.copyOf(streams)) {
-      tell(stream, from);
+      deliver(stream, from);
     }
   }
 
@@ -141,11 +141,11 @@ public final class ScriptedArmada implements AutoCloseable {
     cut();
   }
 
-  private void tell(Stream stream, long from) {
+  private void deliver(Stream stream, long from) {
     said.getOrDefault(stream.set, List.of()).stream()
-        .filter(message -> isBetween(from, number(message.getId()), heardUpTo))
+        .filter(message -> isBetween(from, number(message.getId()), deliverableUpTo))
         .forEach(stream.observer::onNext);
-    if (!stream.watch && heardUpTo == Long.MAX_VALUE) {
+    if (!stream.watch && deliverableUpTo == Long.MAX_VALUE) {
       streams.remove(stream);
       stream.observer.onCompleted();
     }
@@ -216,7 +216,7 @@ public final class ScriptedArmada implements AutoCloseable {
           return;
         }
         streams.add(stream);
-        tell(stream, request.getFromMessageId().isEmpty() ? 0 : number(request.getFromMessageId()));
+        deliver(stream, request.getFromMessageId().isEmpty() ? 0 : number(request.getFromMessageId()));
       }
     }
   }
@@ -234,7 +234,7 @@ public final class ScriptedArmada implements AutoCloseable {
   }
 
   /** Records each call's authorization header. */
-  private final class Notes implements ServerInterceptor {
+  private final class AuthorizationRecorder implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 

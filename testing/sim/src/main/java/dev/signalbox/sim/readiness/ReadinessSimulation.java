@@ -137,7 +137,7 @@ public final class ReadinessSimulation {
     while (changed) {
       State state = cluster.state();
       changed = apply(new ClusterCommand.PassTime());
-      for (Plan plan : state.plans().wanting(jobs.size())) {
+      for (Plan plan : state.plans().needsTicks(jobs.size())) {
         var found = new ScheduleTimes(plan.schedule()).next(plan, state.clockMs(), 50);
         changed |=
             apply(
@@ -321,7 +321,7 @@ public final class ReadinessSimulation {
                   plan ->
                       plan.waits()
                           && state.waitOf(plan, _ -> true, false).isEmpty()
-                          && !state.plans().lastLives(plan))
+                          && !state.plans().isLastRunLive(plan))
               .isPresent();
       if (held || reasons.stream().anyMatch(reason -> reason.endsWith("the run that made them"))) {
         throw new Mismatch("overlooked", job + " is ready, and has not started: " + reasons);

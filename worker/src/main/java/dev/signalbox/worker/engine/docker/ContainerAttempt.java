@@ -283,7 +283,7 @@ final class ContainerAttempt {
       try {
         first = tools.docker().start(container);
       } catch (RejectedException e) {
-        throw ContainerMaker.rejected(e.words());
+        throw ContainerMaker.rejected(e.errorMessage());
       }
       synchronized (this) {
         if (thread.requestedStop().isPresent()) {
@@ -394,7 +394,7 @@ final class ContainerAttempt {
           .map(file -> ValuesReader.withValues(outcome, file, secrets()))
           .orElse(outcome);
     } catch (RejectedException e) {
-      return ValuesReader.rejected(e.words());
+      return ValuesReader.rejected(e.errorMessage());
     }
   }
 

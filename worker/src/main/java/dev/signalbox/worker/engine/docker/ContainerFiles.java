@@ -23,7 +23,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
       } catch (RejectedException e) {
         throw new CannotRunException(
             ErrorCode.FILE_COPY_FAILED,
-            "cannot copy files to " + upload.target() + ": " + e.words());
+            "cannot copy files to " + upload.target() + ": " + e.errorMessage());
       }
       Files.delete(archive);
     }
@@ -49,7 +49,7 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
       } catch (RejectedException e) {
         if (!e.notFound()) {
           return Collected.failed(
-              ErrorCode.FILE_COPY_FAILED.message("cannot copy " + root + ": " + e.words()));
+              ErrorCode.FILE_COPY_FAILED.message("cannot copy " + root + ": " + e.errorMessage()));
         }
       } catch (IOException e) {
         if (!isLocal(e)) {

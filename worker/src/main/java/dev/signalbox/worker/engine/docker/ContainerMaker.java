@@ -47,7 +47,7 @@ record ContainerMaker(
     try {
       docker.unpack(container, tar);
     } catch (RejectedException e) {
-      throw rejected(e.words());
+      throw rejected(e.errorMessage());
     }
   }
 
@@ -60,7 +60,7 @@ record ContainerMaker(
       return tryCreate();
     } catch (RejectedException e) {
       if (!e.notFound()) {
-        throw rejected(e.words());
+        throw rejected(e.errorMessage());
       }
       if (asked.pull() != Pull.MISSING) {
         throw new CannotRunException(
@@ -74,7 +74,7 @@ record ContainerMaker(
     try {
       return tryCreate();
     } catch (RejectedException e) {
-      throw rejected(e.words());
+      throw rejected(e.errorMessage());
     }
   }
 
@@ -135,7 +135,7 @@ record ContainerMaker(
       docker.pull(image, login);
       return true;
     } catch (RejectedException e) {
-      problems.add(e.words());
+      problems.add(e.errorMessage());
       return false;
     }
   }

@@ -52,7 +52,7 @@ final class DockerApi {
     }
 
     /** Returns the daemon's error message. */
-    String words() {
+    String errorMessage() {
       return String.valueOf(getMessage());
     }
 

@@ -50,9 +50,9 @@ final class SupervisorClient implements AutoCloseable {
 
     volatile BooleanSupplier leaseIsOver = () -> false;
     volatile Message.@Nullable Stop stop;
-    boolean startedTold;
-    boolean endedTold;
-    long outputTold;
+    boolean startReported;
+    boolean endReported;
+    long reportedOutputBytes;
     long seenInListing;
     @Nullable Status last;
 
@@ -63,9 +63,9 @@ final class SupervisorClient implements AutoCloseable {
 
     /** Reports the latest status to the listener again. */
     synchronized void repeat() {
-      startedTold = false;
-      endedTold = false;
-      outputTold = 0;
+      startReported = false;
+      endReported = false;
+      reportedOutputBytes = 0;
       if (last != null) {
         tell(last);
       }
@@ -81,20 +81,20 @@ final class SupervisorClient implements AutoCloseable {
      */
     synchronized void tell(Status status) {
       last = status;
-      if (endedTold) {
+      if (endReported) {
         return;
       }
-      if (status.startedMs() > 0 && !startedTold) {
-        startedTold = true;
+      if (status.startedMs() > 0 && !startReported) {
+        startReported = true;
         listener.started(key, status.startedMs());
       }
-      if (status.outputBytes() > outputTold) {
-        outputTold = status.outputBytes();
-        listener.output(key, outputTold);
+      if (status.outputBytes() > reportedOutputBytes) {
+        reportedOutputBytes = status.outputBytes();
+        listener.output(key, reportedOutputBytes);
       }
       Ended ended = status.ended();
       if (ended != null) {
-        endedTold = true;
+        endReported = true;
         listener.ended(key, ended.outcome(), status.outputBytes(), ended.endedMs());
       }
     }
@@ -107,13 +107,13 @@ final class SupervisorClient implements AutoCloseable {
   private final Map<AttemptKey, Entry> entries = new ConcurrentHashMap<>();
 
   /** The supervisor's attempts that no engine has claimed yet. */
-  private final Map<AttemptKey, Status> strangers = new HashMap<>();
+  private final Map<AttemptKey, Status> unclaimed = new HashMap<>();
 
   /** The pending acknowledgements of input, by attempt. */
   private final Map<AttemptKey, CompletableFuture<InputTaken>> inputs = new ConcurrentHashMap<>();
 
   /** The requests that the supervisor must send when the lease expires. */
-  private final Map<AttemptKey, Message.AtLeaseEnd> words = new ConcurrentHashMap<>();
+  private final Map<AttemptKey, Message.AtLeaseEnd> leaseEndRequests = new ConcurrentHashMap<>();
 
   final Renewals renewals = new Renewals();
   private volatile @Nullable SupervisorConnection link;
@@ -167,7 +167,7 @@ final class SupervisorClient implements AutoCloseable {
     Set<AttemptKey> unheard = new HashSet<>();
     synchronized (this) {
       for (AttemptKey key : expected) {
-        Status status = strangers.remove(key);
+        Status status = unclaimed.remove(key);
         Entry known = entries.get(key);
         if (known != null) {
           known.repeat();
@@ -182,8 +182,8 @@ final class SupervisorClient implements AutoCloseable {
       }
       recovered++;
       if (recovered == engines) {
-        Map.copyOf(strangers).values().forEach(this::endStranger);
-        strangers.clear();
+        Map.copyOf(unclaimed).values().forEach(this::endUnclaimed);
+        unclaimed.clear();
         replaceIfIdle();
       }
     }
@@ -273,13 +273,13 @@ final class SupervisorClient implements AutoCloseable {
 
   /** As {@link Supervisors#atLeaseEnd}. */
   void atLeaseEnd(Message.AtLeaseEnd word) {
-    words.put(word.key(), word);
+    leaseEndRequests.put(word.key(), word);
     send(word);
   }
 
   /** Discards the attempt here and in the supervisor. */
   void forget(AttemptKey key) {
-    words.remove(key);
+    leaseEndRequests.remove(key);
     synchronized (this) {
       entries.remove(key);
     }
@@ -408,7 +408,7 @@ final class SupervisorClient implements AutoCloseable {
               .orElse(null);
     }
     pid = welcome.pid();
-    for (Message.AtLeaseEnd word : words.values()) {
+    for (Message.AtLeaseEnd word : leaseEndRequests.values()) {
       to.send(word);
     }
     to.send(new Message.ListAll());
@@ -432,9 +432,9 @@ final class SupervisorClient implements AutoCloseable {
       entry = entries.get(status.key());
       if (entry == null) {
         if (recovered < engines || engines == 0) {
-          strangers.put(status.key(), status);
+          unclaimed.put(status.key(), status);
         } else {
-          endStranger(status);
+          endUnclaimed(status);
         }
         return;
       }
@@ -445,7 +445,7 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /** Stops and discards an attempt that no engine has claimed. */
-  private void endStranger(Status status) {
+  private void endUnclaimed(Status status) {
     if (status.ended() != null) {
       send(new Message.Forget(status.key()));
     } else {
@@ -459,7 +459,7 @@ final class SupervisorClient implements AutoCloseable {
     Set<Entry> missing = new HashSet<>();
     synchronized (this) {
       for (Entry entry : entries.values()) {
-        if (entry.seenInListing != listing && !entry.endedTold) {
+        if (entry.seenInListing != listing && !entry.endReported) {
           missing.add(entry);
         }
       }
@@ -475,7 +475,7 @@ final class SupervisorClient implements AutoCloseable {
     }
     synchronized (this) {
       entries.values().stream()
-          .filter(entry -> !entry.endedTold && entry.stop != null)
+          .filter(entry -> !entry.endReported && entry.stop != null)
           .forEach(entry -> send(entry.stop));
     }
     firstListing.countDown();

@@ -274,7 +274,7 @@ final class DockerEngineTest extends ProgramContract {
     assertThat(next(hangs()).message()).startsWith("SB-CONTAINER-404").contains("pull");
     container = Container.of("127.0.0.1:1/absent");
     assertThat(next(hangs()).message()).startsWith("SB-CONTAINER-404").contains("cannot be pulled");
-    assertThat(recorder.told(key(run - 1)).waits).endsWith("absent is being pulled");
+    assertThat(recorder.recorded(key(run - 1)).waits).endsWith("absent is being pulled");
     container =
         new Container(
             DockerDaemon.IMAGE,
@@ -316,7 +316,7 @@ final class DockerEngineTest extends ProgramContract {
   void withResourcesAKilledChildFailsTheTask() {
     Outcome outcome = runWith("tail /dev/zero; sleep 1; true", Map.of("memory", "40MiB"));
     assertThat(outcome.message()).startsWith("SB-CONTAINER-507").contains("40 MiB");
-    assertThat(recorder.told(KEY).usage.outOfMemory()).isTrue();
+    assertThat(recorder.recorded(KEY).usage.outOfMemory()).isTrue();
   }
 
   @Test
@@ -324,8 +324,8 @@ final class DockerEngineTest extends ProgramContract {
     String holds = "{ head -c 20000000 /dev/zero; sleep 6; } | tail -n 1 >/dev/null";
     assertThat(runWith(holds, Map.of("memory", "200MiB", "cpus", "1")))
         .isEqualTo(Outcome.exited(0));
-    assertThat(recorder.told(KEY).usage.peakMemoryBytes()).isBetween(19_000_000L, 200L << 20);
-    assertThat(recorder.told(KEY).usage.cpuMs()).isPositive();
+    assertThat(recorder.recorded(KEY).usage.peakMemoryBytes()).isBetween(19_000_000L, 200L << 20);
+    assertThat(recorder.recorded(KEY).usage.cpuMs()).isPositive();
   }
 
   @Test

@@ -57,11 +57,11 @@ final class FakeEngineTest extends ProgramContract {
   void callerControlsTime() {
     current().start(order(KEY, new Action.Fake("wait 5s\nexit 2")));
     place.advance(4_999);
-    assertThat(recorder.told(KEY).starts).isEqualTo(1);
-    assertThat(recorder.told(KEY).outcome).isNull();
+    assertThat(recorder.recorded(KEY).starts).isEqualTo(1);
+    assertThat(recorder.recorded(KEY).outcome).isNull();
     assertThat(place.nextDueMs()).hasValue(5_000);
     place.advance(5_000);
-    assertThat(recorder.told(KEY).outcome).isEqualTo(Outcome.exited(2));
+    assertThat(recorder.recorded(KEY).outcome).isEqualTo(Outcome.exited(2));
   }
 
   @Test
@@ -81,7 +81,7 @@ final class FakeEngineTest extends ProgramContract {
     place.advance(10);
     current().stop(KEY, StopReason.CANCEL, 1_000);
     place.advance(1_009);
-    assertThat(recorder.told(KEY).outcome).isNull();
+    assertThat(recorder.recorded(KEY).outcome).isNull();
     place.advance(1_010);
     assertThat(recorder.awaitEnd(KEY).signal()).isEqualTo(9);
   }

@@ -45,7 +45,7 @@ final class ProbeEngineTest extends EngineContract {
   /** Probes have no processes, so one is gone unless it was started again. */
   @Override
   protected boolean isGone(AttemptKey key) {
-    return recorder.told(key).starts == 0;
+    return recorder.recorded(key).starts == 0;
   }
 
   private Action.Probe file(String name) {
@@ -60,7 +60,7 @@ final class ProbeEngineTest extends EngineContract {
     assertThat(recorder.awaitEnd(key(2)).message()).contains("exceed 16 MiB in total");
     current().forget(key(1));
     current().start(order(key(3), large));
-    assertThat(recorder.told(key(3)).starts).isOne();
+    assertThat(recorder.recorded(key(3)).starts).isOne();
   }
 
   /** The log without its times. */
@@ -82,7 +82,7 @@ final class ProbeEngineTest extends EngineContract {
         .isEqualTo(Outcome.exited(0).with(Map.of("path", file.toString(), "size", "5")));
     assertThat(log(KEY))
         .containsExactly("/data.csv does not exist", "/data.csv exists, with 5 bytes");
-    assertThat(recorder.told(KEY).bytes).isEqualTo(Files.size(output(KEY)));
+    assertThat(recorder.recorded(KEY).bytes).isEqualTo(Files.size(output(KEY)));
   }
 
   @Test

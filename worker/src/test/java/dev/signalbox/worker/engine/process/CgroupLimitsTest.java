@@ -43,6 +43,6 @@ class CgroupLimitsTest extends ResourceLimitsContract {
     AttemptKey key =
         start("head -c 12000000 /dev/zero | tail -n 1 >/dev/null", Map.of("memory", "64MiB"));
     recorder.awaitEnd(key);
-    assertThat(recorder.told(key).usage.peakMemoryBytes()).isBetween(12_000_000L, 24_000_000L);
+    assertThat(recorder.recorded(key).usage.peakMemoryBytes()).isBetween(12_000_000L, 24_000_000L);
   }
 }

@@ -96,7 +96,7 @@ abstract class ResourceLimitsContract {
                 "SB-EXEC-032: out of memory: the task exceeded its limit of "
                     + limit
                     + "; raise resources.memory"));
-    assertThat(recorder.told(key).usage.outOfMemory()).isTrue();
+    assertThat(recorder.recorded(key).usage.outOfMemory()).isTrue();
   }
 
   @ParameterizedTest
@@ -116,8 +116,8 @@ abstract class ResourceLimitsContract {
 
     assertOutOfMemory(exceeds, "300 MiB");
     assertThat(recorder.awaitEnd(fits)).isEqualTo(Outcome.exited(0));
-    assertThat(recorder.told(fits).usage.peakMemoryBytes()).isBetween(100 * MIB, 350 * MIB);
-    assertThat(recorder.told(fits).usage.cpuMs()).isPositive();
+    assertThat(recorder.recorded(fits).usage.peakMemoryBytes()).isBetween(100 * MIB, 350 * MIB);
+    assertThat(recorder.recorded(fits).usage.cpuMs()).isPositive();
   }
 
   @Test
@@ -140,7 +140,7 @@ abstract class ResourceLimitsContract {
         "python3 -c 'import os, time; b = b\"x\" * (150 << 20); os.fork(); os.fork(); time.sleep(1)'";
     AttemptKey key = start(forks, Map.of("memory", "300MiB"));
     assertThat(recorder.awaitEnd(key)).isEqualTo(Outcome.exited(0));
-    assertThat(recorder.told(key).usage.peakMemoryBytes()).isBetween(150 * MIB, 300 * MIB);
+    assertThat(recorder.recorded(key).usage.peakMemoryBytes()).isBetween(150 * MIB, 300 * MIB);
   }
 
   @Test
@@ -178,6 +178,6 @@ abstract class ResourceLimitsContract {
     String spin = "until read -a stat </proc/self/stat; ((stat[13] + stat[14] >= 30)); do :; done";
     AttemptKey key = start("#!/bin/bash\n(" + spin + " &) | cat", Map.of());
     output(key);
-    assertThat(recorder.told(key).usage.cpuMs()).isGreaterThanOrEqualTo(300);
+    assertThat(recorder.recorded(key).usage.cpuMs()).isGreaterThanOrEqualTo(300);
   }
 }

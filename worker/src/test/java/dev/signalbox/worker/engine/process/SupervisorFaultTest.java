@@ -204,7 +204,7 @@ final class SupervisorFaultTest {
     SupervisorFixture.kill(worker());
     Outcome outcome = recorder.awaitEnd(KEY);
     assertThat(outcome.state()).isEqualTo(AttemptState.LOST);
-    assertThat(recorder.told(key(2)).outcome).isEqualTo(Outcome.exited(6));
+    assertThat(recorder.recorded(key(2)).outcome).isEqualTo(Outcome.exited(6));
     assertThat(sleepers()).isEmpty();
     engine.start(script(key(3), "exit 0"));
     assertThat(recorder.awaitEnd(key(3)).state()).isEqualTo(AttemptState.SUCCEEDED);
@@ -226,7 +226,7 @@ final class SupervisorFaultTest {
     Files.createFile(directory.resolve("go"));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
     assertThat(Recorder.text(output(KEY), StreamKind.STDOUT)).isEqualTo("one\ntwo\n");
-    assertThat(recorder.told(KEY).starts).isEqualTo(1);
+    assertThat(recorder.recorded(KEY).starts).isEqualTo(1);
   }
 
   @Test
@@ -331,7 +331,7 @@ final class SupervisorFaultTest {
     before.start(script(KEY, "echo one; while [ ! -e " + directory + "/go ]; do sleep 0.02; done"));
     before.start(script(key(2), "exec sleep 3001"));
     recorder.awaitBytes(KEY, 1);
-    recorder.await(() -> recorder.told(key(2)).starts == 1);
+    recorder.await(() -> recorder.recorded(key(2)).starts == 1);
     close();
     becomeOld();
 
@@ -370,7 +370,7 @@ final class SupervisorFaultTest {
     }
     SupervisorFixture.kill(copy);
     assertThat(sleepers()).containsExactly(3002);
-    assertThat(recorder.told(KEY).outcome).isNull();
+    assertThat(recorder.recorded(KEY).outcome).isNull();
   }
 
   @Test

@@ -144,7 +144,7 @@ final class SqlEngineTest {
     assertThat(Recorder.text(output(failed), StreamKind.STDERR)).isEqualTo("a line without an end");
     assertThat(run("pid")).as("a program's failure is no fault of the child").isEqualTo(pid);
     assertThat(run("workdir")).as("each has a place of its own").isNotEqualTo(run("workdir"));
-    assertThat(recorder.told(failed).mistakes).isEmpty();
+    assertThat(recorder.recorded(failed).mistakes).isEmpty();
   }
 
   @Test

@@ -26,7 +26,7 @@ public abstract class ProgramContract extends EngineContract {
   protected abstract Action writes(String out, String err, int exitCode);
 
   /** Whether the engine separates stdout from stderr. */
-  protected boolean partsStreams() {
+  protected boolean separatesStreams() {
     return true;
   }
 
@@ -34,10 +34,10 @@ public abstract class ProgramContract extends EngineContract {
   void reportsStartOutputAndEnd() throws Exception {
     current().start(order(KEY, writes("out\n", "err\n", 0)));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
-    assertThat(recorder.told(KEY).starts).isEqualTo(1);
-    assertThat(recorder.told(KEY).bytes).isEqualTo(Files.size(output(KEY)));
+    assertThat(recorder.recorded(KEY).starts).isEqualTo(1);
+    assertThat(recorder.recorded(KEY).bytes).isEqualTo(Files.size(output(KEY)));
     String out = Recorder.text(output(KEY), StreamKind.STDOUT);
-    if (partsStreams()) {
+    if (separatesStreams()) {
       assertThat(out).isEqualTo("out\n");
       assertThat(Recorder.text(output(KEY), StreamKind.STDERR)).isEqualTo("err\n");
     } else {
@@ -49,7 +49,7 @@ public abstract class ProgramContract extends EngineContract {
   void makesNoFileWithoutOutput() {
     current().start(order(KEY, writes("", "", 0)));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
-    assertThat(recorder.told(KEY).bytes).isZero();
+    assertThat(recorder.recorded(KEY).bytes).isZero();
     assertThat(output(KEY)).doesNotExist();
   }
 
@@ -82,8 +82,8 @@ public abstract class ProgramContract extends EngineContract {
     reopen();
     assertThat(current().recover(Set.of(KEY))).isEmpty();
     assertThat(recorder.awaitEnd(KEY).exitCode()).isEqualTo(4);
-    assertThat(recorder.told(KEY).starts).isEqualTo(1);
-    assertThat(recorder.told(KEY).bytes).isPositive();
+    assertThat(recorder.recorded(KEY).starts).isEqualTo(1);
+    assertThat(recorder.recorded(KEY).bytes).isPositive();
   }
 
   @Test

@@ -31,7 +31,7 @@ public final class Recorder implements AttemptListener {
   private static final long WAIT_MS = Boolean.getBoolean(Recorder.LONG) ? 300_000 : 60_000;
 
   /** The recorded events of one attempt. */
-  public static final class Told {
+  public static final class Recorded {
     public String waits = "";
     public int starts;
     public long bytes;
@@ -43,7 +43,7 @@ public final class Recorder implements AttemptListener {
     public final List<String> mistakes = new ArrayList<>();
   }
 
-  private final Map<AttemptKey, Told> all = new HashMap<>();
+  private final Map<AttemptKey, Recorded> all = new HashMap<>();
   private final Runnable drive;
 
   /** Creates a recorder that calls {@code drive} while waiting, to advance a fake engine. */
@@ -53,56 +53,56 @@ public final class Recorder implements AttemptListener {
 
   @Override
   public synchronized void waiting(AttemptKey key, String why) {
-    told(key).waits = why;
+    recorded(key).waits = why;
   }
 
   @Override
   public synchronized void started(AttemptKey key, long startedMs) {
-    Told told = told(key);
-    told.starts++;
-    if (told.outcome != null) {
-      told.mistakes.add("started after its end");
+    Recorded recorded = recorded(key);
+    recorded.starts++;
+    if (recorded.outcome != null) {
+      recorded.mistakes.add("started after its end");
     }
   }
 
   @Override
   public synchronized void output(AttemptKey key, long bytes) {
-    Told told = told(key);
-    if (bytes < told.bytes || told.outcome != null) {
-      told.mistakes.add("output went from " + told.bytes + " to " + bytes);
+    Recorded recorded = recorded(key);
+    if (bytes < recorded.bytes || recorded.outcome != null) {
+      recorded.mistakes.add("output went from " + recorded.bytes + " to " + bytes);
     }
-    told.bytes = bytes;
+    recorded.bytes = bytes;
   }
 
   @Override
   public synchronized void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
-    Told told = told(key);
-    if (told.outcome != null || outputBytes < told.bytes) {
-      told.mistakes.add("ended twice or with less output than before");
+    Recorded recorded = recorded(key);
+    if (recorded.outcome != null || outputBytes < recorded.bytes) {
+      recorded.mistakes.add("ended twice or with less output than before");
     }
-    told.bytes = outputBytes;
-    told.outcome = outcome.withUsage(Usage.NONE);
-    told.usage = outcome.usage();
+    recorded.bytes = outputBytes;
+    recorded.outcome = outcome.withUsage(Usage.NONE);
+    recorded.usage = outcome.usage();
   }
 
-  public synchronized Told told(AttemptKey key) {
-    return all.computeIfAbsent(key, ignored -> new Told());
+  public synchronized Recorded recorded(AttemptKey key) {
+    return all.computeIfAbsent(key, ignored -> new Recorded());
   }
 
   public void awaitStart(AttemptKey key) {
-    await(() -> told(key).starts > 0 || told(key).outcome != null);
-    assertThat(told(key).outcome).isNull();
+    await(() -> recorded(key).starts > 0 || recorded(key).outcome != null);
+    assertThat(recorded(key).outcome).isNull();
   }
 
   public void awaitBytes(AttemptKey key, long bytes) {
-    await(() -> told(key).bytes >= bytes);
+    await(() -> recorded(key).bytes >= bytes);
   }
 
   /** Waits for the attempt to end, and returns its outcome. */
   public Outcome awaitEnd(AttemptKey key) {
-    await(() -> told(key).outcome != null);
-    assertThat(told(key).mistakes).isEmpty();
-    Outcome outcome = told(key).outcome;
+    await(() -> recorded(key).outcome != null);
+    assertThat(recorded(key).mistakes).isEmpty();
+    Outcome outcome = recorded(key).outcome;
     if (outcome == null) {
       throw new AssertionError("no outcome");
     }

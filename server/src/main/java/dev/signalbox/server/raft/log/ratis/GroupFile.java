@@ -38,12 +38,12 @@ final class GroupFile {
   }
 
   /** Repairs a truncated file, or copies an intact one. Must run before Ratis reads it. */
-  void mend() throws IOException {
+  void repair() throws IOException {
     if (!Files.exists(file)) {
       return;
     }
     if (isWhole(file)) {
-      keep(Files.readAllBytes(file));
+      saveCopy(Files.readAllBytes(file));
     } else if (Files.exists(copy) && isWhole(copy)) {
       LOG.warn("event=group_file_mended file={}", file);
       Disk.replace(ratisDir.resolve(FILE), Files.readAllBytes(copy));
@@ -72,7 +72,7 @@ final class GroupFile {
   /** Updates the copy after a membership change. */
   void changed(long term, long index, RaftConfigurationProto group) throws IOException {
     try {
-      keep(
+      saveCopy(
           LogEntryProto.newBuilder()
               .setTerm(term)
               .setIndex(index)
@@ -86,7 +86,7 @@ final class GroupFile {
     }
   }
 
-  private void keep(byte[] bytes) throws IOException {
+  private void saveCopy(byte[] bytes) throws IOException {
     if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), bytes)) {
       Disk.replace(ownDir.resolve(COPY), bytes);
     }

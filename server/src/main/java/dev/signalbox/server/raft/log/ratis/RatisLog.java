@@ -35,8 +35,8 @@ public final class RatisLog implements Log {
   /** How long internal entries wait for a leader before they fail. */
   private static final long LEADER_WAIT_NS = 10_000_000_000L;
 
-  private static final long UNDER_WAY_BYTES_MAX = 64L << 20;
-  private static final int UNDER_WAY_MAX = 8192;
+  private static final long IN_FLIGHT_BYTES_MAX = 64L << 20;
+  private static final int IN_FLIGHT_MAX = 8192;
   private static final long REOPEN_WAIT_MS_MAX = 5_000;
   private static final long WATCH_MS = 5_000;
 
@@ -199,7 +199,7 @@ public final class RatisLog implements Log {
       return rejected(Kind.NOT_LEADER, "the log is being opened");
     }
     long bytes = proposal.entry().length;
-    if (!roomUnderWay(proposal)) {
+    if (!hasRoomInFlight(proposal)) {
       return rejected(Kind.OVERLOADED, "too many entries are in progress");
     }
     underWay.incrementAndGet();
@@ -215,9 +215,9 @@ public final class RatisLog implements Log {
     return counted;
   }
 
-  private boolean roomUnderWay(Proposal proposal) {
-    return underWay.get() < UNDER_WAY_MAX
-        && underWayBytes.get() + proposal.entry().length <= UNDER_WAY_BYTES_MAX;
+  private boolean hasRoomInFlight(Proposal proposal) {
+    return underWay.get() < IN_FLIGHT_MAX
+        && underWayBytes.get() + proposal.entry().length <= IN_FLIGHT_BYTES_MAX;
   }
 
   private static CompletionStage<Void> rejected(Kind kind, String why) {
@@ -285,12 +285,12 @@ public final class RatisLog implements Log {
     synchronized (care) {
       if (!careScheduled && !care.isShutdown()) {
         careScheduled = true;
-        care(this::handWaitingOn, WAIT_MS);
+        care(this::submitWaiting, WAIT_MS);
       }
     }
   }
 
-  private void handWaitingOn() {
+  private void submitWaiting() {
     synchronized (care) {
       careScheduled = false;
     }
@@ -298,7 +298,7 @@ public final class RatisLog implements Log {
       if (!leading && !leaderMissingForLong()) {
         break;
       }
-      if (leading && (!fits(first) || !roomUnderWay(first))) {
+      if (leading && (!fits(first) || !hasRoomInFlight(first))) {
         break;
       }
       leaderMissingSinceNs = Long.MIN_VALUE;

@@ -62,7 +62,7 @@ final class RatisMember {
   private final AtomicLong calls = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final AtomicLong pendingChanges = new AtomicLong();
-  private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
 
   private RatisMember(RaftServer server, StateMachineBridge bridge, RaftThreads threads)
       throws IOException {
@@ -143,7 +143,7 @@ final class RatisMember {
   /** Checks the files of the log, before Ratis touches them. */
   static SegmentCheck.Extent check(RatisConfig config) throws IOException {
     Path current = current(config);
-    groupFile(config).mend();
+    groupFile(config).repair();
     SegmentCheck.Extent extent = SegmentCheck.recover(current, snapshotDir(config));
     long snapshotTerm = SnapshotStore.lastTerm(snapshotDir(config));
     boolean held = extent.segments() > 0 || snapshotTerm >= 0;
@@ -157,7 +157,7 @@ final class RatisMember {
     }
     List<String> voters = voters(config);
     boolean voted = voters.size() > 1 && voters.contains(config.membership().self());
-    VoteFile.mend(current, Math.max(extent.term(), snapshotTerm), voted);
+    VoteFile.repair(current, Math.max(extent.term(), snapshotTerm), voted);
     return extent;
   }
 
@@ -247,7 +247,7 @@ final class RatisMember {
 
   /** Submits the proposal to Raft. The proposal's future receives the outcome. */
   void submit(Proposal proposal) {
-    underWay.add(proposal);
+    inFlight.add(proposal);
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
@@ -273,7 +273,7 @@ final class RatisMember {
 
   private void ended(
       Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
-    underWay.remove(proposal);
+    inFlight.remove(proposal);
     if (proposal.result().isDone()) {
       return;
     }
@@ -327,7 +327,7 @@ final class RatisMember {
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=raft_close_failed", e);
     }
-    for (Proposal proposal : underWay) {
+    for (Proposal proposal : inFlight) {
       proposal.fail(Kind.CLOSED, "the log was closed", null);
     }
   }

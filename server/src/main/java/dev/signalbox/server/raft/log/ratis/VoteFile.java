@@ -32,7 +32,7 @@ final class VoteFile {
    * @param lastTerm the highest term of all entries and snapshots
    * @param voted whether this member may have voted for another
    */
-  static void mend(Path dir, long lastTerm, boolean voted) throws IOException {
+  static void repair(Path dir, long lastTerm, boolean voted) throws IOException {
     Path file = dir.resolve(NAME);
     if (!Files.exists(file) || WHOLE.matcher(Files.readString(file)).matches()) {
       return;

@@ -46,14 +46,14 @@ class GroupFileTest {
   @Test
   void restoresAFileThatAFullDiskTruncated() throws IOException {
     Files.write(file, entry("n1"));
-    group.mend();
+    group.repair();
     Files.write(file, new byte[0]);
-    group.mend();
+    group.repair();
     assertThat(file).hasBinaryContent(entry("n1"));
 
     group.changed(2, 7, members("n1", "n2", "n3"));
     Files.write(file, new byte[] {9, 9});
-    group.mend();
+    group.repair();
     assertThat(file).hasBinaryContent(entry("n1", "n2", "n3"));
   }
 
@@ -61,12 +61,12 @@ class GroupFileTest {
   void recoveryWithoutACopyNeedsTheCompleteLog() throws IOException {
     Files.write(file, new byte[0]);
     Files.createFile(file.resolveSibling("log_inprogress_0"));
-    group.mend();
+    group.repair();
     assertThat(file).doesNotExist();
 
     Files.write(file, new byte[0]);
     Files.move(file.resolveSibling("log_inprogress_0"), file.resolveSibling("log_inprogress_9"));
-    assertThatThrownBy(group::mend)
+    assertThatThrownBy(group::repair)
         .isInstanceOf(LogDamagedException.class)
         .hasMessageContaining("SB-LOG-500");
   }

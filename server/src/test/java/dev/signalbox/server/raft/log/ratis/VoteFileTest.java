@@ -38,7 +38,7 @@ final class VoteFileTest {
   void possibleLostVoteSkipsAheadToAnUnusedTerm() throws Exception {
     Path file = dir.resolve("raft-meta");
     Files.writeString(file, "term=7\nvotedFor=n");
-    VoteFile.mend(dir, 7, true);
+    VoteFile.repair(dir, 7, true);
     assertThat(Files.readString(file)).isEqualTo("term=1000007\nvotedFor=\n");
   }
 
@@ -47,7 +47,7 @@ final class VoteFileTest {
     Path file = dir.resolve("raft-meta");
     String whole = "#a comment\nvotedFor=n1\nterm=7\n";
     Files.writeString(file, whole);
-    VoteFile.mend(dir, 1, false);
+    VoteFile.repair(dir, 1, false);
     assertThat(Files.readString(file)).isEqualTo(whole);
   }
 }
