@@ -79,8 +79,8 @@ public final class Main {
   }
 
   /**
-   * A restarted container has a new address. The default DNS cache time of 30 s would last a whole
-   * worker lease.
+   * Shortens DNS caching, because a restarted container has a new address. With the default of 30
+   * s, a worker's lease could expire before it reconnects.
    */
   private static void shortenDnsCaches() {
     Properties properties = System.getProperties();

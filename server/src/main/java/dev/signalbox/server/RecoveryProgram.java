@@ -204,7 +204,7 @@ final class RecoveryProgram {
         + BackupText.contents(unpacked.summary());
   }
 
-  /** A cluster that is restored as a drill must not replace the backups of the real one. */
+  /** Pauses scheduled backups, so a test restore cannot overwrite the real cluster's backups. */
   private static String pauseBackups(State state) {
     BackupPlan plan = BackupPlan.of(state.settings());
     if (plan.location().isEmpty()) {

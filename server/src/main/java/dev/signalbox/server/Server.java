@@ -278,7 +278,8 @@ public final class Server implements AutoCloseable {
     raft.replica().start();
     cluster.start();
     awaitReplay();
-    // The first request must already see the raised feature level, unless a full disk delays it.
+    // Waits for an automatic feature level upgrade, so the first request can use the new features.
+    // A full disk ends the wait.
     while (raft.replica().leads()
         && raft.applier().raisesLevelAtOnce()
         && raft.log().rejection().isEmpty()
@@ -335,7 +336,7 @@ public final class Server implements AutoCloseable {
     operations.startPolicyReports();
     closing.add("ticks", context.ticker());
     dataDir.writeAddresses(grpcAddress, httpAddress);
-    // Removed early in a shutdown, so that commands do not find a server that is stopping.
+    // Removes the published addresses early in shutdown, so the CLI skips a stopping server.
     closing.add("addresses", dataDir::forgetAddresses);
     if (!context.local()) {
       // Starts the worker late, because the task supervisor's JVM would compete with server startup

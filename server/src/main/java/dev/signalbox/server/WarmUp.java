@@ -39,7 +39,7 @@ final class WarmUp implements AutoCloseable {
   private static final long COMPILER_POLL_MS = 10;
   private static final int COMPILER_POLLS_MAX = 50;
 
-  /** Each path must pass the compile threshold of the launcher, which is 64 calls. */
+  /** Exceeds the JIT compile threshold, which the launcher script sets to 64 calls. */
   private static final int ROUNDS = 72;
 
   /**
@@ -174,7 +174,10 @@ final class WarmUp implements AutoCloseable {
     }
   }
 
-  /** The JVM scans its whole compile queue for each method, so a backlog doubles the cost. */
+  /**
+   * Waits for the JIT compiler to catch up. It scans its whole queue for each method, so a backlog
+   * doubles the cost.
+   */
   private void awaitCompiler() throws InterruptedException {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
     if (compiler == null || !compiler.isCompilationTimeMonitoringSupported()) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the SQL process does for every kind of extended statement. */
+/** Tests behaviour that all ML statements (TO TRAIN and others) share in the SQL process. */
 @Tag("slow")
 class ModelStatementsTest {
   @TempDir Path dir;

@@ -52,7 +52,7 @@ final class EqualParts extends OutputStream {
         sendPart();
       }
       int count = Math.min(partBytes - part.size(), length - done);
-      // A rope, so that a growing part is never copied.
+      // ByteString.concat builds a rope, so the growing part is never copied.
       part = part.concat(ByteString.copyFrom(data, offset + done, count));
       done += count;
     }

@@ -6,7 +6,6 @@ import dev.signalbox.server.platform.config.BucketUrl;
 import java.io.IOException;
 
 
-/** Connects to S3-compatible buckets. */
 public final class S3Extension implements BucketExtension {
   @Override
   public Bucket connect(S3Config config, BucketUrl url) throws IOException {

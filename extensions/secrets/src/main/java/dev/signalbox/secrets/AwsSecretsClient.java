@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.sts.model.Credentials;
 final class AwsSecretsClient implements StoreClient {
   private static final int SESSION_NAME_CHARS_MAX = 64;
 
-  /** The shortest that STS allows. */
+  /** The shortest session that AWS STS allows. */
   private static final int SESSION_SECONDS = 900;
 
   private final StsClient sts;

@@ -28,7 +28,7 @@ final class VaultClient implements StoreClient {
   private static final int RESPONSE_BYTES_MAX = 2 * 1024 * 1024;
   private static final int NOT_FOUND = 404;
 
-  /** With these, Vault asks for another try: a standby, a replica that is behind, a rate limit. */
+  /** Retryable HTTP statuses, such as for a standby, a lagging replica or a rate limit. */
   private static final Set<Integer> TEMPORARY = Set.of(307, 408, 412, 429, 472, 473);
 
   private final String address;
@@ -101,7 +101,7 @@ final class VaultClient implements StoreClient {
       return (versioned ? data.path("data") : data).toString();
     }
 
-    /** Revokes the token, or each attempt would leave a lease in Vault. */
+    /** Revokes the token, so that attempts do not leave leases behind in Vault. */
     @Override
     public void close() {
       var revoke =

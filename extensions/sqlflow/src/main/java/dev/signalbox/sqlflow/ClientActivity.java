@@ -23,7 +23,7 @@ final class ClientActivity {
   private final BiConsumer<Caller, RunId> cancel;
   private final Executor blocking;
 
-  /** For each run, the sequence number of its client's latest absence. */
+  /** For each run whose client is between fetches, an id of that gap, to detect stale timers. */
   private final ConcurrentHashMap<RunId, Long> absent = new ConcurrentHashMap<>();
 
   private final AtomicLong numbers = new AtomicLong();
@@ -44,7 +44,7 @@ final class ClientActivity {
     this.blocking = blocking;
   }
 
-  /** Ends the client's absence, because a new fetch has arrived. */
+  /** Invalidates the run's pending cancellation or renewal, because a new fetch arrived. */
   void end(RunId run) {
     absent.remove(run);
   }

@@ -169,7 +169,7 @@ public final class SqlFlowService {
     }
   }
 
-  /** A signed job id is a credential for its own run only, whatever run the step names. */
+  /** Checks that the fetched run is the job id's own: a signed id authorizes only that run. */
   private void requireRunOfJob(Caller caller, String jobId, RunId run, Presence client) {
     if (SqlFlowJobIds.isSigned(jobId)) {
       try (Reading own = service.fetches().read(caller, SqlFlowJobIds.runToken(jobId), client)) {
@@ -180,7 +180,7 @@ public final class SqlFlowService {
     }
   }
 
-  /** Fills the response until it is due. Returns whether it contains the end of the run. */
+  /** Fills the response until it must be sent. Returns whether it includes the run's end. */
   private boolean fill(Answer answer, Reading reading) throws InterruptedException {
     long deadlineNs = System.nanoTime() + limits.waitMax().toNanos();
     boolean logged = false;
@@ -208,7 +208,7 @@ public final class SqlFlowService {
    */
   private static void requireProgram(Run run) {
     var tasks = run.spec().tasks();
-    // The last task of a chain needs all others, and each of those needs its predecessors.
+    // In a sequential program, each task depends on all the tasks before it.
     boolean inOrder =
         tasks.size() == 1
             || (tasks.stream().allMatch(RunStage::isInChain)

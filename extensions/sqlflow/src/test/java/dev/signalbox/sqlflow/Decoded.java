@@ -12,7 +12,7 @@ import com.google.protobuf.UInt64Value;
 import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.sqlflow.Row;
 
-/** Cells as a client reads them. */
+/** Decodes result cells as a SQLFlow client does. */
 final class Decoded {
   private Decoded() {}
 

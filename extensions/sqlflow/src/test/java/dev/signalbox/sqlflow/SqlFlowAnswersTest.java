@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the content of SQLFlow responses. */
 final class SqlFlowAnswersTest extends SqlFlowFixture {
   // ---- submitting ----------------------------------------------------------------------------
 

@@ -51,7 +51,7 @@ abstract class SqlFlowFixture {
     return service(limits, threads);
   }
 
-  /** Each timer of the service passes its work to {@code expired}. */
+  /** Creates a service whose timer callbacks run on {@code expired}. */
   SqlFlowService service(SqlFlowLimits limits, Executor expired) {
     Services runs = engine.service(ServiceLimits.DEFAULT, threads);
     return new SqlFlowService(runs, limits, new SqlFlowJobIds(new byte[32]), expired);

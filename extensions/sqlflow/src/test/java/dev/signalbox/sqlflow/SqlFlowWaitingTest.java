@@ -123,7 +123,7 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
 
   @Test
   void aFetchWaitsForTheEndOfTheProgramAndNoLonger() throws Exception {
-    // No timer can answer the fetch.
+    // One-day timeouts ensure that no timer completes the fetch.
     SqlFlowService untimed = service(with(1 << 22, Duration.ofDays(1), Duration.ofDays(1)));
     FetchRequest request = begin();
     CompletableFuture<FetchResponse> waiting = fetching(untimed, request, new Presence());

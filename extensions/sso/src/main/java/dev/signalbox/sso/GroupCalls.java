@@ -11,7 +11,7 @@ import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.wire.GrantMessages;
 import java.util.Optional;
 
-/** The API calls for the roles of groups. */
+/** Handles the API calls that assign roles to identity provider groups. */
 record GroupCalls(AuthStore store) {
   GroupRoles set(GroupRoles request) {
     var _ = store.authority();

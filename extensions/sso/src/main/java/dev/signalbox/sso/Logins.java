@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps of both login flows. Anyone may call them. */
+/** Implements the device and browser login flows. The calls need no authentication. */
 record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
   private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -101,7 +101,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
           "this browser has no login in progress: it has expired, or cookies are blocked; open /auth/login");
     }
     List<String> values = handles.open(BROWSER, client.provider(), request.getHandle());
-    // Otherwise another site could log this browser in with a code for its own account.
+    // Prevents login CSRF: another site could log this browser in to its own account.
     if (!MessageDigest.isEqual(
         values.get(0).getBytes(StandardCharsets.UTF_8), request.getStateBytes().toByteArray())) {
       throw SsoErrors.failed(
@@ -171,7 +171,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
                 : "");
   }
 
-  /** 43 characters, which is also a valid PKCE verifier. */
+  /** Returns a random 43-character string, which is also a valid PKCE verifier. */
   static String random() {
     byte[] bytes = new byte[RANDOM_BYTES];
     RANDOM.nextBytes(bytes);

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class OidcClient {
   private static final Duration DISCOVERY_AGE_MAX = Duration.ofMinutes(5);
 
-  /** A device login as the provider has started it. */
+  /** The provider's response to a device authorization request. */
   record Device(
       String code, String userCode, String url, long intervalSeconds, long lifetimeSeconds) {
     /** Omits the device code, which is a secret. */
@@ -54,7 +54,7 @@ final class OidcClient {
     }
   }
 
-  /** The state of a device login. */
+  /** The result of polling the provider for a device login. */
   sealed interface Poll {
     record Pending(boolean slowDown) implements Poll {}
 
@@ -197,7 +197,7 @@ final class OidcClient {
     requireSuccess(response);
     try {
       var body = response.getBodyAsJSONObject();
-      body.putIfAbsent("verification_uri", body.get("verification_url")); // Google's field name.
+      body.putIfAbsent("verification_uri", body.get("verification_url")); // Google calls this field verification_url.
       var started = DeviceAuthorizationSuccessResponse.parse(body);
       return new Device(
           started.getDeviceCode().getValue(),
@@ -233,7 +233,7 @@ final class OidcClient {
         new ClientSecretBasic(new ClientID(provider.client().id()), new Secret(secret))
             .applyTo(request);
         if (form.containsKey("grant_type")) {
-          // Okta's token endpoint rejects an id in the form as a second credential.
+          // Okta rejects a client_id in the form in addition to Basic authentication.
           form.remove("client_id");
         }
       } else {
@@ -244,7 +244,10 @@ final class OidcClient {
     return http.send(request);
   }
 
-  /** Google offers both methods, but documents only the form for the device flow. */
+  /**
+   * Whether to send the client secret by HTTP Basic rather than in the form. Google advertises
+   * both, but documents only the form for the device flow.
+   */
   private boolean usesBasicAuthentication() {
     List<ClientAuthenticationMethod> methods = metadata().getTokenEndpointAuthMethods();
     return !provider.client().issuer().equals(IdTokens.GOOGLE)
@@ -339,7 +342,7 @@ final class OidcClient {
     };
   }
 
-  /** Without the parser's message, which may quote a token. */
+  /** Omits the parser's message from the error, because it may quote a token. */
   private static ServiceException malformed(String what) {
     return SsoErrors.misconfigured("the identity provider's " + what + " response is malformed");
   }

@@ -79,7 +79,7 @@ record ProviderCalls(AuthStore store, Providers providers) {
             providers.sealSecret(request.getClientSecret()),
             scopes(given.getScopesList()),
             certificates(given.getCaCertificates()));
-    // A secret is never sent to another provider than the one that it was set for.
+    // Reuses the stored secret only for the same client, so no other provider receives it.
     return store
         .now()
         .get(SsoProvider.KIND, "")
@@ -97,7 +97,7 @@ record ProviderCalls(AuthStore store, Providers providers) {
         .orElse(client);
   }
 
-  /** Only the certificates, in case the file also has a private key. */
+  /** Extracts only the certificates from PEM text, which might also hold a private key. */
   private static String certificates(String text) {
     if (text.length() > CA_CHARS_MAX) {
       throw SsoErrors.invalid("the provider's CA file is larger than 64 KiB; give only its own CA");

@@ -35,7 +35,7 @@ final class Urls {
     return text;
   }
 
-  /** Returns the URL as a browser writes it, or empty text for empty text. */
+  /** Validates and normalizes an HTTPS URL. Empty input stays empty. */
   static String publicUrl(String text) {
     if (text.isEmpty()) {
       return "";
@@ -47,7 +47,7 @@ final class Urls {
         .toString();
   }
 
-  /** The target of a login in a browser, which must stay below the public URL. */
+  /** Validates the path to redirect to after login, which must stay under the public URL. */
   static String next(String text) {
     if (text.isEmpty()) {
       return DEFAULT_NEXT;

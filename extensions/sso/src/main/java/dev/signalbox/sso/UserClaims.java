@@ -15,7 +15,10 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
   /** The claims that say whether the email address is verified. Entra ID has only the second. */
   static final List<String> EMAIL_FLAGS = List.of("email_verified", "xms_edov");
 
-  /** Whether UserInfo is not needed. Okta has email_verified only there. */
+  /**
+   * Whether all needed claims are present, so that the UserInfo request can be skipped. Okta sends
+   * email_verified only in UserInfo.
+   */
   boolean isComplete() {
     return Stream.of(names.username(), names.groups())
         .allMatch(
@@ -96,7 +99,7 @@ record UserClaims(SsoProvider.Claims names, Map<String, Object> values) {
     return value;
   }
 
-  /** A claim's own name may contain dots, as a URL does, so that is tried before a path. */
+  /** Looks up a claim by its literal name, which may contain dots, then as a dotted path. */
   private Optional<Object> find(String claim) {
     Object value = values.get(claim);
     if (value == null) {

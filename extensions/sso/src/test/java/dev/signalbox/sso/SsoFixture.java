@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 
 /** The single sign-on calls of a cluster whose provider is a fake. The group etl has a role. */
 final class SsoFixture implements AutoCloseable {
-  /** The servers' setting public-url. */
+  /** The value of the servers' {@code public-url} setting. */
   static final String SERVERS_URL = "https://jobs.example/signalbox";
 
   private static final byte[] KEY = new byte[32];

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  * value is written exactly or rejected, never approximated. Not safe for several threads.
  */
 public final class ArrowStream implements AutoCloseable {
-  /** The media type of such a stream. */
   public static final String MEDIA_TYPE = "application/vnd.apache.arrow.stream";
 
   public static final int BATCH_ROWS_MAX = 64 * 1024;
@@ -79,12 +78,12 @@ public final class ArrowStream implements AutoCloseable {
         : TypeNames.loose(column.getType());
   }
 
-  /** Rejects a number or date in a column of the type ANY, instead of writing its text. */
+  /** Rejects numbers and dates in an untyped (ANY) column, instead of converting them to text. */
   public void rejectConversionsToText() {
     textOnly = true;
   }
 
-  /** Adds a row as the API has it; see {@link #row(List)}. */
+  /** Adds a row given as an API message; see {@link #row(List)}. */
   public void row(Row row) throws IOException, UnfitValueException {
     row(ApiValues.of(row.getValuesList()));
   }
@@ -169,7 +168,6 @@ public final class ArrowStream implements AutoCloseable {
         rows);
   }
 
-  /** Ends the current row. */
   void end(int values) throws IOException {
     if (values != columns.size()) {
       throw new IllegalArgumentException(

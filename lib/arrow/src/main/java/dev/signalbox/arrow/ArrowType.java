@@ -18,10 +18,9 @@ import org.apache.arrow.flatbuf.Type;
 
 /**
  * A type in an Arrow schema.
- *
- * @param tag its tag in the union of types
+ * @param tag its tag in Arrow's {@code Type} union
  * @param label its name in messages
- * @param table writes the type's table, and returns the offset
+ * @param table writes the type's FlatBuffers table, and returns the offset
  */
 record ArrowType(byte tag, String label, ToIntFunction<FlatBufferBuilder> table) {
   static ArrowType of(ColumnType type) {
@@ -44,7 +43,7 @@ record ArrowType(byte tag, String label, ToIntFunction<FlatBufferBuilder> table)
     };
   }
 
-  /** A type without parameters has an empty table. */
+  /** Creates a type without parameters, whose FlatBuffers table is empty. */
   private static ArrowType plain(byte tag, String label) {
     return new ArrowType(
         tag,

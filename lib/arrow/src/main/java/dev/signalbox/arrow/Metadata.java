@@ -19,9 +19,9 @@ import org.apache.arrow.flatbuf.MetadataVersion;
 import org.apache.arrow.flatbuf.RecordBatch;
 import org.apache.arrow.flatbuf.Schema;
 
-/** The metadata of a stream's messages. */
+/** Encodes the FlatBuffers headers of Arrow IPC messages. */
 final class Metadata {
-  /** Under this key each field has the database's own name of its type. */
+  /** The field metadata key for the database's own name of the column type. */
   static final String TYPE_KEY = "signalbox.type";
 
   private static final String LOGICAL_TYPE_KEY = "signalbox.logical_type";
@@ -72,7 +72,7 @@ final class Metadata {
   ByteBuffer recordBatch(int rows, List<ColumnView> nodes, List<ByteBuffer> buffers) {
     builder.clear();
     RecordBatch.startNodesVector(builder, nodes.size());
-    // Vectors of structs are built from their end.
+    // FlatBuffers vectors are written back to front.
     for (ColumnView node : nodes.reversed()) {
       FieldNode.createFieldNode(builder, node.length(), node.nulls());
     }

@@ -176,7 +176,7 @@ final class ArrowStreamTest {
     }
   }
 
-  /** Counts what is written. */
+  /** Records the total bytes written and the size of the largest write. */
   private static final class Largest extends OutputStream {
     private long total;
     private int largest;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class TypesTest {
   private static final String MAX_38 = "9".repeat(38);
 
-  /** A database's type; the Arrow type it becomes; a value, and what the reader finds. */
+  /** Each case has a database type, its Arrow type, a value, and the value read back. */
   static Stream<Arguments> types() {
     return Stream.of(
         arguments("BOOLEAN", "Bool", bool(true), "true"),

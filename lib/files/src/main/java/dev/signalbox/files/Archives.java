@@ -122,7 +122,7 @@ public final class Archives {
         false);
   }
 
-  /** Compares the wanted files with those in a directory. Returns, by path, which are the same. */
+  /** Returns, for each wanted path in the archive, whether the directory has an equal file. */
   public static Map<String, Boolean> compare(
       InputStream archive, Path directory, Predicate<String> wanted) throws IOException {
     var tar = new TarArchiveInputStream(archive, UTF_8);

@@ -23,7 +23,7 @@ public final class BlobDigest extends MessageDigest {
   /** For smaller blobs, loading the library costs more time than it saves. */
   private static final long NATIVE_BYTES_MIN = 8L << 20;
 
-  /** A call delays garbage collection, so it must be short. */
+  /** Limits each native call, because it blocks garbage collection. */
   private static final int CALL_BYTES_MAX = 64 * 1024;
 
   private static final int HASH_BYTES = 32;

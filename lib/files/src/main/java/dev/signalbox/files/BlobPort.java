@@ -3,7 +3,7 @@ package dev.signalbox.files;
 import dev.signalbox.core.job.Blob;
 import java.io.IOException;
 
-/** The blobs of a cluster, one chunk per call. Every call may be repeated, on any server. */
+/** Reads and writes a cluster's blobs in chunks. Any call may be retried on any server. */
 public interface BlobPort {
   /** Fits the default request size of nginx, also as base64. */
   int WRITE_BYTES_MAX = 512 * 1024;

@@ -10,14 +10,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * How the artifacts of a task relate to those before it. This is a stored format: the first entry
- * of the archive, with a word and a name on each line.
- *
- * @param upstream the tasks whose files it may replace
- * @param deleted files that it received and deleted
- * @param unchanged files in the archive that it received and did not change
- * @param replaced the upstream tasks whose archives add nothing to this one and the others
- * @param named files that it declares by name, if it has written them to a shared directory
+ * Records how a task's artifacts differ from those of its upstream tasks. This is a stored format:
+ * the archive's first entry, with a keyword and a name on each line.
+ * @param upstream the tasks whose files this task may replace
+ * @param deleted files that the task received and deleted
+ * @param unchanged files in the archive that the task received and did not change
+ * @param replaced the upstream tasks whose archives are now redundant
+ * @param named files that the task declares by name, if it wrote them to a shared directory
  */
 public record Changes(
     Set<String> upstream,

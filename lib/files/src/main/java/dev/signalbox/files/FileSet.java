@@ -32,7 +32,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 public final class FileSet {
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** An upper bound of what an entry takes besides its content, with a long name. */
+  /** The maximum tar overhead per entry, allowing for a long name. */
   private static final int ENTRY_BYTES_MAX = 8 * 1024;
 
   /** A directory has the size -1. */
@@ -52,14 +52,13 @@ public final class FileSet {
     return entries.keySet();
   }
 
-  /** The file of each name. */
+  /** The source file of each archive entry, by entry name. */
   public Map<String, Path> sources() {
     Map<String, Path> sources = new TreeMap<>();
     entries.forEach((name, entry) -> sources.put(name, entry.source()));
     return sources;
   }
 
-  /** Adds a regular file. */
   public void add(String name, Path file, boolean executable) throws IOException {
     add(name, new Entry(file, Files.size(file), executable));
   }
@@ -147,7 +146,8 @@ public final class FileSet {
     }
 
     /**
-     * Links are not followed, but a file that the pattern selects must not be left out silently.
+     * Whether a symlinked directory contains a match. Links are not followed when packing, and a
+     * matching file must not be omitted silently.
      */
     private boolean leadsToMatch(Path directory, String name) throws IOException {
       if (!pattern.mayMatchBelow(name)
@@ -187,7 +187,7 @@ public final class FileSet {
     return new Blob(HexFormat.of().formatHex(digest.digest()), size);
   }
 
-  /** Sends the archive whose reference {@link #blob} has computed. */
+  /** Uploads the archive. {@code blob} must be the result of {@link #blob}. */
   public void upload(BlobPort port, Blob blob) throws IOException {
     Upload.send(port, blob, this::writeTo);
   }

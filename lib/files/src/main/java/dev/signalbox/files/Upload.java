@@ -12,13 +12,13 @@ public final class Upload {
   private static final int PASSES_MAX = 5;
   private static final byte[] NOTHING = {};
 
-  /** Writes the same bytes each time. */
+  /** Produces the blob's bytes. Every call must write the same bytes, for retries. */
   @FunctionalInterface
   public interface Content {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** The server has less than was already sent. */
+  /** Thrown when the server lost bytes that were already sent, so the upload must restart. */
   private static final class StartOver extends IOException {
     private static final long serialVersionUID = 1;
   }

@@ -4,13 +4,13 @@ import dev.signalbox.core.job.Blob;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/** One server with room for one blob. */
+/** An in-memory fake of a server that stores a single blob. */
 final class MemoryBlobs implements BlobPort {
   final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   long written;
   long read;
 
-  /** The server is replaced by an empty one when it has got this many bytes. */
+  /** Simulates losing the server and its data after this many bytes have been received. */
   long lostAt = Long.MAX_VALUE;
 
   @Override

@@ -183,7 +183,10 @@ final class AssetReader {
         : task.withFiles(task.files().withWorkspace("."));
   }
 
-  /** A container that receives no artifacts keeps its image's setup, even in a project. */
+  /**
+   * Whether the task is a container that neither receives nor produces artifacts. Such a task keeps
+   * its image's working directory.
+   */
   private static boolean isSelfContained(TaskSpec task) {
     List<String> sources = task.files().sources();
     return !task.container().isNone()

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Finds comparisons with a constant that the other side can never have. */
+/** Finds comparisons between a reference and a constant that it can never equal. */
 record ConstantHints(JobSpec job) {
   /** Includes non-terminal states, which a task can observe with a rule such as first-done. */
   private static final List<String> STATES =

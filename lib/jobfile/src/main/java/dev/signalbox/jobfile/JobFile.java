@@ -55,13 +55,12 @@ public final class JobFile {
    * @param assets supplies the referenced files
    */
   public record Defaults(String name, String directory, AssetSource assets) {
-    /** For a job file submitted without assets. */
+    /** Creates the context for a job file that was submitted without assets. */
     public Defaults(String name, String directory) {
       this(name, directory, AssetSource.of(Map.of()));
     }
   }
 
-  /** The result of parsing. */
   public sealed interface Result {
     /**
      * A valid job file.
@@ -106,7 +105,6 @@ public final class JobFile {
     return job + (job.toLowerCase(Locale.ROOT).endsWith(".test") ? ".yml" : ".yaml");
   }
 
-  /** Reads the bytes of a job file. */
   public static Result parse(byte[] content, Defaults defaults) {
     return parse(content, new JobFile(defaults, false));
   }

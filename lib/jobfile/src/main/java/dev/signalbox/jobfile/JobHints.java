@@ -28,7 +28,7 @@ public final class JobHints {
   private static final Pattern REFERENCE =
       Pattern.compile("\\$\\{(params|vars|tasks|secrets)\\.([A-Za-z0-9_.-]+)}");
 
-  /** Begins like a reference, or like a template of Airflow or GitHub Actions. */
+  /** Matches text that resembles a reference, or an Airflow or GitHub Actions template. */
   private static final Pattern NEAR_MISS =
       Pattern.compile(
           "(?i)\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
@@ -43,10 +43,12 @@ public final class JobHints {
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
-  /** Other interpreters, such as JavaScript's, may give {@code ${a.b}} a meaning of their own. */
+  /** Matches shell scripts. Other languages may give {@code ${a.b}} their own meaning. */
   private static final Pattern SHELL_SCRIPT = Pattern.compile("(?!#!)|#![^\n]*sh\\b");
 
-  /** Other names after a dollar sign are more likely part of a password or a pattern. */
+  /**
+   * Well-known shell variables. Any other {@code $NAME} is likely part of a password or pattern.
+   */
   private static final Set<String> COMMON_VARIABLES = Set.of("PATH", "HOME", "USER", "PWD");
 
   /** Keyed by the offending text, so that the tasks of a {@code for-each} share one hint. */
@@ -65,7 +67,7 @@ public final class JobHints {
         || STEP.matcher(file).find();
   }
 
-  /** The first ten hints. */
+  /** Returns up to ten warnings about settings that are valid but probably unintended. */
   public static List<String> of(JobFile.Result.Good job) {
     JobHints found = new JobHints();
     job.hints().forEach(hint -> found.hints.put(hint, hint));

@@ -95,7 +95,7 @@ private static List<Map<String, Object>> restrictions(KeyTable<TaskSpec> table) 
             Map.of("propertyNames", Map.of("not", Map.of("enum", others)))));
   }
 
-  /** Replaces each table by a reference to its definition. */
+  /** Replaces each {@link KeyTable} in the schema with a reference into {@code $defs}. */
   private Object resolve(Object schema) {
     return switch (schema) {
       case KeyTable<?> table -> {

@@ -12,10 +12,10 @@ import java.util.Map;
 
 /** Writes a job in canonical form, without default values. {@link JobFile} reads it back. */
 public final class JobWriter {
-  /** In a run's definition, the hash that stands for the assets. */
+  /** The key in a run's exported definition that holds the hash of its assets. */
   public static final String ASSETS_HASH = "x-assets";
 
-  /** In a run's definition, the tasks that nested jobs have added. */
+  /** The key in a run's exported definition that lists the tasks added by nested jobs. */
   public static final String NESTED_TASKS = "x-nested-tasks";
 
   private JobWriter() {}
@@ -30,7 +30,7 @@ public final class JobWriter {
     return YamlStyle.dump(document(job.withAssets(Assets.NONE), priority));
   }
 
-  /** One task of the job with this full name, as YAML. */
+  /** Writes one task as YAML. {@code job} is the job's name, including its namespace. */
   public static String yaml(TaskSpec task, String job) {
     return YamlStyle.dump(JobKeys.tasks(List.of(task), FullName.namespace(job)));
   }

@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record ProjectAssets(
     String root, List<YamlNode> paths, List<String> exclude, boolean archive) {
-  /** Empty if the job document has another form of assets, or none. */
+  /** Parses {@code assets: {root, paths, exclude}}; empty if the job does not use that form. */
   public static Optional<ProjectAssets> of(String document) {
     Problems ignored = new Problems();
     return new YamlReader(ignored)
@@ -52,7 +52,7 @@ public record ProjectAssets(
             JobKeys.ARCHIVE.get(fields)));
   }
 
-  /** Inline assets are also a map, and may have files named "root" or "paths". */
+  /** Whether an entry is a setting, rather than an inline file named "root" or "paths". */
   private static boolean isSetting(YamlNode.Entry entry) {
     String key = entry.key().text();
     return entry.value() instanceof YamlNode.Sequence

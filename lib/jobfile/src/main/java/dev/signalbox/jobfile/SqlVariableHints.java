@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Finds SQL that reads a variable without an error, but not with the value that it seems to have.
- */
+/** Warns about SQL {@code getvariable} calls that succeed but give a surprising result. */
 final class SqlVariableHints {
   private static final String READ = "(?i:getvariable)\\s*\\(\\s*'([\\w.-]+)'\\s*\\)";
   private static final Pattern VARIABLE = Pattern.compile(READ);

@@ -5,7 +5,7 @@ import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.stream.Stream;
 
-/** The texts of a task in which it may name a file. */
+/** Collects the strings of a task that could mention a file, such as its command. */
 public final class TaskTexts {
   private TaskTexts() {}
 

@@ -35,7 +35,7 @@ class AssetReaderTest {
   }
 
   @Test
-  void filesAndDirectoriesAreTaken() {
+  void readsListedFilesAndDirectories() {
     beside.put("a.sql", new byte[] {0, -1});
     beside.put("lib/b.py", new byte[] {1});
     beside.put("library", new byte[] {2});

@@ -348,7 +348,7 @@ class ControlFlowTest {
   }
 
   @Test
-  void aMarkDoesNotGetPastARejection() {
+  void manuallyMarkingATaskDoesNotBypassARejection() {
     jobs.submit(
         APPROVAL.formatted("") + "  slow: {script: x}\n  join: {needs: [stage, slow], script: x}");
     jobs.succeed("build");

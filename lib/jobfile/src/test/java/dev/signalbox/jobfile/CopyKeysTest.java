@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The keys {@code into} and {@code load}, and what a run makes of them. */
+/** Tests parsing and running tasks with the keys {@code into} and {@code load}. */
 class CopyKeysTest {
   private final JobDriver jobs = new JobDriver();
 

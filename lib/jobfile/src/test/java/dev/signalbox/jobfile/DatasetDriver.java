@@ -53,7 +53,7 @@ record DatasetDriver(JobDriver driver) {
     announce(content(dataset, start, end), "");
   }
 
-  /** Starts a registered job for a day of February, or for no window with 0. */
+  /** Starts a registered job for a day in February 2026; day 0 means no data window. */
   RunId run(String job, int day) {
     return driver.submit(
         Submission.of(driver.state.jobs().get(job).orElseThrow().spec())
@@ -91,7 +91,7 @@ record DatasetDriver(JobDriver driver) {
     return driver.running().getFirst();
   }
 
-  /** Lets runs of one task succeed until none is left, and describes them. */
+  /** Completes single-task runs successfully until none is left; returns a summary of each. */
   List<String> drain() {
     List<String> runs = new ArrayList<>();
     while (!live().isEmpty() && runs.size() < 100) {
@@ -106,7 +106,7 @@ record DatasetDriver(JobDriver driver) {
         .all();
   }
 
-  /** The job, the date of its window, and each update's dataset and number. */
+  /** Summarizes a run: its job, its window's date, and the dataset updates that started it. */
   private static String describe(Run run) {
     Stream<String> updates =
         Pattern.compile("\"dataset\":\"(.*?)\".*?\"number\":(\\d+)")

@@ -60,7 +60,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Runs job files on the state machine. Each command is encoded, and each step restores a snapshot.
+ * Runs job files on the state machine. To test serialization, it encodes every command and restores
+ * the state from a snapshot after each step.
  */
 final class JobDriver {
   private static final WorkerId WORKER = new WorkerId("n1");
@@ -255,7 +256,7 @@ final class JobDriver {
     end(task, new Outcome(AttemptState.TIMED_OUT, -1, 0, ""));
   }
 
-  /** The arguments after the program, which must be the same on a separate worker. */
+  /** The task's resolved command arguments. Asserts that a remote worker gets the same ones. */
   List<String> arguments(String name) throws ExpressionException {
     int task = run().spec().indexOf(name);
     Action here = run().resolver(task).task(run().taskSpec(task)).action();

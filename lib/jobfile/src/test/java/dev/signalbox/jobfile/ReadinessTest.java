@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The cases of the readiness rule that the generated test in {@code sim} does not have. */
+/** Tests when datasets are ready for a consumer, in cases that the simulator does not cover. */
 class ReadinessTest {
   private static final String LOAD =
       "{name: load, tasks: {a: {script: x, produces: a}, b: {needs: a, script: x, produces: b}}}";

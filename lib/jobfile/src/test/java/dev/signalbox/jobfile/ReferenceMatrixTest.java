@@ -105,7 +105,7 @@ class ReferenceMatrixTest {
     }
   }
 
-  /** The keys of the task, with {@code @} for the reference or the condition. */
+  /** Where a reference is used: a task's YAML, with {@code @} for the reference or condition. */
   enum Place {
     IF("script: x, if: @"),
     UNTIL("script: x, repeat: {until: @, at-most: 1}"),
@@ -233,7 +233,7 @@ class ReferenceMatrixTest {
               .formatted(sample.declaration(), keys);
     }
 
-    /** Runs the job until the task has the name's value. */
+    /** Runs the job until the referenced value is available to the task under test. */
     JobDriver run(String written) {
       JobDriver jobs = new JobDriver();
       jobs.apply(new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "p", sample.text, "test"));

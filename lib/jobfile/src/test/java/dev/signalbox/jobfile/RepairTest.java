@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RepairTest {
   private final JobDriver jobs = new JobDriver();
 
-  /** A finished run, from words such as {@code DATASET tick=2026-03-01 updates=1}. */
+  /** Creates a finished run from a spec such as {@code DATASET tick=2026-03-01 updates=1}. */
   private Run run(String job, String words, int exitCode) {
     String[] parts = words.split(" ", -1);
     Map<String, String> params = new TreeMap<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which state a task uses: {@code state-key} and {@code renamed-from}. */
+/** Tests how {@code state-key} and {@code renamed-from} select a task's saved values. */
 class StateNamesTest {
   private static final String TASK = "state: {last: '0'}, command: [x, '${state.last}']";
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TaskKindTest {
-  /** A valid value for each key that is not an action, other than its default. */
+  /** A valid, non-default example of each task key, except actions such as {@code script}. */
   private static final List<String> KEYS =
       List.of(
           "needs: a",

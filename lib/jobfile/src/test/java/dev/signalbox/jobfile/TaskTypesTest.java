@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What follows from the declaration of {@link GreetTask}. */
+/** Tests task types from extensions, using {@link GreetTask} as the example. */
 class TaskTypesTest {
   private static final String JOB = "tasks: {a: {greet: {who: '${secrets.s}', notes: {x.y: '', n: 007}}}}";
   private static final QueueCommand.RegisterWorker CAPABLE = new QueueCommand.RegisterWorker(new WorkerId("n1"), 1, List.of("gpu", Labels.ofTaskType("greet")));

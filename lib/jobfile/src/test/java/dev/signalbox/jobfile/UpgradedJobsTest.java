@@ -24,7 +24,10 @@ final class UpgradedJobsTest {
   private static final String TYPED =
       "{name: typed, params: {d: {type: duration, default: 60m}}, tasks: {a: {script: x}, b: {needs: a, if: 'params.d == \"1h\"', script: x}}%s}";
 
-  /** Returns what a user sees. It calls {@code point} wherever the upgrade may happen. */
+  /**
+   * Runs a scenario and returns its user-visible result. Calls {@code point} wherever the cluster
+   * upgrade may happen.
+   */
   private interface Scenario {
     Object play(JobDriver driver, Runnable point) throws Exception;
   }

@@ -58,7 +58,10 @@ public record RunnerCall(
   /** The script prefix for each kind, loaded on first use. */
   private static final Map<Kind, String> HEADS = new ConcurrentHashMap<>();
 
-  /** Each kind gets only the Python modules that it uses, because every attempt copies them. */
+  /**
+   * What the runner executes. Each kind embeds only the Python modules that it needs, because every
+   * attempt copies them.
+   */
   public enum Kind {
     PYTHON("call"),
     DBT("call dbt_batches dbt_log dbt_nodes dbt_profile dbt_tables dbt_task"),

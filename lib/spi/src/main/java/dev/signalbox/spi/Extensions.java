@@ -10,7 +10,7 @@ import java.util.Comparator;
 public final class Extensions {
   private Extensions() {}
 
-  /** In the order of their class names, which is the same in every program. */
+  /** Loads all implementations, sorted by class name so that every process has the same order. */
   public static <T> List<T> all(Class<T> type) {
     return ServiceLoader.load(type, type.getClassLoader()).stream()
         .sorted(Comparator.comparing(provider -> provider.type().getName()))

@@ -39,7 +39,7 @@ final class DateText {
     formats = patterns.stream().map(DateText::compile).toList();
   }
 
-  /** A pattern for a date also accepts a time after it. */
+  /** Compiles a strftime pattern. A date-only pattern also accepts a trailing time. */
   private static DateTimeFormatter compile(String pattern) {
     DateTimeFormatterBuilder format = new DateTimeFormatterBuilder().parseCaseInsensitive();
     // Without separators, each field needs its full width.
@@ -145,7 +145,7 @@ final class DateText {
         && twoDigits(text, 17) < 60;
   }
 
-  /** Whether the text has digits where the shape has zeros, and the shape's other characters. */
+  /** Whether the text at {@code from} matches the shape, in which 0 stands for any digit. */
   private static boolean hasShape(String text, int from, String shape) {
     boolean same = text.length() >= from + shape.length();
     for (int at = 0; same && at < shape.length(); at++) {

@@ -7,7 +7,7 @@ import java.math.RoundingMode;
 public final class Doubles {
   private Doubles() {}
 
-  /** Whether the nearest double has the same digits. */
+  /** Whether converting the number to a double preserves all of its digits. */
   public static boolean hasSameDigits(BigDecimal number) {
     if (number.precision() <= 15 && Math.abs(number.scale()) < 290) {
       return true;

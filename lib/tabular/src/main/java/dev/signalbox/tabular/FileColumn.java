@@ -88,8 +88,8 @@ public final class FileColumn {
   }
 
   /**
-   * Whether the numbers may be codes such as 1.10, because only some have a trailing zero in their
-   * fraction.
+   * Whether the numbers may really be identifiers, such as version 1.10, because only some have a
+   * trailing zero in their fraction.
    */
   boolean mayBeCodes() {
     return readAsNumber && declared == null && guess.isUnevenlyPadded();
@@ -180,7 +180,7 @@ public final class FileColumn {
       return word(text);
     }
     if (!style.decimalIsGiven && separator < 0 && NumberText.mayBeCode(text)) {
-      // A decimal separator elsewhere in the column shows that this field is a number, not a code.
+      // Other decimals in this column show that the field is a number, not an identifier.
       return decimalWasSeen() ? number(number) : null;
     }
     if (doubt.isEmpty() && isAmbiguous(text)) {
@@ -243,7 +243,7 @@ public final class FileColumn {
     return whole ? new Value.Int(Long.parseLong(digits)) : new Value.Text(Kind.DECIMAL, digits);
   }
 
-  /** Parses a field for a numeric column, which also accepts code-like forms such as +5 or 2E5. */
+  /** Parses a field for a numeric column, accepting forms such as +5 or 2E5 that could be ids. */
   private Value asNumber(String text, Form form, @Nullable Value known) {
     if (form == Form.NUMBER) {
       return number(text);

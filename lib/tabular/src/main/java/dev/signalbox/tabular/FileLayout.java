@@ -72,7 +72,7 @@ public record FileLayout(
     return delimiter == 0 && keys.isEmpty();
   }
 
-  /** The first records. */
+  /** Reads a size-limited sample of records from the start of the file. */
   List<Line> sample() throws IOException {
     List<Line> sample = new ArrayList<>();
     try (Lines in = lines.open()) {

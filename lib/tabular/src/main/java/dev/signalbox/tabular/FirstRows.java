@@ -28,7 +28,6 @@ public final class FirstRows {
 
   private static final int GUESSES_MAX = 3;
 
-  /** Opens a file with these settings. */
   @FunctionalInterface
   public interface Source {
     FileLayout open(FileFormat format) throws IOException;

@@ -25,7 +25,7 @@ final class JsonLines implements Lines {
 
   /** @param positions the column index of each known key; new keys are added to this map */
   JsonLines(Reader in, Map<String, Integer> positions) throws IOException {
-    // JSON has no NUL outside of escapes, so each line is one field.
+    // Splits with NUL as the delimiter. JSON cannot contain it, so each line is one field.
     this.lines = new DelimitedLines(in, '\0', false, 0);
     this.positions = positions;
   }

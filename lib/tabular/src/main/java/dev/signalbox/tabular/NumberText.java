@@ -11,7 +11,7 @@ final class NumberText {
   /** The decimal separator is not known. */
   static final char UNKNOWN = 0;
 
-  /** An exponent needs a sign or a preceding fraction, because 2E5 may be a code. */
+  /** An exponent needs a sign or a preceding fraction, because 2E5 may be an identifier. */
   private static final String EXPONENT = "((?<=[.,]\\d{1,20})[eE]\\d{1,3}|[eE][-+]\\d{1,3})?";
 
   private static final Pattern WITH_POINT = pattern(",", "\\.");

@@ -35,7 +35,7 @@ public final class Release04Csv implements Closeable {
       Pattern.compile(
           "(\\d{4}-\\d\\d-\\d\\d)([T ](?:[01]\\d|2[0-3]):[0-5]\\d(?::[0-5]\\d(?:\\.\\d{1,6}0*)?)?(Z|[-+]\\d\\d(?::?\\d\\d)?)?)?");
 
-  /** The fields as text, and the values that they stand for in a new table. */
+  /** A row's raw text fields, and the typed values used when loading into a new table. */
   public record Row(List<Value> texts, List<Value> values) {}
 
   private final Lines lines;

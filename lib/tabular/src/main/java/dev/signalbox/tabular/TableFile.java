@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * from all rows that have been read. Its methods throw {@link TableFileException}.
  */
 public final class TableFile {
-  /** Takes one row at a time. */
   @FunctionalInterface
   public interface Sink<E extends Exception> {
     void add(List<Value> row) throws E, IOException;
@@ -134,7 +133,7 @@ public final class TableFile {
     }
   }
 
-  /** An empty line is a NULL in a text file of one column, and is skipped in others. */
+  /** Whether a line is a data row. A blank line counts (as NULL) only in a one-column text file. */
   private boolean isRow(Line each) {
     boolean empty =
         layout.isSpreadsheet()
@@ -179,7 +178,7 @@ public final class TableFile {
     return header.guessed();
   }
 
-  /** The line of the row that was read last. */
+  /** The line number of the most recently read row. */
   public long line() {
     return line;
   }

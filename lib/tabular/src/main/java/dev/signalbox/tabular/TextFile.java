@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/** The characters of a file that may be compressed. */
+/** Reads a possibly gzipped file as text, detecting its encoding. */
 public final class TextFile {
   /** The delimiter, the header and the number formats are decided from this much text. */
   static final int SAMPLE_BYTES = 256 * 1024;

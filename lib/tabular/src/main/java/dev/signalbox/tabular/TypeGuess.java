@@ -23,7 +23,7 @@ final class TypeGuess {
 
   private final Set<TypeId> seen = EnumSet.noneOf(TypeId.class);
 
-  /** The scale of each of the first decimals, keyed by its text without trailing zeros. */
+  /** Maps decimals seen so far, without trailing zeros, to their scale. Limited in size. */
   private final Map<String, Integer> spellings = new HashMap<>();
 
   private int fractions;

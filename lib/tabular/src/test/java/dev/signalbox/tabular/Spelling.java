@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** One random table, and one of the ways in which people and programs would save it. */
+/** A random table, with randomly chosen CSV conventions such as delimiter and date format. */
 final class Spelling {
   private static final List<String> WORDS =
       List.of(

@@ -27,7 +27,6 @@ public final class BatchedOutput {
     this.out = out;
   }
 
-  /** Writes one slice of a value. */
   public interface Slice {
     void write(int offset, int count, ByteWriter into);
   }
@@ -83,7 +82,7 @@ public final class BatchedOutput {
     size = end;
   }
 
-  /** Also reserves room for the decimals of {@link #real}. */
+  /** Writes an integer with its sign, and reserves room for the decimals of {@link #real}. */
   private void signed(boolean negative, int whole) {
     reserve(NUMBER_BYTES_MAX);
     if (negative) {
@@ -112,7 +111,7 @@ public final class BatchedOutput {
     raw(utf8, 0, utf8.length);
   }
 
-  /** Flushes if a piece is full. Call it between rows, so that a piece has whole rows. */
+  /** Flushes if the buffer is full. Call this between rows, so that writes hold whole rows. */
   public void flushIfFull() {
     if (size >= PIECE_BYTES) {
       flush();

@@ -15,20 +15,18 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Verifies a server for a client that knows its cluster, from a token or from the CA. A server's
- * certificate from that CA, or from a successor of it, is accepted at any address. Other
- * certificates go to a fallback.
+ * Verifies a server's TLS certificate against the cluster's CA, which the client knows from a token
+ * or a CA certificate. A certificate from that CA or a successor is accepted for any host name.
+ * Other certificates go to a fallback verifier.
  */
 public final class ClusterTrust extends X509ExtendedTrustManager {
-  /**
-   * A name in every server's certificate. A client that asks for it gets the cluster's certificate.
-   */
+  /** A DNS name in every server certificate. Requesting it by SNI selects that certificate. */
   public static final String SERVER_NAME = "cluster.signalbox.internal";
 
   /** The path of the owner's API token, relative to the data directory. */
   public static final String OWNER_TOKEN = "tls/owner.token";
 
-  /** The name that marks a link: a certificate in which a replaced CA signs its successor's key. */
+  /** The DNS name of a link certificate, in which a replaced CA signs its successor's key. */
   public static final String LINK_NAME = "successor.signalbox.internal";
 
   private static final int DNS_NAME = 2;
@@ -65,7 +63,7 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
     return Credential.clusterOf(ca.getPublicKey().getEncoded());
   }
 
-  /** Whether its issuer has made this certificate for a server, and not for a worker. */
+  /** Whether the certificate was issued for a server rather than a worker. */
   public static boolean isForServer(X509Certificate certificate) throws CertificateException {
     return hasName(certificate, SERVER_NAME);
   }

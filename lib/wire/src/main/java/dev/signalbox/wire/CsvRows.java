@@ -16,11 +16,10 @@ import java.util.List;
  * line separates two results. Plain text is copied from the packed rows without decoding.
  */
 public final class CsvRows implements RowVisitor {
-  /** The variants of the format. */
   public enum Dialect {
     /** RFC 4180, but lines end with a line feed alone. */
     PLAIN,
-    /** No cell is a {@link Formulas formula}, and a byte order mark tells Excel the encoding. */
+    /** Escapes {@link Formulas formulas}, and adds a byte order mark so Excel detects UTF-8. */
     SPREADSHEET,
     /** As {@link #SPREADSHEET}, with the CRLF of RFC 4180. */
     DOWNLOAD

@@ -18,8 +18,8 @@ public final class DataDirOwner {
   private DataDirOwner() {}
 
   /**
-   * Why this process must not run a server in the directory: another user's server has run there,
-   * or it is another user's home directory, as that of a service is before its first start.
+   * Returns an error if the directory belongs to another OS user: that user's server has run there,
+   * or it is that user's home directory (as for a service account before its first start).
    */
   public static Optional<String> conflict(Path directory) throws IOException {
     if (!Files.isDirectory(directory) || !Files.exists(SELF)) {

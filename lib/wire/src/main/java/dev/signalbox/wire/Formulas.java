@@ -8,8 +8,8 @@ public final class Formulas {
   private static final String STARTS = "=+-@＝＋－＠";
 
   /**
-   * A spreadsheet that expects another separator than the comma does not see our quotes, and begins
-   * a cell after each of these.
+   * Characters that may start a new cell in a spreadsheet that does not split at commas, and
+   * therefore ignores our quotes.
    */
   private static final String BREAKS = ";\t\r\n";
 
@@ -24,7 +24,7 @@ public final class Formulas {
   /** The text with an apostrophe wherever a cell could begin with a formula. */
   public static String disarm(String text) {
     StringBuilder safe = new StringBuilder(text.length() + 1);
-    // The index in the result of a possible cell start followed only by blanks and quotes, or -1.
+    // Where in `safe` the current cell may start, or -1 once it has more than blanks and quotes.
     int cell = 0;
     if (!text.isEmpty() && Character.isISOControl(text.charAt(0))) {
       safe.append('\'');

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Converts resources to the API's forms, and those to text. */
+/** Converts resource amounts to API messages, and formats them for display. */
 public final class ResourceMessages {
   private ResourceMessages() {}
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares generated rows in both layouts with a plain implementation that joins strings. */
+/** Compares the CSV of random row-wise and columnar data with a naive implementation. */
 class CsvRowsTest {
   private static final long SEED = Long.getLong("signalbox.seed", 1);
   private static final long DAY_NS = 86_400_000_000_000L;

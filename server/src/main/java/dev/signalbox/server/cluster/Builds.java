@@ -7,7 +7,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import io.grpc.Status;
 import java.util.Optional;
 
-/** The feature levels that servers and workers advertise to each other. */
+/** The version and supported feature levels that servers and workers advertise to each other. */
 public final class Builds {
   public static final Build OWN = of(BuildVersion.TEXT, FeatureLevel.L1, FeatureLevel.CURRENT);
 
@@ -31,7 +31,7 @@ public final class Builds {
     return advertised.getMaxFeatureLevel() == 0 ? UNADVERTISED : advertised;
   }
 
-  /** Why this build cannot take part in a cluster of that level, and what to do. */
+  /** An error with advice if the advertised build does not support the cluster's feature level. */
   static Optional<String> mismatch(Build advertised, FeatureLevel level) {
     Build build = effective(advertised);
     String start =
@@ -51,7 +51,7 @@ public final class Builds {
     return Optional.empty();
   }
 
-  /** The message of a call that failed for a mismatch. Retrying such a call cannot help. */
+  /** Extracts an "unsupported feature level" error from a failed call. It is not retryable. */
   public static Optional<String> mismatchIn(Throwable failure) {
     return Optional.ofNullable(Status.fromThrowable(failure).getDescription())
         .filter(ErrorCode.UPGRADE_LEVEL_UNSUPPORTED::isCodeOf);

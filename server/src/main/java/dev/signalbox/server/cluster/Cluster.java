@@ -91,7 +91,10 @@ public final class Cluster {
     states = new StateCheck(others, raft.hashes(), this::diverged);
   }
 
-  /** A member that took its address from {@code join} keeps it when it restarts without that. */
+  /**
+   * The address to advertise. For a wildcard, it reuses the address stored when the server joined,
+   * so that a restart without {@code --join} keeps it.
+   */
   private static String address(Address configured, OtherServers others) {
     if (!configured.isWildcard()) {
       return configured.toString();
@@ -199,7 +202,10 @@ public final class Cluster {
     return handOver;
   }
 
-  /** Records that a call was denied because it did not have this cluster's key. */
+  /**
+   * Records a call denied for a wrong cluster key. A denied Raft call means that another cluster
+   * expects a member at this address.
+   */
   public void deniedTo(String method) {
     wanted |= method.equals(MembersGrpc.getRaftMethod().getFullMethodName());
   }
@@ -213,7 +219,7 @@ public final class Cluster {
     return others.isEmpty();
   }
 
-  /** Whether this server has been admitted. */
+  /** Whether this server has been added to the Raft group. */
   public boolean isMember() {
     return group().members().find(id()).isPresent();
   }

@@ -15,7 +15,7 @@ public interface ClusterAdmin {
   /** Raises the feature level. */
   void finalizeUpgrade();
 
-  /** Makes this voter the leader; with an empty id, the one that is furthest in the log. */
+  /** Transfers leadership to this voter, or to the most up-to-date one if the id is empty. */
   void transferLeader(String id);
 
   /** Stops or resumes giving new tasks to a server or worker. */

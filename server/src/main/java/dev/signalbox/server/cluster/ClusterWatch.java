@@ -50,9 +50,7 @@ public final class ClusterWatch {
   private boolean leaderless;
   private List<String> differences = List.of();
 
-  /**
-   * @param alertAfter how long a server may be away without an alert, as for a restart
-   */
+  /** @param alertAfter how long a server may be unreachable before an alert, to allow restarts */
   public ClusterWatch(Cluster cluster, Replica replica, Duration alertAfter) {
     this.cluster = cluster;
     this.replica = replica;

@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Lets new servers with the same {@code join} list form exactly one cluster. While a new server
- * looks for a cluster, it answers the others that it is new too. The one with the lowest address
- * founds the cluster once all have answered so. A server that is down may hold a cluster's data, so
- * it prevents that.
+ * Lets new servers with the same {@code join} list form exactly one cluster. While looking for a
+ * cluster, a new server replies to join requests that it is new too. Once all have replied that
+ * way, the server with the lowest address creates the cluster. An unreachable server blocks this,
+ * because it may hold an existing cluster's data.
  */
 public final class Founding implements AutoCloseable {
   private static final String NEW = ErrorCode.CLUSTER_UNAVAILABLE.message(FrozenText.NEW_SERVER);

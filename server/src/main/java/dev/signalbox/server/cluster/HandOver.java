@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership: on request, or when this server is drained, has moved, or has a full or
- * slow disk.
+ * Transfers leadership on request, or when this server is drained, has a new address, or has a full
+ * or slow disk.
  */
 public final class HandOver {
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
@@ -70,7 +70,7 @@ public final class HandOver {
         group.progress());
   }
 
-  /** See {@link ClusterAdmin#transferLeader}; on the leader. */
+  /** Implements {@link ClusterAdmin#transferLeader}. Must be called on the leader. */
   void transfer(String id) {
     if (!replica.leads()) {
       throw ApiErrors.runAgain("the cluster has no leader");
@@ -110,8 +110,8 @@ public final class HandOver {
     private int rounds;
 
     /**
-     * Whether, in consecutive rounds, this server lacks an entry that another server had written a
-     * round earlier.
+     * Whether, in consecutive checks, this server still lacks a log entry that another server had
+     * written by the previous check.
      */
     boolean isSlow(String self, List<Progress> progress) {
       long own = Long.MAX_VALUE;

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The server side of the Link streams that other servers have opened. */
+/** Serves the long-lived gRPC streams ({@code Link}) on which other servers multiplex calls. */
 final class InboundLinks implements AutoCloseable {
   /** How long the callers get to end their streams when this server stops. */
   private static final long DRAIN_MS = 1_000;
@@ -61,7 +61,7 @@ final class InboundLinks implements AutoCloseable {
     private final ServerCall<LinkRequest, LinkResponse> call;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** The calls in progress, and one more until the caller has ended its side. */
+    /** The number of calls in progress, plus one until the caller half-closes the stream. */
     private final AtomicInteger unfinished = new AtomicInteger(1);
 
     Link(ServerCall<LinkRequest, LinkResponse> call) {

@@ -17,9 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * Passes input to an attached worker, or to the server that the attempt's worker is connected to.
- */
+/** Forwards an attempt's input to its worker, directly or through that worker's server. */
 record InputRelay(OtherServers others, Replica replica, Executor blocking) implements TaskInput {
   /** Generous, because a process may be slow to read its input. */
   private static final long TIMEOUT_MS = 30_000;
@@ -61,7 +59,7 @@ record InputRelay(OtherServers others, Replica replica, Executor blocking) imple
         .ask(hosts, host -> Optional.of(others.stub(host, TIMEOUT_MS).input(request)))
         .result()
         .map(taken -> new InputTaken(taken.getOffset(), taken.getClosed()))
-        // The client sends the part again. Its offset prevents duplicates.
+        // Reports the input as not accepted, so the client resends it. Offsets prevent duplicates.
         .orElseGet(part::notTaken);
   }
 

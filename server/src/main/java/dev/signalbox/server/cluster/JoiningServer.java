@@ -65,8 +65,8 @@ public final class JoiningServer {
   }
 
   /**
-   * Keeps asking until a server answers. Nodes that are started together, and restarted with a
-   * growing delay when they exit, might otherwise never be up at the same time.
+   * Retries joining indefinitely. Otherwise, processes that exit and are restarted with backoff
+   * might never be up at the same time.
    */
   public JoiningServer withoutDeadline(boolean wanted) {
     endless = wanted;
@@ -168,7 +168,7 @@ public final class JoiningServer {
                 : ""));
   }
 
-  /** Why a server and this node do not accept each other. Another try would not change that. */
+  /** The error message if joining failed permanently, such as for a TLS mismatch. */
   public static Optional<String> rejection(String address, Throwable failure) {
     String description = String.valueOf(Status.fromThrowable(failure).getDescription());
     if (Throwables.getCausalChain(failure).stream()

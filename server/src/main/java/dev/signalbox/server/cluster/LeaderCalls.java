@@ -35,7 +35,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes single calls to the current leader. The callers decide what is sent again. */
+/** Sends calls to the current leader. It never retries: that is up to the callers. */
 public final class LeaderCalls implements LeaderPort {
   private static final long CALL_MS_MAX = 5_000;
 
@@ -119,7 +119,7 @@ public final class LeaderCalls implements LeaderPort {
     }
     PositionRequest request = PositionRequest.getDefaultInstance();
     return Optional.of(LinkRequest.newBuilder().setPosition(request))
-        // Earlier releases do not accept this call on the Link stream.
+        // Earlier releases accept this call only as a unary RPC, not on the shared stream.
         .filter(_ -> level.has(Feature.FORWARDED_COMMANDS))
         .flatMap(call -> channels.send(to.address(), call, CALL_MS_MAX))
         .map(sent -> sent.thenApply(LinkResponse::getPosition))
@@ -148,7 +148,7 @@ public final class LeaderCalls implements LeaderPort {
 
   private static LogException unanswered(Member to, Throwable cause) {
     String why = "the leader " + to.id() + " did not respond: " + cause.getMessage();
-    // Without a connection nothing was sent, so any command may wait for the next leader.
+    // If connecting failed, nothing was sent, so it is safe to retry with the next leader.
     boolean sent =
         Throwables.getCausalChain(cause).stream().noneMatch(ConnectException.class::isInstance);
     return new LogException(sent ? Kind.OUTCOME_UNKNOWN : Kind.NOT_LEADER, why);

@@ -50,7 +50,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   private static final long RAFT_MS_MAX = 5_000;
 
   /**
-   * A replaced pod's old address drops packets, and gRPC resolves a name again only on a failure.
+   * A short connect timeout, because a replaced pod's old address drops packets, and gRPC repeats
+   * the DNS lookup only after a failure.
    */
   private static final int CONNECT_MS_MAX = 4_000;
 
@@ -81,7 +82,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     this.blocking = blocking;
   }
 
-  /** Makes new calls use new connections: with this identity, or else with the shared key. */
+  /** Replaces all connections. New ones use this TLS identity, or the shared key if it is empty. */
   public synchronized void use(Optional<ClientTls> identity) {
     tls = identity;
     for (var open : List.of(raftChannels, channels)) {
@@ -232,7 +233,6 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** Records the outcome of each call to an address. */
   private final class OutcomeRecorder implements ClientInterceptor {
     private final String address;
 

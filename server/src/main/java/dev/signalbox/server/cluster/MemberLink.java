@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calling end of the Link stream on one connection. It is an optimization only: while the
- * stream is not open, or the other server is too old to have it, callers make ordinary calls.
+ * The client side of a long-lived gRPC stream that multiplexes calls to another server. It is only
+ * an optimization: callers use unary RPCs while the stream is closed or the other server is too old
+ * to support it.
  */
 final class MemberLink {
   /** Larger messages bypass the stream, because they would delay those behind them. */

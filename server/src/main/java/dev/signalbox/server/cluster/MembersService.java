@@ -35,12 +35,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/**
- * Handles the calls of other servers. Those that may wait for a disk or a lock leave the event
- * loop.
- */
+/** Handles calls from other servers. Handlers that may block run off the event loop. */
 public final class MembersService implements AutoCloseable {
-  /** Handles one call. */
   public interface Work<A, B> {
     B apply(A request) throws Exception;
   }
@@ -141,7 +137,6 @@ public final class MembersService implements AutoCloseable {
     }
   }
 
-  /** Ends the streams of other servers. */
   @Override
   public void close() {
     links.close();

@@ -83,7 +83,7 @@ public final class Membership {
     }
   }
 
-  /** Whether the log has another address for this server. */
+  /** Whether this server's address differs from the one stored in the Raft configuration. */
   boolean hasMoved() {
     return group
         .stored()
@@ -109,7 +109,7 @@ public final class Membership {
           reachable.add(address);
         }
       } catch (StatusRuntimeException e) {
-        // Release 0.2.0 lacks the call.
+        // Release 0.2.0 lacks this RPC, but its error still proves that it is reachable.
         if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
           reachable.add(address);
         }
@@ -242,7 +242,7 @@ public final class Membership {
     return members.find(self.id()).isPresent() ? Voters.with(members, me) : members;
   }
 
-  /** Whether the cluster has removed this server while it was away. May block. */
+  /** Whether the cluster removed this server while it was offline. May block. */
   boolean isRemoved() {
     if (group.members().find(self.id()).isEmpty() || group.leader().isPresent()) {
       return false;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Checks that this server is a member of the cluster that its operators intend. */
+/** Detects that this server was removed from its cluster, or started a second one by mistake. */
 public final class MembershipCheck {
   /** Within this time, an existing cluster would have called its missing member at this address. */
   private static final long FOUNDING_MS = 60_000;
@@ -59,7 +59,7 @@ public final class MembershipCheck {
   }
 
   /**
-   * Rejects starting a cluster member on demand, because it would listen on a random port that
+   * Rejects the CLI's automatic start of a cluster member, which would listen on a random port that
    * clients do not know.
    */
   public static void rejectLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)

@@ -38,7 +38,7 @@ public final class Net implements Predictor {
     return NetEncoding.decode(bytes);
   }
 
-  /** A network to start training from. */
+  /** Creates an untrained network with initial weights. */
   static Net random(Scaling scaling, List<Integer> hidden, int outputs, SplittableRandom random) {
     int[] sizes = new int[hidden.size() + 2];
     Arrays.setAll(

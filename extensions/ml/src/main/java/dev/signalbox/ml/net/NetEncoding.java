@@ -91,7 +91,10 @@ final class NetEncoding {
     return new Scaling(means, deviations, marked, label[0], label[1]);
   }
 
-  /** A count cannot exceed the remaining fields, which bounds what a wrong one allocates. */
+  /**
+   * Reads a count no larger than the remaining fields, so corrupt data cannot force a huge
+   * allocation.
+   */
   private static int count(ByteBuffer in, int min) {
     require(in.remaining() >= 4);
     int count = in.getInt();

@@ -32,7 +32,7 @@ record Scaling(
     float[] means = new float[columns];
     float[] deviations = new float[columns];
     for (int column = 0; column < columns; column++) {
-      // Indicators stay 0 and 1: scaling would inflate rare categories, and zeros cost no time.
+      // Leaves 0/1 columns unscaled: scaling inflates rare categories, and zeros are fast.
       means[column] = continuous[column] ? (float) moments[column].mean() : 0;
       deviations[column] = continuous[column] ? deviation(moments[column]) : 1;
     }

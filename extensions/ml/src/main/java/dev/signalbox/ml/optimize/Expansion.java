@@ -34,7 +34,7 @@ final class Expansion {
   private final IdentityHashMap<Expression, Boolean> hasVariable = new IdentityHashMap<>();
   private long terms;
 
-  /** The rows that SUM covers, and the values of its sums that have no variable. */
+  /** The rows that SUM ranges over, and a cache of the SUM calls that are constant for them. */
   private int[] group = new int[0];
 
   private IdentityHashMap<Call, Double> sums = new IdentityHashMap<>();
@@ -100,7 +100,7 @@ final class Expansion {
     return Math.abs(number) < MAGNITUDE_MAX;
   }
 
-  /** Adds a multiple of a formula. */
+  /** Adds {@code factor} times the formula to {@code coefficients} and {@code constant}. */
   private void add(Expression formula, double factor, int row) {
     if (isConstant(formula)) {
       constant += factor * value(formula, row);
@@ -136,7 +136,7 @@ final class Expansion {
     return !hasVariable.computeIfAbsent(formula, declared::hasVariable);
   }
 
-  /** The value of a formula without the variable. */
+  /** Evaluates a formula that does not contain the decision variable. */
   private double value(Expression formula, int row) {
     return switch (formula) {
       case Numeral number -> number.value();

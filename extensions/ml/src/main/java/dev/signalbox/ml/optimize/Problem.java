@@ -57,7 +57,7 @@ record Problem(
     }
   }
 
-  /** The problem of finding any solution. */
+  /** Returns the feasibility problem: the same constraints with a zero objective. */
   Problem withoutObjective() {
     return new Problem(
         variables, type, maximize, new Linear(new int[0], new double[0], 0), constraints);

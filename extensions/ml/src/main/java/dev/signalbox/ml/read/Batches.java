@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A result that is read forward once, in batches of at most 4,096 rows. */
 public final class Batches {
-  /** The size of DuckDB's batches, which would otherwise be copied in parts. */
+  /** Matches the size of DuckDB's batches, so that they need not be split by copying. */
   private static final int ROWS_MAX = 4096;
 
   /** A batch of long values ends early, at about this size. */

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ColumnData {
   Value value(int row);
 
-  /** A copy of some rows. */
   ColumnData slice(int from, int to);
 
   record Doubles(double[] values, boolean[] nulls) implements ColumnData {

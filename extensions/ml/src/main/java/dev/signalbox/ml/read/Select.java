@@ -55,7 +55,6 @@ public final class Select {
     return results.getFirst();
   }
 
-  /** Throws the error of a cancelled statement, if it is cancelled. */
   public static void checkCancelled(Cancellation cancellation) throws SQLException {
     if (cancellation.cancelled()) {
       throw new SQLException("cancelled", "57014");
@@ -83,7 +82,9 @@ public final class Select {
     }
   }
 
-  /** DuckDB's driver loses the message of an error that occurs after the first rows. */
+  /**
+   * Reruns the query to get the error message, which DuckDB's driver loses after the first rows.
+   */
   private static SQLException withReason(Context context, String sql, SQLException error)
       throws SQLException, IOException {
     Database database = context.database();

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Writes the selected rows as CSV. */
 final class CsvExport {
   private CsvExport() {}
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Replaces a table with a CSV file, which it reads twice: for the types, and for the rows. */
 final class CsvImport {
-  /** The header is the first line by contract. */
+  /** Skips no lines, because TO RUN requires the header to be the first line. */
   private static final FileFormat FORMAT = FileFormat.NONE.withSkip(0);
 
   private CsvImport() {}

@@ -157,7 +157,7 @@ public final class Models {
     return version.model();
   }
 
-  /** The latest version, or the one that a name such as {@code churn@3} chooses. */
+  /** Loads the latest version, or the one specified in a name such as {@code churn@3}. */
   public static Version version(ExtendedSql.Context context, Name name)
       throws SQLException, IOException {
     List<String> wanted = new ArrayList<>(List.of(VERSION, METADATA, PARAMETERS, FEATURES));
@@ -244,7 +244,7 @@ public final class Models {
         .sorted();
   }
 
-  /** Empty for a part of the latest version. */
+  /** Parses the version from a name such as {@code v3.parameters}; empty without that prefix. */
   private static OptionalInt versionOf(String part) {
     Matcher earlier = EARLIER_PART.matcher(part);
     return earlier.matches()

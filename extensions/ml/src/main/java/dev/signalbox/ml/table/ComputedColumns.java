@@ -28,14 +28,14 @@ public final class ComputedColumns {
   static final String ROW = "_signalbox_row";
 
   /**
-   * Prefers the short text if that means the same FLOAT, so that 0.1 does not become 0.10000000149.
+   * MySQL expression that widens a FLOAT through its text if that is lossless, so 0.1 does not
+   * become 0.10000000149.
    */
   private static final String EXACT_FLOAT =
       "if(cast(concat(#) as float) = #, concat(#) + 0e0, # + 0e0) as #";
 
   private static final Pattern PLAIN_TYPE = Pattern.compile("[A-Z]*(\\(\\d+(, ?\\d+)?\\))?");
 
-  /** Computes the new columns. */
   @FunctionalInterface
   public interface Computation {
     /** Adds one row for each selected row, in order: the row's number, then the new values. */

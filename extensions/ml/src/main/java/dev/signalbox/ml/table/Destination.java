@@ -16,7 +16,7 @@ public final class Destination {
   private final ExtendedSql.Context context;
   private final @Nullable Name table;
 
-  /** Fails if the table cannot be written, so create it before long work. */
+  /** Fails if the table cannot be written, so call this before a long computation. */
   public Destination(ExtendedSql.Context context, @Nullable Name table)
       throws SQLException, IOException {
     this.context = context;

@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a result may replace an existing table. Signalbox recognizes its own results by a
- * comment.
+ * Decides whether a result may replace an existing table. A table comment identifies the tables
+ * that Signalbox wrote.
  */
 final class ReplacementGuard {
   private static final int NAME_CHARS_MAX = 63;
@@ -58,7 +58,8 @@ final class ReplacementGuard {
   }
 
   /**
-   * Releases up to 0.3 marked nothing, but wrote only through the program's own built-in driver.
+   * Whether the table could be a result from release 0.3 or earlier, which added no marker comment
+   * and wrote only through the program's own built-in driver.
    */
   private boolean mayBeUnmarkedResult() {
     return session.product() != Product.OTHER
@@ -66,7 +67,7 @@ final class ReplacementGuard {
         && !(context.statement() instanceof ExtendedStatement.Train);
   }
 
-  /** The checks of an existing table that do not need the result. */
+  /** Runs the overwrite checks that are possible before the query has run. */
   void checkBeforeQuery() throws SQLException {
     if (context.statement().overwrite()) {
       return;
@@ -81,12 +82,13 @@ final class ReplacementGuard {
   }
 
   /**
-   * Rejects replacing a user's table, and marks the new result.
+   * Rejects replacing a user's table, and adds the comment that identifies the new table as a
+   * result.
    * @param training the statement that trained the model; empty if it does not matter
    */
   void admit(TableName staging, String training) throws SQLException {
     if (context.statement().overwrite()) {
-      return; // No mark: later statements must still protect a user's table.
+      return; // Not tagged as a result, so later statements still protect the table.
     }
     if (!catalog.columns(target).isEmpty() && !isMarked()) {
       adopt(staging, training);
@@ -110,8 +112,8 @@ final class ReplacementGuard {
   }
 
   /**
-   * Accepts an unmarked table that looks like an earlier result. That is a guess, so its rows are
-   * backed up in a copy.
+   * Allows replacing a table that lacks the marker comment but looks like an earlier result. That
+   * is a guess, so its rows are backed up.
    */
   private void adopt(TableName staging, String training) throws SQLException {
     if (!mayBeUnmarkedResult()) {

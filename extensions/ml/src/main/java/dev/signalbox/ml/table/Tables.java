@@ -64,7 +64,7 @@ public final class Tables {
     return session;
   }
 
-  /** An identifier from the statement, as the database reads it without quotes. */
+  /** Folds an identifier's case as the database does for unquoted names. */
   public String fold(String identifier) {
     return catalog.fold(identifier);
   }
@@ -74,7 +74,7 @@ public final class Tables {
     check(name, Content.RESULT);
   }
 
-  /** Fails if the name cannot be written, by creating a staging table and discarding it. */
+  /** Checks that the table can be written, by creating and discarding a staging table. */
   public void check(Name name, Content content) throws SQLException, IOException {
     probe(name, content);
   }

@@ -188,7 +188,10 @@ final class ColumnParameters {
     return bound;
   }
 
-  /** All features of a column, or one such as {@code city=Rome}. An exact match wins. */
+  /**
+   * The positions of all features derived from a column, or of one feature such as {@code
+   * city=Rome}. A case-sensitive match takes precedence.
+   */
   private List<Integer> positions(String name, String attribute) {
     List<String> candidates = (names.contains(name) && !sources.contains(name)) ? names : sources;
     Predicate<String> matches = candidates.contains(name) ? name::equals : name::equalsIgnoreCase;

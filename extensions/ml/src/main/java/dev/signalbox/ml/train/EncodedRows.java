@@ -19,7 +19,7 @@ final class EncodedRows implements AutoCloseable {
   private final float @Nullable [] weights;
   private int count;
 
-  /** XGBoost reads features outside the heap, and networks inside it. */
+  /** Allocates the features off the heap for XGBoost, or on the heap for neural networks. */
   EncodedRows(int capacity, int width, boolean offHeap, boolean weighted) {
     this.width = width;
     long cells = (long) capacity * width;
@@ -65,7 +65,7 @@ final class EncodedRows implements AutoCloseable {
     return count == labels.length ? labels : Arrays.copyOf(labels, count);
   }
 
-  /** Each row's weight times that of its class, if any is given. Null if there are neither. */
+  /** Each row's weight times its class's weight; null if neither kind of weight is set. */
   float @Nullable [] weights(Map<Integer, Double> classWeights) {
     if (weights == null && classWeights.isEmpty()) {
       return null;

@@ -12,9 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Chooses the rows to hold out by their values, so the order of rows and columns does not matter.
- */
+/** Chooses the validation rows by their values, so row and column order do not matter. */
 final class Split {
   static final String TIME = "validation.time_column";
   private static final String FRACTION = "validation.fraction";
@@ -59,7 +57,7 @@ final class Split {
     return attributes.number(FRACTION, 1) == 0;
   }
 
-  /** An attribute with which the statement asks for a split. */
+  /** The first attribute that explicitly requests a validation split, if any. */
   static Optional<String> request(Attributes attributes) {
     return Stream.of(FRACTION, TIME, SEED, REFIT)
         .filter(name -> attributes.has(name) && !isOff(attributes))
@@ -101,7 +99,7 @@ final class Split {
             : Math.min(DEFAULT_FRACTION, DEFAULT_HELD_ROWS_MAX / (double) rows));
   }
 
-  /** The memory for choosing the rows, and for the copies of them. */
+  /** Estimates the memory needed to choose the validation rows and copy the split data. */
   static MemoryBudget.Need need(Attributes attributes, long rows, int width, boolean offHeap) {
     long copied =
         refits(attributes, rows) ? rows : (long) ((double) rows * fraction(attributes, rows));
@@ -120,7 +118,7 @@ final class Split {
     return time == null ? random() : latest();
   }
 
-  /** Rows with the same time stay together. */
+  /** Selects the most recent rows for validation. Rows with the same time stay together. */
   private BitSet latest() {
     double[] times =
         Arrays.stream(keys, 0, count).mapToDouble(Double::longBitsToDouble).sorted().toArray();
@@ -140,7 +138,7 @@ final class Split {
   private BitSet random() {
     double fraction = fraction(attributes, count);
     long seed = mix(attributes.integer(SEED));
-    // An open-addressing table of 1 + the first row with a key. A HashMap would box each key.
+    // An open-addressing table from key to first row index + 1. A HashMap would box each key.
     int[] firstRows = new int[2 * count];
     int[] copies = new int[count];
     BitSet held = new BitSet(count);

@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The label of a training, with the positive class and the weights of classes by their numbers. */
+/** The label to predict, with its positive class and the weights by class index. */
 record Target(Label label, Scoring scoring, Map<Integer, Double> classWeights) {
   private static final String POSITIVE = "model.positive_class";
   private static final String WEIGHTS = "model.class_weights";
   private static final String SCALE = "scale_pos_weight";
   private static final Pattern AFFIRMATIVE = Pattern.compile("(?i)1|t|true|y|yes|pos|positive");
 
-  /** Binds the attributes that name classes, and logs the classes. */
+  /** Resolves the class names in the statement's attributes, and logs the label's classes. */
   static Target of(
       Label label,
       EncodedRows rows,
@@ -72,7 +72,8 @@ record Target(Label label, Scoring scoring, Map<Integer, Double> classWeights) {
   }
 
   /**
-   * Whether scale_pos_weight is a class weight, because XGBoost would apply it to the second class.
+   * Whether scale_pos_weight must be converted to a class weight. That is needed if class 0 is
+   * positive, because XGBoost always applies the parameter to class 1.
    */
   boolean scalesFirstClass(Attributes attributes) {
     return attributes.has(SCALE) && attributes.has(POSITIVE) && scoring.positive() == 0;

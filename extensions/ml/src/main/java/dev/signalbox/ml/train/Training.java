@@ -258,7 +258,7 @@ public final class Training implements AutoCloseable {
     return ColumnNames.require(columns, label.text(), "which is the label");
   }
 
-  /** The earlier model's features and classes apply, because its parameters depend on them. */
+  /** Reuses the earlier model's features and classes, because its weights depend on them. */
   private Examples continueFrom(Model earlier) throws SQLException, IOException {
     if (!earlier.estimator().equals(estimator.label())) {
       throw differs("the estimator", earlier.estimator(), statement.estimator().offset());
@@ -331,7 +331,7 @@ public final class Training implements AutoCloseable {
     spools.add(rows);
     for (Batch batch = batches.next(); batch != null; batch = batches.next()) {
       rows.add(batch);
-      // Most columns give at least one feature, so a large result fails long before its end.
+      // Assumes one feature per column, so an oversized result fails before it is fully read.
       checkMemory(batches.columns().size() - 1, 1, "the first %,d rows of %,d columns");
     }
     if (rows.rows() == 0) {
@@ -360,7 +360,7 @@ public final class Training implements AutoCloseable {
   public void close() {
     spools.forEach(Spool::close);
     encoded.forEach(EncodedRows::close);
-    // If the process exited now, the unpacked library would be left behind.
+    // Waits for the native library to load, so that its temporary file is deleted before exit.
     libraryLoaded.join();
   }
 }

@@ -62,8 +62,9 @@ final class TreeTrainer implements Trainer {
   }
 
   /**
-   * A cell takes 4 bytes in the matrix, 8 in XGBoost's copy, and 2 in its histogram index, which is
-   * built when the matrix has been freed. The other methods also keep sorted columns.
+   * Estimates training memory. A cell takes 4 bytes in our matrix, 8 in XGBoost's copy, and 2 in
+   * the histogram index, which is built after the matrix is freed. Non-histogram methods also keep
+   * sorted columns.
    */
   @Override
   public MemoryBudget.Need need(long rows, int width, int outputs) {
@@ -240,7 +241,7 @@ final class TreeTrainer implements Trainer {
     return metrics;
   }
 
-  /** As in XGBoost's Python package, the last validation metric decides. */
+  /** Compares only the last validation metric, as XGBoost's Python package does. */
   private static boolean improves(Map<String, Double> metrics, Map<String, Double> best) {
     Map.Entry<String, Double> last = List.copyOf(metrics.entrySet()).getLast();
     double before = best.getOrDefault(last.getKey(), Double.NaN);

@@ -65,7 +65,6 @@ public final class Booster implements Predictor {
     check(XGBoostJNI.XGBoosterSetParam(handle, parameter, value));
   }
 
-  /** The number of boosting rounds trained so far. */
   public int rounds() {
     int[] rounds = new int[1];
     check(XGBoostJNI.XGBoosterGetNumBoostedRound(handle, rounds));
@@ -117,7 +116,7 @@ public final class Booster implements Predictor {
     return both;
   }
 
-  /** The number of margins of a row: the number of classes for {@code multi:*}, and otherwise 1. */
+  /** The number of raw scores per row: one per class for {@code multi:*}, otherwise 1. */
   public int groups() {
     return objective.startsWith("multi:") ? outputs : 1;
   }
@@ -166,7 +165,7 @@ public final class Booster implements Predictor {
     return scores;
   }
 
-  /** In XGBoost's UBJSON format, which Python's {@code Booster.load_model} reads. */
+  /** Serializes the model as UBJSON, which Python's {@code Booster.load_model} reads. */
   @Override
   public byte[] toBytes() {
     byte[][] bytes = new byte[1][];

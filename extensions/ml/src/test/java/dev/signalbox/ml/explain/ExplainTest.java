@@ -66,7 +66,7 @@ class ExplainTest {
     return ((Value.Real) rows(ask(query)).getFirst().getFirst()).value();
   }
 
-  /** The first row is the picture. */
+  /** The feature names in ranked order. Skips the first row, which holds the plot. */
   private static List<String> ranking(SqlChild.Result result) {
     return rows(result).stream().skip(1).map(row -> ((Value.Text) row.getFirst()).value()).toList();
   }

@@ -62,7 +62,7 @@ class FeaturesTest {
     };
   }
 
-  /** Derives a mapping, and returns it as a stored model has it. */
+  /** Derives a feature mapping, and returns it as if saved with a model and loaded again. */
   private FeatureMapping derive(String clause, Table table) {
     String column = clause.isEmpty() ? "" : " COLUMN " + clause;
     ExtendedStatement.Train train =

@@ -37,7 +37,7 @@ abstract class ModelTablesContract {
   /** A query for the name and declared type of each column of a table. */
   abstract String declaredTypes(String table);
 
-  /** An expression with a new number from 0 to 100 each time. */
+  /** A SQL expression for a random number from 0 to 100. */
   abstract String random();
 
   /** A query for the names of all tables, and the temporary ones where the database lists them. */
@@ -196,7 +196,7 @@ abstract class ModelTablesContract {
 
   @Test
   void modelsAndOtherTablesNeverReplaceEachOther() {
-    // The query would fail, so the target is checked first.
+    // The query is invalid too, so this error proves that the target is checked first.
     assertThat(sql.error("select * from no_table TO TRAIN xgboost.gbtree LABEL x INTO points"))
         .contains("SB-MODEL-409", "holds no model");
     assertThat(sql.error("select * from no_table TO TRAIN xgboost.gbtree LABEL x INTO typo.m"))

@@ -74,7 +74,7 @@ class PerturbedTablesTest {
 
   private void perturb(int seeds) throws IOException {
     try (Prompt sql = new Prompt(SqlChild.Setup.in(dir))) {
-      // The new rows have other amounts and dates, which categories could not predict.
+      // The rows to predict have unseen amounts and dates, so a categorical encoding would fail.
       sql.run(
           """
     create table clean as

@@ -111,8 +111,7 @@ final class Prompt implements AutoCloseable {
   }
 
   /**
-   * Programs of the run r-7 that query {@code source}, and keep models and results in {@code
-   * store}.
+   * A setup for run r-7 that queries {@code source} and writes models and results to {@code store}.
    */
   static SqlChild.Setup storingIn(SqlChild.Setup store, SqlChild.Setup source) {
     Map<String, String> settings = new HashMap<>(source.env());

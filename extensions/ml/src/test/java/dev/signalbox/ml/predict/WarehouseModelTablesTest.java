@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Models and results on the real engines. */
+/** Tests storing models and results on real Trino, Spark and ClickHouse servers. */
 @Tag("slow")
 @Tag("warehouses")
 @Timeout(900)

@@ -67,7 +67,7 @@ final class CalendarKeys {
     }
   }
 
-  /** Reads a map, or the holidays alone. The key may be absent. */
+  /** Reads the optional calendar, written as a map of settings or as just the holidays. */
   static BusinessCalendar read(
       Fields schedule, String key, List<Integer> positions, int daysAfter, Files files) {
     if (!schedule.holds(key, YamlNode.Mapping.class)) {

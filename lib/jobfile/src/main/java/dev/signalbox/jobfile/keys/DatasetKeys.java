@@ -112,7 +112,7 @@ public final class DatasetKeys {
         && FullName.is(FullName.in(FullName.DEFAULT, name.text()));
   }
 
-  /** The {@code all} or {@code any} of a map, if it has one. */
+  /** Parses the dataset condition under the map's {@code all} or {@code any} key, if present. */
   static DatasetCondition condition(Fields map, String namespace) {
     List<String> given = OPERATORS.stream().filter(map::has).toList();
     if (given.isEmpty()) {

@@ -29,7 +29,7 @@ public final class ExtensionKeys {
         .from(TaskKeys.action(Action.Extension.class, own -> own.kind().equals(type.name()) ? table.write(own.settings()) : null));
   }
 
-  /** Adds a key for each installed type to the keys of a task. */
+  /** Declares a task key for each task type that an installed extension provides. */
   static List<ExtensionKeys> declareAll(KeyTable<TaskSpec> task) {
     return TaskType.installed().stream().map(type -> new ExtensionKeys(type, task)).toList();
   }
@@ -55,7 +55,7 @@ public final class ExtensionKeys {
     return TaskKeys.EXTENSIONS.stream().filter(each -> each.type.name().equals(task.action().kind())).findFirst().map(ExtensionKeys::outputs);
   }
 
-  /** Reads the action of a task that has the key of an installed type. */
+  /** Reads the action of a task whose type is provided by an extension. */
   static Action read(Fields task) {
     ExtensionKeys keys = TaskKeys.EXTENSIONS.stream().filter(each -> each.action.isIn(task)).findFirst().orElseThrow();
     Fields fields = keys.table.open(task, keys.action);

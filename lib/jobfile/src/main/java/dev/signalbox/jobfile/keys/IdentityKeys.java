@@ -74,7 +74,7 @@ public final class IdentityKeys {
                     : TABLE.write(task.get(TaskOption.IDENTITY)));
   }
 
-  /** Adds the variables of AWS and Azure to the task's environment. */
+  /** Reads {@code identity}, and adds the AWS and Azure SDK variables to {@code env}. */
   public static Identity read(Fields task, String key, Map<String, String> env) {
     if (!task.has(key)) {
       return Identity.NONE;

@@ -328,7 +328,7 @@ public final class JobKeys {
         && text.strip().chars().noneMatch(Character::isISOControl);
   }
 
-  /** Tasks by name, as written in a job of this namespace. */
+  /** Converts tasks to their job file form, with names relative to the namespace. */
   public static Map<String, Object> tasks(List<TaskSpec> tasks, String namespace) {
     Map<String, Object> document = new LinkedHashMap<>();
     for (TaskSpec task : tasks) {

@@ -80,7 +80,7 @@ public final class Key<R, T> {
     return type;
   }
 
-  /** Markdown, with the default and the alias. Links are relative to the reference page. */
+  /** The key's Markdown documentation. Links are relative to the job file reference page. */
   public String description() {
     return description
         + (required ? " Required." : "")

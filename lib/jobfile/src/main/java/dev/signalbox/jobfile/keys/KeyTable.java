@@ -26,7 +26,6 @@ public final class KeyTable<R> {
     this.name = name;
   }
 
-  /** Declares a key. */
   <T> Key<R, T> key(String key, Type<T> type, String description) {
     Key<R, T> declared = new Key<>(key, type, description);
     keys.add(declared);
@@ -40,7 +39,7 @@ public final class KeyTable<R> {
     return subset;
   }
 
-  /** The type of a key whose value is such a map. */
+  /** The type of a key whose value is a nested map with this table's keys. */
   Type<Object> type() {
     return Type.unparsed("map", "$ref", this);
   }

@@ -145,7 +145,7 @@ final class LoadKeys {
             || Math.max(1, Integer.parseInt(type.group(2))) <= Integer.parseInt(type.group(1)));
   }
 
-  /** The task's {@code load}: a path, or a map. The file is empty if it has none. */
+  /** Reads {@code load}, a path or a map. The file name is empty if the key is absent. */
   static Load read(Fields task) {
     if (!(TaskKeys.LOAD.node(task).orElse(null) instanceof YamlNode.Mapping)) {
       String name = TaskKeys.LOAD.name();

@@ -83,7 +83,7 @@ public final class PythonKeys {
               TEXT,
               "If `true`, models that are neither selected nor built are read where `state` has built them."));
 
-  /** Each argument is an option of its own, so that a reference stays inside its argument. */
+  /** Prefix for storing each dbt argument separately, so a substituted value stays one argument. */
   private static final String ARGUMENT = "args.";
 
   private static final Key<Action.PythonProgram, List<String>> ARGS =
@@ -158,7 +158,7 @@ public final class PythonKeys {
     }
   }
 
-  /** A task at the top level of its job gets the job's parameters. */
+  /** Reads the Python arguments. A task written at the job's top level gets the job's params. */
   private static Map<String, Action.Argument> params(Fields task, Fields job) {
     Map<String, Action.Argument> params = new TreeMap<>();
     Set<String> typed = new HashSet<>();
@@ -194,7 +194,7 @@ public final class PythonKeys {
     return node instanceof YamlNode.Mapping map ? map.entries() : List.of();
   }
 
-  /** Keeps the number 5 apart from the string "5". */
+  /** Writes the arguments with their types, so the number 5 differs from the string "5". */
   static Map<String, Object> writeParams(Action.PythonProgram task) {
     Map<String, Object> written = new TreeMap<>();
     task.params()
@@ -209,7 +209,7 @@ public final class PythonKeys {
     return written;
   }
 
-  /** Unlike other variables, an argument may be null. */
+  /** Converts YAML nulls to text, because Python arguments may be null and variables may not. */
   static YamlNode withNullsAsText(YamlNode.Mapping params) {
     return new YamlNode.Mapping(
         params.place(),

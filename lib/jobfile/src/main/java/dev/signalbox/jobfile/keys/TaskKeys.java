@@ -418,11 +418,14 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
 
   static final Key<TaskSpec, String> POD_TEMPLATE = ResourceKeys.podTemplate(TABLE);
 
-  /** A task has exactly one of these. */
+  /** The keys that say what a task does. A task has exactly one of them. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
       Stream.<Key<TaskSpec, ?>>concat(Stream.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR), EXTENSIONS.stream().map(ExtensionKeys::action)).toList();
 
-  /** A hook has a fixed position in the graph, so it accepts no graph keys. */
+  /**
+   * The keys allowed in a hook. Its place in the task graph is fixed, so it has no {@code needs} or
+   * loop keys.
+   */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
           "hook",
@@ -430,7 +433,7 @@ public static final Key<TaskSpec, Map<String, String>> ENV =
               !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF, RENAMED_FROM)
                   .contains(key));
 
-  /** Keys that describe a task's own work or outcome are not allowed in {@code defaults}. */
+  /** The keys allowed in {@code defaults}: none that define a task's action or outcome. */
   public static final KeyTable<TaskSpec> DEFAULTS =
       HOOK.subset(
           "defaults",

@@ -34,7 +34,7 @@ public enum TaskKind {
   SQL(TaskKeys.SQL, "", Group.PROGRAM, "setup parallel retry into", "container pod-template"),
   LOAD(TaskKeys.LOAD, "", Group.PROGRAM, "into", "container pod-template"),
   FAKE(TaskKeys.FAKE, "", Group.PROGRAM, "", "datasource container pod-template"),
-  /** Every type that an extension declares. */
+  /** Covers all task types that extensions provide. */
 EXTENSION(TaskKeys.EXTENSIONS.stream().map(each -> each.action().name()).collect(Collectors.joining(" ")), "", Group.EXTENSION, "", ""),
 QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
   DELAY(TaskKeys.WAIT_FOR, "delay", Group.DELAY, "", "runs-on"),
@@ -64,7 +64,7 @@ QUERY(TaskKeys.WAIT_FOR, "sql", Group.QUERY, "", "container pod-template"),
   /** The most actions that an error message lists as accepting a key. */
   private static final int NAMED_ACTIONS_MAX = 3;
 
-  /** The keys that several kinds share, and the error for any other. */
+  /** A set of keys that several task kinds accept, with the error text for other keys. */
   private enum Group {
     PROGRAM(Group.PROCESS + " repeat checks sends reads-vars sets-vars", ""),
     CHECKS(
@@ -89,7 +89,7 @@ CALL("params", "\"job\"; set it in the tasks of that job"),
     }
   }
 
-  /** For {@link #EXTENSION}, the keys of all types with spaces between them. */
+  /** The action's job file key. For {@link #EXTENSION}, a space-separated list of keys. */
 private final String action;
 
   private final String selector;
@@ -115,7 +115,7 @@ private final String action;
     this.notInherited = " " + notInherited + " ";
   }
 
-  /** The kind of a task as it is written. With several actions, the first counts. */
+  /** Determines a task's kind from its YAML. If several kinds match, the first wins. */
   public static Optional<TaskKind> of(Fields task) {
     return Stream.of(values())
         .filter(kind -> kind.actions().stream().anyMatch(task::has))
@@ -159,7 +159,7 @@ private final String action;
     };
   }
 
-  /** Reads the action. The target of a wait is read later, because it depends on the settings. */
+  /** Reads the action. {@code wait-for} is read later, as it depends on the other settings. */
   public Action read(Fields fields, Fields job, String namespace) {
     return switch (this) {
       case COMMAND -> command(fields);
@@ -214,7 +214,7 @@ private final String action;
     return action;
   }
 
-/** The keys of which a task of this kind has one. Only {@link #EXTENSION} can have several. */
+/** The job file keys that select this kind. Only {@link #EXTENSION} can have several. */
 public List<String> actions() { return action.isEmpty() ? List.of() : List.of(action.split(" ", -1)); }
 
   /** The key inside {@code wait-for} that selects this kind, or empty. */

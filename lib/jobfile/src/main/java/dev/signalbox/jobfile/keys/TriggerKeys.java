@@ -59,8 +59,8 @@ public final class TriggerKeys {
   private TriggerKeys() {}
 
   /**
-   * Adds {@code after}, {@code on} and {@code freshness} to the job's times. Names without a
-   * namespace get this one.
+   * Adds {@code after}, {@code on} and {@code freshness} to the schedule. Unqualified names resolve
+   * in {@code namespace}.
    */
   public static Schedule readInto(Schedule times, Fields job, String namespace) {
     Fields after = map(job, JobKeys.AFTER, AFTER);

@@ -63,7 +63,7 @@ public record Type<T>(
           .with("pattern", "^[0-9]+([KMGT]i?B|B)?$")
           .parsed(0L, text -> boxed(ByteSizes.parse(text)), ByteSizes.FORM, String::valueOf);
 
-  /** Editors read an unquoted release as a number. */
+  /** The schema also lists the versions as numbers, because editors read an unquoted 0.4 as one. */
   static final Type<JobRules> RULES =
       unparsed("`0.4`, `0.5`", "enum", List.of("0.4", "0.5", 0.4, 0.5))
           .parsed(
@@ -107,7 +107,7 @@ public record Type<T>(
     return STRING.as("", (fields, key) -> fields.text(key, bytesMax));
   }
 
-  /** Text of a certain form, which completes the sentence "it must be". */
+  /** A validated string type. {@code form} completes the error message "it must be ...". */
   static Type<String> text(String name, Predicate<String> valid, String form) {
     return json(name, "string").as("", (fields, key) -> fields.checked(key, valid, form));
   }

@@ -138,8 +138,8 @@ public final class WaitForKeys {
   }
 
   /**
-   * Adds the wait to a task that has its settings. The directory is the job file's, or empty if the
-   * job runs elsewhere.
+   * Adds {@code wait-for} to a task whose other settings are already read. {@code directory} is the
+   * job file's directory, or empty if the job runs on another machine.
    */
   public static TaskSpec readInto(TaskSpec task, Fields fields, String directory) {
     Fields map = fields.nested(Action.Wait.KIND, TABLE.names());

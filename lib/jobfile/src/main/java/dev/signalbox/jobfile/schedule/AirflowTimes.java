@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The times of a cron rule with {@code dst: airflow}. Airflow derives each time from the one before
- * it, so around a clock change they are computed in order, from a time that it does not affect.
+ * Computes cron times with Airflow's daylight saving behaviour ({@code dst: airflow}). Airflow
+ * derives each time from the previous one, so near a clock change this class iterates from an
+ * earlier, unaffected time.
  */
 record AirflowTimes(CronRule rule, ZoneRules zone) {
   /** Longer than any shift of daylight saving time. */
@@ -30,8 +31,8 @@ record AirflowTimes(CronRule rule, ZoneRules zone) {
   }
 
   /**
-   * A starting point from which the sequence includes a time before {@code from}. Empty if no clock
-   * change matters.
+   * Where to start iterating so as to get a cron time before {@code from}. Empty if no clock change
+   * affects the range.
    */
   private Optional<Instant> startFor(Instant from, Instant to) {
     if (zone.isFixedOffset()) {

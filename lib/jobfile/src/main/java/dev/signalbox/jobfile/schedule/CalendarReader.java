@@ -30,17 +30,19 @@ final class CalendarReader implements ContentHandler {
   private static final Pattern LINE =
       Pattern.compile("([A-Z0-9_-]++)((?:;(?:[^\":]++|\"[^\"]*+\")*+)?):(.*)", Pattern.DOTALL);
 
-  /** The parameters that affect dates. The parser would fail on a mistake in any other. */
+  /**
+   * The parameters that affect dates. Others are dropped, so malformed ones cannot fail parsing.
+   */
   private static final Pattern PARAMETER = Pattern.compile(";(TZID|RANGE)=(\"[^\"]*+\"|[^\";]*+)");
 
-  /** The parser would drop these, and so join the text around them. */
+  /** Control characters, which ical4j would drop, joining the text around them. */
   private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}&&[^\t]]");
 
   /** Components that cannot define holidays. */
   private static final Set<String> IGNORED =
       Set.of("VCALENDAR", "VTIMEZONE", "STANDARD", "DAYLIGHT", "VALARM", "VLOCATION");
 
-  /** An unfolded line, with the number of its first part. */
+  /** A line with its continuation lines joined, and the line number at which it starts. */
   private record Line(int number, StringBuilder text) {
     IllegalArgumentException invalid(String predicate) {
       return new IllegalArgumentException(
@@ -52,7 +54,7 @@ final class CalendarReader implements ContentHandler {
   private final List<CalendarComponent> calendars = new ArrayList<>();
   private final Deque<CalendarComponent> open = new ArrayDeque<>();
 
-  /** The index of the line that the parser is reading. It reports the end of each. */
+  /** The index of the line being parsed, advanced by ical4j's callbacks. */
   private int position;
 
   private String zone = "";
@@ -80,7 +82,7 @@ final class CalendarReader implements ContentHandler {
     return reader.calendars;
   }
 
-  /** Only ASCII matters, so invalid UTF-8 in a summary is harmless. */
+  /** Joins continuation lines. Invalid UTF-8 is tolerated, because only ASCII matters. */
   private static List<Line> unfold(byte[] content) {
     String text = new String(TextEncoding.toUtf8(content), StandardCharsets.UTF_8);
     List<Line> lines = new ArrayList<>();
@@ -97,8 +99,8 @@ final class CalendarReader implements ContentHandler {
   }
 
   /**
-   * The parser needs upper case and no spaces around a component's name. It would take the line
-   * after one without a colon for that line's value.
+   * Normalizes a line for ical4j, which needs upper case and no spaces around component names.
+   * Rejects a line without a colon, which ical4j would merge with the next line.
    */
   private static String normalized(Line line, boolean first) {
     Matcher parts = LINE.matcher(line.text().toString().strip().toUpperCase(Locale.ROOT));

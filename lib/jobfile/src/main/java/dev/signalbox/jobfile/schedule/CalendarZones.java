@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class CalendarZones {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss");
 
-  /** Bounds the memory for a file's VTIMEZONEs. Outlook's have 1,000 changes each. */
+  /** Limits the offset transitions held in memory. An Outlook VTIMEZONE has 1,000 of them. */
   private static final int CHANGES_MAX = 50_000;
 
   private final Map<String, CalendarComponent> defined = new HashMap<>();
@@ -40,7 +40,7 @@ final class CalendarZones {
   CalendarZones(List<CalendarComponent> calendars) {
     for (CalendarComponent calendar : calendars) {
       for (CalendarComponent zone : calendar.parts("VTIMEZONE")) {
-        // The property escapes commas, and the parameter that refers to it does not.
+        // Commas are escaped in the TZID property, but not in TZID parameters that refer to it.
         zone.values("TZID").forEach(id -> defined.put(id.replace("\\", ""), zone));
       }
     }

@@ -80,7 +80,6 @@ public final class CronRule {
     return new CronRule(fields, dst);
   }
 
-  /** The first matching time after {@code time}. */
   public Optional<Instant> after(Instant time, ZoneId zone) {
     return asAirflow
         ? new AirflowTimes(this, zone.getRules()).after(time)
@@ -94,7 +93,6 @@ public final class CronRule {
         : nearest(wall(time, rules).plusSeconds(1), 1).map(wall -> instant(wall, rules));
   }
 
-  /** The last matching time before {@code time}. */
   Optional<Instant> before(Instant time, ZoneId zone) {
     return asAirflow
         ? new AirflowTimes(this, zone.getRules()).before(time)

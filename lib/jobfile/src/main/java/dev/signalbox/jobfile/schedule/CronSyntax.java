@@ -139,7 +139,8 @@ public final class CronSyntax {
     if (!step.matches() || Integer.parseInt(step.group(3)) <= field.last()) {
       return item;
     }
-    // Only the first value matches. A star in a day field also decides how the two combine.
+    // The step exceeds the range, so only the first value matches. Day fields keep their star,
+    // which affects how cron combines day of month and weekday.
     field.read(item.substring(0, item.indexOf('/')));
     if (!step.group(1).equals("*")) {
       return step.group(1);

@@ -158,7 +158,7 @@ final class DayRule {
         possible.isEmpty() ? Stream.empty() : select.apply(days).stream().sorted().distinct();
   }
 
-  /** For each BY part that limits days, a rule for each of its values. */
+  /** Splits the RRULE into single-value rules, with one list for each BY part that limits days. */
   private List<List<String>> simpleRules() {
     List<Month> months = rule.getMonthList();
     List<Integer> monthDays = rule.getMonthDayList();

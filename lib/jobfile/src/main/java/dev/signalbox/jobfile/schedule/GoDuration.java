@@ -17,9 +17,8 @@ public final class GoDuration {
   private GoDuration() {}
 
   /**
-   * The interval of robfig/cron's {@code @every}, which has whole seconds and at least one.
-   *
-   * @throws IllegalArgumentException if the text is no duration
+   * Parses robfig/cron's {@code @every} interval, rounded down to seconds and at least 1 s.
+   * @throws IllegalArgumentException if the text is not a duration
    */
   public static long everyMs(String text) {
     long ms =
@@ -29,7 +28,7 @@ public final class GoDuration {
     return Math.max(1, ms / 1_000) * 1_000;
   }
 
-  /** In milliseconds; empty if the text is invalid, negative, or uses a smaller unit. */
+  /** Parses a duration; empty if it is invalid, negative, or has a unit below milliseconds. */
   public static OptionalLong parseMs(String text) {
     if (text.equals("0")) {
       return OptionalLong.of(0);

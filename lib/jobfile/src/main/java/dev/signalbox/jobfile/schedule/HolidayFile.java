@@ -36,15 +36,15 @@ public final class HolidayFile {
   private static final Pattern DATE = Pattern.compile("[0-9]{8}(T[0-9]{6}Z?)?");
   private static final Pattern END_OF_DAY = Pattern.compile(".*T2359(00|59)Z?");
 
-  /** "Observance of Christmas Day" describes a day off. */
+  /** Excludes "Observance of ...", as in "Observance of Christmas Day", which is a day off. */
   private static final Pattern OBSERVANCE = Pattern.compile("OBSERVANCE\\b(?! OF\\b)");
 
   private final BitSet days = new BitSet();
 
-  /** By UID, the occurrences that another event moves or cancels. */
+  /** Maps an event's UID to its occurrences that another event moves or cancels. */
   private final Map<List<String>, Set<LocalDate>> replaced = new HashMap<>();
 
-  /** By summary, the years of the holidays that have no rule. */
+  /** Maps a holiday's SUMMARY to the years in which it is listed by date, without an RRULE. */
   private final Map<List<String>, IntSummaryStatistics> listed = new HashMap<>();
 
   private final RuleParts ruleParts = new RuleParts();
@@ -139,7 +139,7 @@ public final class HolidayFile {
         || (observance && observances == Observances.BUSINESS_DAYS)) {
       return;
     }
-    // A rule counts days in the zone of its start, so a start in UTC must stay there.
+    // An RRULE counts days in DTSTART's zone, so a recurring event's UTC start is not converted.
     String startZone = event.all("RRULE").isEmpty() ? zoneOf(event) : "";
     String startText = local(event.require("DTSTART").value(), startZone);
     LocalDate start = midnight(startText);
@@ -162,7 +162,7 @@ public final class HolidayFile {
       long end = day.toEpochDay() + Math.max(1, length);
       days.set((int) Math.clamp(day.toEpochDay(), 0, DAYS_MAX), (int) Math.clamp(end, 0, DAYS_MAX));
       firstYear = Math.min(firstYear, day.getYear());
-      // A year's file often ends with the next New Year, and does not cover that year.
+      // A calendar often ends with the next New Year's Day, which must not extend its coverage.
       lastYear = Math.max(lastYear, day.minusWeeks(1).getYear());
       if (listsDates) {
         listed.computeIfAbsent(summary, _ -> new IntSummaryStatistics()).accept(day.getYear());

@@ -13,8 +13,8 @@ import java.util.Set;
 import net.fortuna.ical4j.model.Recur;
 
 /**
- * Expands the simple rules of one file, such as {@code FREQ=MONTHLY;BYDAY=4TH}, with ical4j, and
- * limits the work. Each is expanded once for each of the 14 kinds of year.
+ * Expands one file's single-value RRULEs, such as {@code FREQ=MONTHLY;BYDAY=4TH}, with ical4j at a
+ * bounded cost. Results are cached for the 14 year layouts (first weekday, leap or not).
  */
 final class RuleParts {
   /** The limit on periods and days visited. 200 endless weekly rules need about 1,500,000. */
@@ -51,7 +51,7 @@ final class RuleParts {
     return new Selection(parts);
   }
 
-  /** The result of {@link #select}, which is expanded as far as it is read. */
+  /** The days that {@link #select} matched, computed lazily year by year. */
   final class Selection {
     private final List<List<String>> parts;
     private final Map<YearKind, BitSet> byKind = new HashMap<>();

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 
 /** Computes a schedule's times (ticks). */
 public final class ScheduleTimes {
-  /** To save memory, only two ticks are computed at a time if they are further apart than this. */
+  /** To save memory, computing stops at this look-ahead once two scheduled times are found. */
   private static final long SOON_MS = 60_000;
 
   private static final int COUNT_MIN = 2;
@@ -43,7 +43,7 @@ public final class ScheduleTimes {
 
   private static final Duration CALENDAR_NOTICE = Duration.ofDays(60);
 
-  /** Limits for one search for gaps between windows: the ticks examined, and the look-ahead. */
+  /** Limits on a search for gaps between data windows: scheduled times checked, and look-ahead. */
   private static final int OFF_TICKS_MAX = 1_500;
 
   private static final long SEARCH_AHEAD_MS = Duration.ofDays(400).toMillis();
@@ -71,24 +71,24 @@ public final class ScheduleTimes {
   }
 
   /**
-   * The next ticks.
+   * The upcoming scheduled times.
    * @param untilMs the list is complete up to this time
    */
   public record Found(List<Tick> ticks, long untilMs) {}
 
-  /** Computes the plan's next ticks, omitting missed ones that would not run. */
+  /** Computes the next scheduled times, omitting missed ones that would not run. */
   public Found next(Plan plan, long clockMs, int countMax) {
     long fromMs = plan.findFromMs(clockMs);
     long nowMs = clockMs - plan.delayMs();
     if (schedule.catchUp() == Schedule.CatchUp.LATEST) {
-      // Jump to the newest missed tick, because there may be a million.
+      // Jump to the newest missed time, because a million may have been missed.
       long newestMs = before(Instant.ofEpochMilli(nowMs + 1)).map(Instant::toEpochMilli).orElse(0L);
       fromMs = Math.max(fromMs, Math.min(newestMs, nowMs - Schedule.LATE_MS) - 1);
     }
     return after(fromMs, countMax, nowMs + SOON_MS);
   }
 
-  /** Up to {@code countMax} ticks in the inclusive range. */
+  /** Returns up to {@code countMax} scheduled times in the inclusive range. */
   public List<Tick> between(long firstMs, long lastMs, int countMax) {
     List<Tick> ticks = new ArrayList<>();
     long endMs = Math.min(lastMs, schedule.endMs());
@@ -100,9 +100,9 @@ public final class ScheduleTimes {
     return ticks;
   }
 
-  /** Continues the search for the times between this schedule's windows. */
+  /** Finds more periods that no run's data window covers, continuing after {@code known}. */
   public DatasetRequest.RecordOffTimes offTimes(OffTimes known, int version) {
-    // The schedule's start and end do not matter: they do not turn a working day into a day off.
+    // Ignores the schedule's start and end dates: times outside them do not count as gaps.
     Tick sample = tick(Instant.ofEpochMilli(known.knownMs()));
     Instant time = Instant.ofEpochMilli(known.knownMs() + sample.timeMs() - sample.toMs());
     Optional<Tick> last = before(time.plusMillis(1)).map(this::tick);
@@ -210,7 +210,7 @@ public final class ScheduleTimes {
         .isPresent();
   }
 
-  /** The first ticks after a time. */
+  /** Returns up to {@code countMax} scheduled times after {@code afterMs}. */
   public Found after(long afterMs, int countMax) {
     return after(afterMs, countMax, Long.MAX_VALUE);
   }
@@ -230,8 +230,8 @@ public final class ScheduleTimes {
   }
 
   /**
-   * A tick for an arbitrary time. If windows span from tick to tick, it gets the window that
-   * contains the time.
+   * Treats an arbitrary time as a scheduled one. If data windows span consecutive scheduled times,
+   * it gets the window that contains it.
    */
   public Tick at(long timeMs) {
     Tick named = tick(Instant.ofEpochMilli(timeMs));
@@ -248,8 +248,8 @@ public final class ScheduleTimes {
   }
 
   /**
-   * The tick that a user names. A date means the first scheduled time from that day on, and a time
-   * without an offset is in the schedule's time zone.
+   * Parses a scheduled time from user input. A date means the first scheduled time from that day
+   * on, and a time without an offset is in the schedule's time zone.
    */
   public Optional<Tick> named(String text) {
     String time = text.replace(' ', 'T');

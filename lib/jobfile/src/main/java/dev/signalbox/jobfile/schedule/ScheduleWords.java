@@ -19,7 +19,7 @@ public final class ScheduleWords {
 
   private ScheduleWords() {}
 
-  /** Such as {@code weekdays at 03:00 UTC}. Empty for a job without a schedule or trigger. */
+  /** Returns text such as {@code weekdays at 03:00 UTC}; empty without a schedule or trigger. */
   public static String of(Schedule schedule) {
     List<String> causes = new ArrayList<>();
     if (!schedule.isNone()) {
@@ -42,7 +42,7 @@ public final class ScheduleWords {
         schedule.cron().stream().map(rule -> rule(rule).orElse("cron " + rule)).toList();
     int excepted = schedule.except().size();
     String words = String.join("; ", rules);
-    // The offsets of all zones are multiples of 15 minutes.
+    // These intervals need no time zone, because all zone offsets are multiples of 15 minutes.
     boolean anyZone = words.matches("every (minute|(3|5|15) minutes)");
     return (rules.isEmpty()
             ? "every " + Spans.text(schedule.everyMs())

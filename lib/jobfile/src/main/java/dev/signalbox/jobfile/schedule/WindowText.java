@@ -5,7 +5,7 @@ import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.util.Optional;
 
-/** A data window as one word of a command line or a job test. */
+/** Parses and formats a data window (a time range) for command lines and job tests. */
 public final class WindowText {
   public static final String FORM =
       "a date such as 2026-01-31, or START/END with a later end, such as 2026-01-31T03:00Z/2026-01-31T04:00Z";

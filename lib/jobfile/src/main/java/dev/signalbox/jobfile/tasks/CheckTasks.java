@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns the {@code checks} beside another action into a task of their own. So any kind of task can
- * have checks, and a failed check does not repeat a write that has been committed.
+ * Moves a task's {@code checks} into a separate task. This lets any kind of task have checks, and a
+ * failed check does not repeat a committed write.
  */
 final class CheckTasks {
   private static final Pattern READS_ITEM =

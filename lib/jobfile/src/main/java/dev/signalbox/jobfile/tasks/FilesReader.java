@@ -27,7 +27,7 @@ final class FilesReader {
   private final Problems problems;
   private final Map<String, Long> assets;
 
-  /** Where each source was named first. */
+  /** For each task named as an artifact source, its first mention in the job file. */
   private final Map<String, Place> sourcePlaces = new HashMap<>();
 
   /** {@code assets} maps each asset's path to its size. */
@@ -75,7 +75,7 @@ final class FilesReader {
     return name;
   }
 
-  /** Checks that each named source is upstream, and may have artifacts. */
+  /** Checks that each task named as an artifact source is upstream and can produce artifacts. */
   void checkSources(List<TaskSpec> tasks) {
     TaskGraph graph = TaskGraph.of(tasks);
     Set<List<Object>> checked = new HashSet<>();

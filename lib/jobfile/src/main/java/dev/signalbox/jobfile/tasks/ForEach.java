@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Reads {@code for-each}. A plain list is expanded here, and tasks that need the original need all
- * copies. A reference, a list with {@code at-most}, and a loop that must remain a task of its own
- * are expanded by the run.
+ * Reads {@code for-each}. A literal list is expanded into task copies at parse time, and dependents
+ * of the original depend on all copies. Expansion waits until run time for a reference, a list with
+ * {@code at-most}, or a loop that must remain a single task.
  */
 final class ForEach {
   private static final Pattern REFERENCE = Pattern.compile(TaskKeys.ITEMS_REFERENCE);
@@ -54,7 +54,7 @@ final class ForEach {
     this.graph = graph;
   }
 
-  /** The loop that the run expands; none if the task runs once or is expanded here. */
+  /** Returns the loop to expand at run time; NONE if absent or expanded at parse time. */
   FanOut read(String task, Fields fields) {
     int atMost = TaskKeys.AT_MOST.get(fields);
     YamlNode node = TaskKeys.FOR_EACH.node(fields).orElse(null);
@@ -78,7 +78,8 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    // After expansion, items without an environment would look like separate dataset producers.
+    // If expanded here, each copy of a job or wait-for task would look like a separate dataset
+    // producer: it has no environment variable that links it to its loop.
     boolean producesAsOne =
         TaskKeys.PRODUCES.isIn(fields)
             && (TaskKeys.JOB.isIn(fields) || TaskKeys.WAIT_FOR.isIn(fields));
@@ -174,8 +175,8 @@ final class ForEach {
             .ifPresent(loop -> (namesItem(each, loop) ? byItem : whole).add(loop));
       }
     }
-    // Defer nested jobs whose items would get numbered names, because task state is stored per
-    // item.
+    // Expand a loop of nested jobs at run time if its copies would be named by position, because
+    // values saved between runs must follow the item.
     tasks.stream()
         .filter(
             task ->
@@ -204,7 +205,7 @@ final class ForEach {
             || of.texts().stream().anyMatch(item -> rest.startsWith(item + ".")));
   }
 
-  /** The tasks as they will run. */
+  /** Replaces each literal {@code for-each} task with its copies, and updates dependencies. */
   List<TaskSpec> expand(List<TaskSpec> written) {
     if (items.isEmpty()) {
       return written;
@@ -221,7 +222,7 @@ final class ForEach {
     for (TaskSpec task : tasks) {
       List<TaskSpec> copies = itemsByLoop.getOrDefault(task.name(), List.of());
       String[] needs = needs(task, itemsByLoop);
-      // Each copy needs every copy of the tasks before it.
+      // Counts the added size: each copy depends on every copy of its upstream tasks.
       long added = TaskSize.ofTexts(List.of(needs)) - TaskSize.ofTexts(task.needs());
       Optional<Items> cause =
           task.needs().stream().map(items::get).filter(Objects::nonNull).findFirst();
@@ -236,7 +237,7 @@ final class ForEach {
   private static String[] needs(TaskSpec task, Map<String, List<TaskSpec>> itemsByLoop) {
     return task.needs().stream()
         .flatMap(need -> itemsByLoop.getOrDefault(need, List.of()).stream())
-        // One more than is allowed, so that the check of the job reports it.
+        // Keeps one more than the limit, so that job validation reports the excess.
         .limit(Bounds.NEEDS_MAX + 1)
         .map(TaskSpec::name)
         .toArray(String[]::new);

@@ -63,7 +63,7 @@ final class GraphCheck {
     Cycle.find(tasks).ifPresent(this::reportCycle);
   }
 
-  /** Each task in the list needs the next. The position is that of the last dependency. */
+  /** Reports a cycle, in which each task depends on the next, at its last dependency's position. */
   private void reportCycle(List<String> cycle) {
     String message =
         "dependency cycle: " + String.join(" → ", cycle) + "; remove one of these needs";

@@ -19,7 +19,7 @@ final class IdleKeys {
   private final List<String> hints = new ArrayList<>();
   private final Set<TaskKind> kinds = EnumSet.noneOf(TaskKind.class);
 
-  /** Call it before the task gets the job's defaults. */
+  /** Records a task's ineffective keys. Call this before applying the job's defaults. */
   void inTask(String name, TaskKind kind, Fields task, @Nullable Fields defaults) {
     kinds.add(kind);
     String prefix = "task " + Problems.quote(name) + ": ";

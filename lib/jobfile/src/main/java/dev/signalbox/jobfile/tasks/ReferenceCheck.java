@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * environment they cause only a hint, because the program may interpret the text itself.
  */
 record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
-  /** The ways to read a variable that cannot be an ordinary string. */
+  /** Matches SQL function calls that read a run, state or task variable. */
   private static final Pattern READ_IN_SQL =
       Pattern.compile(
           "(?i:getvariable\\s*\\(\\s*'|current_setting\\s*\\(\\s*'signalbox\\.)((?:run|state|tasks)\\.[\\w.-]+)'");
@@ -74,7 +74,7 @@ record ReferenceCheck(TaskSpec task, List<Parameter> declared) {
     return problems;
   }
 
-  /** The texts that only Signalbox reads. */
+  /** The task's strings that Signalbox interprets itself instead of passing to a program. */
   private Stream<String> ownTexts() {
     boolean passedOn =
         task.action() instanceof Action.Program && !(task.action() instanceof Action.Copy || task.action() instanceof Action.Extension);

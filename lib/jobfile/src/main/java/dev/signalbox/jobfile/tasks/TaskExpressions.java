@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Enables expressions in the tasks that use them. All other tasks are stored as earlier releases
- * stored them, so they also run below feature level 4.
+ * Enables expressions only in the tasks that use them. Other tasks keep the old stored format, so
+ * they also run on clusters that are not yet upgraded to feature level 4.
  */
 final class TaskExpressions {
   private TaskExpressions() {}

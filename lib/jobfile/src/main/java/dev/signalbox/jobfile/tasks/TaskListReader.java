@@ -225,7 +225,7 @@ public final class TaskListReader {
   }
 
   private static void append(List<TaskSpec> tasks, TaskSpec hook, TriggerRule rule) {
-    // The failure of an optional task is no failure of the job.
+    // The failure hook ignores optional tasks, because their failure does not fail the job.
     tasks.add(
         hook.withNeeds(
                 tasks.stream()

@@ -94,7 +94,7 @@ final class TaskReader {
     }
   }
 
-  /** What was accepted but has no effect. Call it after all tasks are read. */
+  /** Returns warnings about keys that have no effect. Call this after reading all tasks. */
   List<String> hints() {
     return idleKeys.hints(defaults);
   }
@@ -143,8 +143,8 @@ final class TaskReader {
   }
 
   /**
-   * Links an item to its loop. In a run's definition, programs mark this with an environment
-   * variable, and other tasks with {@code item-of}.
+   * Links an expanded task to its {@code for-each} loop. An exported definition records the link in
+   * an environment variable for programs, and in {@code item-of} for other tasks.
    */
   private static TaskSpec inLoop(TaskSpec task, Fields fields) {
     String loop = TaskKeys.ITEM_OF.get(fields);
@@ -298,7 +298,7 @@ final class TaskReader {
         .withFiles(files.read(fields, absolute ? "" : workdir));
   }
 
-  /** Reads the keys that need no code of their own. */
+  /** Reads the keys that need no custom parsing. */
   private static TaskSpec settings(TaskSpec task, Fields fields, TaskKind kind) {
     TaskSpec result = task;
     for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
@@ -307,7 +307,7 @@ final class TaskReader {
     return result;
   }
 
-  /** Secrets become variables that refer to them. */
+  /** Reads the task's environment, adding a variable with a reference for each secret. */
   private static Map<String, String> variables(Fields fields) {
     Map<String, String> secrets = new LinkedHashMap<>();
     secrets(fields, TaskKeys.SECRETS, SecretReferences::to, secrets);
@@ -347,7 +347,7 @@ final class TaskReader {
     return Character.isDigit((word + "_").charAt(0)) ? "_" + word : word;
   }
 
-  /** Absolute, or relative to the attempt's own directory, or empty. */
+  /** The working directory: absolute, relative to the attempt's directory, or empty. */
   private String workdir(Fields fields) {
     String path = WORKDIR.get(fields);
     // The job file's directory does not exist inside a container.

@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The template filters {@code sql_string} and {@code sql_identifier}. What they write means the
- * same under every setting of a session. Where that depends on the database, they require its name.
+ * The template filters {@code sql_string} and {@code sql_identifier}. Their quoting is correct
+ * under any session setting. Where databases differ, the filters require the database type as an
+ * argument.
  */
 final class SqlQuoting implements AdvancedFilter {
   static final SqlQuoting STRING = new SqlQuoting("sql_string");
@@ -38,7 +39,7 @@ final class SqlQuoting implements AdvancedFilter {
       Map<String, Object> named) {
     if (interpreter.getConfig().isValidationMode()
         && (arguments.length != 1 || arguments[0] == null || arguments[0].equals(""))) {
-      // The database's name may come from a parameter, which only a run has.
+      // The database type may come from a parameter, which is unknown until run time.
       return "";
     }
     String database = arguments.length == 0 ? "" : String.valueOf(arguments[0]);
@@ -70,9 +71,9 @@ final class SqlQuoting implements AdvancedFilter {
     }
     return switch (database) {
       case "duckdb", "sqlite" -> quote(text, "'");
-      // Independent of standard_conforming_strings.
+      // An E'' literal means the same whatever standard_conforming_strings is set to.
       case "postgresql" -> "E" + quote(text.replace("\\", "\\\\"), "'");
-      // No quoted form means the same with and without NO_BACKSLASH_ESCAPES.
+      // Uses hex, because the meaning of a quoted backslash depends on NO_BACKSLASH_ESCAPES.
       case "mysql", "mariadb" ->
           "_utf8mb4 X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)) + "'";
       default -> throw needsDatabase("got a backslash, which databases read differently");

@@ -32,7 +32,7 @@ final class StrictResolver extends CompositeELResolver {
     return Pattern.compile("\\b" + Pattern.quote(name) + guard).matcher(template).find();
   }
 
-  /** Called for a name without a dot before it whose value is null. */
+  /** Called when a top-level name resolves to null. Records it as missing if it is undefined. */
   @Nullable Object withoutValue(String name) {
     if (!name.equalsIgnoreCase("none")
         && !JinjavaInterpreter.getCurrent().getContext().containsKey(name)) {

@@ -37,7 +37,7 @@ public final class TemplatePool {
     this.limits = limits;
   }
 
-  /** The results in the order of the templates, up to the first that ends the request. */
+  /** Returns each template's result in order, stopping after the first fatal error. */
   public List<TemplateResult> run(TemplateRequest request) {
     if (request.templates().isEmpty()) {
       return List.of();

@@ -94,7 +94,7 @@ final class TemplateProcess {
     return process.isAlive();
   }
 
-  /** The results in the order of the templates, up to the first that ends the request. */
+  /** Returns each template's result in order, stopping after the first fatal error. */
   List<TemplateResult> run(TemplateRequest request) throws InterruptedException {
     List<TemplateResult> results = new CopyOnWriteArrayList<>();
     cpuBefore = null;
@@ -203,7 +203,7 @@ final class TemplateProcess {
     }
   }
 
-  /** Why the process is not used any further. */
+  /** A failure after which the child process must be discarded. */
   private static final class Failure extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -34,7 +34,7 @@ final class TemplateProgram {
   public static void main(String[] args) throws IOException, InterruptedException {
     var out =
         new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)));
-    // Whatever a library prints must not get between the results.
+    // Discards library output, which would corrupt the results on stdout.
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     BlockingQueue<byte[]> requests = new LinkedBlockingQueue<>(1);
     Thread.ofPlatform().name("requests").daemon().start(() -> read(requests));
@@ -45,7 +45,7 @@ final class TemplateProgram {
         request = requests.poll(IDLE_SECONDS, TimeUnit.SECONDS);
       }
     } catch (OutOfMemoryError e) {
-      // The JVM's flag does not cover the errors that Java code throws itself.
+      // -XX:+ExitOnOutOfMemoryError does not cover an OutOfMemoryError thrown by Java code.
       Runtime.getRuntime().halt(OUT_OF_MEMORY);
     } catch (StackOverflowError e) {
       // The overflow may have interrupted class initialization, so this JVM cannot be reused.
@@ -54,7 +54,7 @@ final class TemplateProgram {
     Runtime.getRuntime().halt(0);
   }
 
-  /** On its own thread, so that this process ends with its parent even while it is rendering. */
+  /** Reads requests on a separate thread, so the parent's exit is noticed during rendering. */
   private static void read(BlockingQueue<byte[]> requests) {
     DataInputStream in = new DataInputStream(System.in);
     try {

@@ -19,7 +19,7 @@ public record TemplateRequest(
     boolean syntaxOnly, Map<String, byte[]> files, Map<String, String> values, long nowMs) {
   private static final int VERSION = 1;
 
-  /** The maps that exist even when they are empty. */
+  /** The template variables that are always defined as maps, even if empty. */
   private static final List<String> MAPS = List.of("params", "vars", "window", "run");
 
   public TemplateRequest {
@@ -27,12 +27,12 @@ public record TemplateRequest(
     values = new TreeMap<>(values);
   }
 
-  /** The names of the templates, in the order in which they are answered. */
+  /** The names of the templates, in the order of their results. */
   List<String> templates() {
     return files.keySet().stream().filter(name -> name.endsWith(Assets.TEMPLATE)).toList();
   }
 
-  /** The values as a template sees them. */
+  /** Builds the template context, nesting names such as {@code params.day} in maps. */
   Map<String, Object> facts() {
     Map<String, Map<String, String>> maps = new TreeMap<>();
     MAPS.forEach(name -> maps.put(name, new TreeMap<>()));

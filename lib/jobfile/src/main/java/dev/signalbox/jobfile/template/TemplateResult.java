@@ -29,7 +29,7 @@ public record TemplateResult(String template, Status status, String text) {
     return new TemplateResult(template, Status.OVER_LIMIT, Bounds.message(template + ": " + why));
   }
 
-  /** Whether the templates after this one get no result. */
+  /** Whether this result aborts the request, so that later templates are skipped. */
   boolean ends(TemplateRequest request) {
     return status != Status.OK && !(status == Status.INVALID && request.syntaxOnly());
   }

@@ -22,7 +22,6 @@ import java.util.Set;
  * neither memory nor time, so this runs only inside a {@link TemplateProcess}.
  */
 public final class Templates {
-  /** A template cannot be rendered. */
   static final class TemplateException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -107,12 +106,11 @@ public final class Templates {
     }
   }
 
-  /** Finds only the errors that do not depend on a run. It does not follow includes. */
+  /** Creates a syntax checker, which needs no run's values and does not follow includes. */
   static Templates checking(Map<String, byte[]> files) {
     return new Templates(files, 0, true);
   }
 
-  /** Renders one template. */
   public String render(String name, Map<String, Object> facts) throws TemplateException {
     steps = 0;
     resolver.missing().clear();

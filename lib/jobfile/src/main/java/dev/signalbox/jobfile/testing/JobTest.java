@@ -34,10 +34,10 @@ public record JobTest(
     Map<String, Map<String, String>> taskState,
     List<Update> updates,
     Expected expected) {
-  /** When a run without a {@code tick} starts. */
+  /** The simulated start time of a run if the test sets no scheduled time ({@code tick}). */
   static final long START_MS_DEFAULT = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
-  /** When the run of a test with {@code run} starts in simulated time. */
+  /** The simulated start time for a test that runs one job once. */
   public long runStartMs() {
     return tick < 0 ? START_MS_DEFAULT : tick;
   }
@@ -47,7 +47,8 @@ public record JobTest(
       String dataset, long atMs, @Nullable DataWindow window, Map<String, String> fields) {}
 
   /**
-   * How an attempt ends, and when. For an approval, success approves with the outputs as inputs.
+   * A stubbed attempt's outcome and duration. For an approval task, success means approved, and the
+   * outputs are the approver's inputs.
    */
   public record End(Outcome outcome, long afterMs) {
     /** The attempt lasts until it is stopped. */

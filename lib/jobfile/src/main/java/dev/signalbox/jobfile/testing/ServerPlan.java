@@ -25,7 +25,7 @@ public record ServerPlan(String job, Stubs stubs, List<String> labels, Resources
   /** The plan's file name in the data directory. */
   public static final String FILE = "test-plan";
 
-  /** The result of an attempt that must not run. The test itself answers approvals. */
+  /** The attempt's stubbed result; empty if it really runs. Approvals are answered separately. */
   public Optional<End> stub(Run run, int task, int attempt) {
     TaskSpec spec = run.taskSpec(task);
     // The test's own SQL runs may share the job's name, but are not registered (version 0).

@@ -35,12 +35,12 @@ public record Stubs(Map<String, List<End>> given) {
   public static final List<TaskSpec> NO_WORK =
       List.of(TaskSpec.of("stub", new Action.Script("true")));
 
-  /** The output that ends a wait for a query. */
+  /** The name of the task output that signals that a {@code wait-for} query is satisfied. */
   private static final String READY = "ready";
 
   private static final Pattern OWN_OUTPUT = Pattern.compile("\\bself\\.(\\w+)");
 
-  /** Adds a job that does nothing for each one that is only started, and was not loaded. */
+  /** Adds a no-op job for each job that a task starts separately but the test did not load. */
   public static List<JobDefinition> withStartedJobs(List<JobDefinition> jobs) {
     Map<String, Map<String, String>> missing = new TreeMap<>();
     for (JobDefinition job : jobs) {
@@ -147,7 +147,7 @@ public record Stubs(Map<String, List<End>> given) {
         : end;
   }
 
-  /** The answer to a real approval, which may be given for its loop or its nested job. */
+  /** The test's answer to an approval task, falling back to that of its loop or nested job. */
   public End answer(String task) {
     List<End> ends = given.getOrDefault(task, List.of());
     if (!ends.isEmpty()) {

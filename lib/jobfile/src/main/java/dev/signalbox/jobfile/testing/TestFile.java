@@ -80,7 +80,6 @@ public final class TestFile {
 
   private final Problems problems = new Problems();
 
-  /** The result of parsing. */
   public sealed interface Result {
     /**
      * A valid test file.

@@ -3,8 +3,7 @@ package dev.signalbox.jobfile.testing;
 import java.util.Map;
 
 /**
- * What a test prepares before its run. Only tests with real tasks have more than variables.
- *
+ * What a test prepares before its run. Tests without real tasks use only the variables.
  * @param seeds SQL programs by data source, in the order in which they run
  */
 public record TestSetup(

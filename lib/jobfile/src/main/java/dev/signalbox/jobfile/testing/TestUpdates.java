@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Reads the dataset updates that a test gives. */
+/** Reads the simulated dataset updates in a job test. */
 final class TestUpdates {
   private static final String KEY = "updates";
 

@@ -39,8 +39,7 @@ public final class Fields {
   }
 
   /**
-   * The map's fields; none if the node is no map.
-   *
+   * Wraps a YAML map. Any other node is reported, and has no fields.
    * @param what names the map in messages, e.g. {@code task "load"}
    */
   public static Fields of(Problems problems, String what, YamlNode node, List<String> known) {
@@ -192,7 +191,7 @@ public final class Fields {
     return checked(key, Bounds::isName, NAME);
   }
 
-  /** The name of a job or a queue, as it is written: perhaps with its namespace. */
+  /** Reads a job or queue name, optionally qualified as NAMESPACE/NAME. */
   public Optional<String> fullName(String key) {
     return checked(
         key,

@@ -3,19 +3,12 @@ package dev.signalbox.jobfile.yaml;
 import dev.signalbox.core.error.ErrorCode;
 
 /**
- * Something wrong in a file, and where.
- *
- * @param place where it is
- * @param code as in docs/reference/errors.md
- * @param message what is wrong and what to do
+ * An error at a position in a file.
+ * @param code see docs/reference/errors.md
+ * @param message what is wrong and how to fix it
  */
 public record Problem(Place place, ErrorCode code, String message) {
-  /**
-   * A place in a text, counted from 1.
-   *
-   * @param line the line
-   * @param column the character within the line
-   */
+  /** A line and column in a text, both counted from 1. */
   public record Place(int line, int column) implements Comparable<Place> {
     public static final Place START = new Place(1, 1);
 
@@ -32,7 +25,7 @@ public record Problem(Place place, ErrorCode code, String message) {
     return new Problem(new Place(place.line() + lines, place.column()), code, message);
   }
 
-  /** {@code file:line:column: SB-…: message}. */
+  /** Formats the problem as {@code file:line:column: CODE: message}. */
   public String show(String file) {
     return file + ":" + place.line() + ":" + place.column() + ": " + code + ": " + message;
   }

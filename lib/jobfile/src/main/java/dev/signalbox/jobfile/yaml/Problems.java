@@ -49,7 +49,7 @@ public final class Problems {
     return all;
   }
 
-  /** A value as messages show it. */
+  /** Quotes a value for an error message, truncating it if it is long. */
   public static String quote(String value) {
     // Messages end up in logs, so the login of a URL is hidden.
     String shown = printable(value).replaceAll("://[^/@\\s]{0,200}:[^/@\\s]{1,200}@", "://…@");

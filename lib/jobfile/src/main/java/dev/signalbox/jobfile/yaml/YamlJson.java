@@ -11,7 +11,7 @@ public final class YamlJson {
 
   private YamlJson() {}
 
-  /** A list or a map becomes a string with its JSON. A scalar stays as it is. */
+  /** Converts a list or map to a scalar that holds its JSON. Scalars are unchanged. */
   public static YamlNode flatten(YamlNode node) {
     return node instanceof YamlNode.Scalar
         ? node

@@ -61,6 +61,5 @@ public sealed interface YamlNode {
     }
   }
 
-  /** A key and its value; keys are scalars. */
   record Entry(Scalar key, YamlNode value) {}
 }

@@ -20,7 +20,6 @@ import org.yaml.snakeyaml.reader.StreamReader;
 
 /** Reads one YAML or JSON document and reports syntax errors with their places. */
 public final class YamlReader {
-  /** The largest document. */
   public static final int BYTES_MAX = 4 * 1024 * 1024;
 
   private final Problems problems;
@@ -104,7 +103,7 @@ public final class YamlReader {
     return Optional.ofNullable(root);
   }
 
-  /** A document marker with nothing after it. */
+  /** Whether the event is an empty scalar, as produced by a {@code ---} with no content. */
   private static boolean isEmpty(Event event) {
     return event instanceof ScalarEvent scalar && scalar.isPlain() && scalar.getValue().isEmpty();
   }
@@ -169,7 +168,7 @@ public final class YamlReader {
     return new Place(line, column);
   }
 
-  /** Valid YAML that a job file does not take. */
+  /** Thrown for valid YAML that job files do not support. */
   static final class Rejected extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Place place;

@@ -180,7 +180,7 @@ final class YamlTree {
             ErrorCode.JOB_WRONG_TYPE,
             "the merge key << takes a map or a list of maps, not " + source.kind());
       }
-      // A key that one source has twice stays twice, so that it is reported.
+      // Keeps duplicate keys within one merged map, so that they are reported later.
       map.entries().stream().filter(e -> !keys.contains(e.key().text())).forEach(entries::add);
       map.entries().forEach(entry -> keys.add(entry.key().text()));
     }

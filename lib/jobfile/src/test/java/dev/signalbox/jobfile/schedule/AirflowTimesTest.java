@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The provider's test_import_times.py compares generated cases with Airflow itself. */
+/**
+ * Tests fixed cases. The Airflow provider's test_import_times.py compares generated cases with
+ * Airflow itself.
+ */
 class AirflowTimesTest {
   private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 

@@ -50,7 +50,7 @@ class HolidayFileTest {
     assertThat(daysOf2026(HolidayFiles.of(events))).isEqualTo(days);
   }
 
-  /** The library's own expansion of a whole rule gives other dates for these. */
+  /** ical4j gives wrong dates for these RRULEs when it expands them whole. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -14,7 +14,7 @@ public final class HolidayFiles {
 
   private HolidayFiles() {}
 
-  /** Spaces separate properties, and a slash between spaces separates events. */
+  /** Builds a calendar from text in which spaces separate properties and " / " separates events. */
   public static byte[] of(String events) {
     return of("", events);
   }

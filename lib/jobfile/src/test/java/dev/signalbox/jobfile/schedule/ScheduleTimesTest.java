@@ -117,7 +117,7 @@ class ScheduleTimesTest {
     assertThat(Instant.ofEpochMilli(tick.toMs())).hasToString(to);
   }
 
-  /** The upstream ticks needed by an 08:00 run whose window is the previous day. */
+  /** Checks which upstream scheduled times an 08:00 run for the previous day depends on. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

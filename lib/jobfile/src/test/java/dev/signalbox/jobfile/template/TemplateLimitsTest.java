@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class TemplateLimitsTest {
-  /** Backtracks for longer than any test runs, and allocates nothing. */
+  /** A template whose regex backtracks for longer than any test runs, without allocating. */
   private static final String ENDLESS = "{{ 'a'.repeat(60).matches('(.*a){40}b') }}";
 
   /** Templates named 0.j2, 1.j2 and so on. */

@@ -123,10 +123,7 @@ public final class Vector {
     }
   }
 
-  /**
-   * The size of the buffers plus one byte per value, because a boolean takes a whole byte in the
-   * row layout.
-   */
+  /** The buffer sizes plus one byte per value, since a row-wise encoded boolean takes a byte. */
   long bytes() {
     return (long) length + offsets.size() + data.size() + (elements == null ? 0 : elements.bytes());
   }

@@ -9,28 +9,27 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Rows as the buffers of an Arrow record batch: the second layout of a rows frame, which
- * docs/reference/api.md describes.
- *
- * <p>It starts like a frame without rows, so that a task supervisor of an earlier release, which
- * may outlive an upgrade, stores it unchanged.
+ * Result rows as Arrow record batch buffers. This is the columnar encoding of {@link Frame.Rows},
+ * described in docs/reference/api.md.
+ * <p>It starts like a row-wise encoding of zero rows, so that an older task supervisor, which may
+ * outlive an upgrade, stores it unchanged.
  */
 public record ColumnBatch(int rows, List<ColumnView> columns) {
   private static final int DEPTH_MAX = 32;
 
-  /** Whether the body of a rows frame, or its first bytes, has this layout. */
+  /** Whether encoded rows use this columnar format. The first two bytes are enough. */
   public static boolean isLayoutOf(byte[] body) {
     return body.length > 1 && body[0] == 0;
   }
 
-  /** Decodes the body of a rows frame. The batch shares the array instead of copying it. */
+  /** Decodes a batch, which shares the array instead of copying it. */
   public static ColumnBatch read(byte[] body) {
     return read(new ByteReader(body, 1, body.length - 1));
   }
 
   /**
-   * Validates a body after its first byte. Any bit pattern is a valid number, so only the checksum
-   * can detect corrupt values.
+   * Validates an encoded batch, starting after its first byte. Any bit pattern is a valid number,
+   * so only the checksum can detect corrupt values.
    */
   static void check(ByteReader in) {
     ByteBuffer all = in.peek();
@@ -80,7 +79,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return column;
   }
 
-  /** Appends the batch as a complete frame. */
+  /** Appends the batch as a {@link Frame}, including the length and kind header. */
   public void writeFrame(ByteWriter out) {
     int start = out.size();
     out.i32(0).u8(FrameCodec.KIND_ROWS).u8(0).varint(rows).varint(columns.size());
@@ -113,7 +112,6 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return all;
   }
 
-  /** The total size of the batch's buffers. */
   public long bytes() {
     long bytes = 0;
     for (ColumnView column : flattened()) {
@@ -124,7 +122,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return bytes;
   }
 
-  /** A lower bound on the size of the batch in the row layout. */
+  /** A lower bound on the batch's size if it were encoded row by row. */
   public long rowLayoutBytesMin() {
     long bytes = rows;
     for (ColumnView column : flattened()) {

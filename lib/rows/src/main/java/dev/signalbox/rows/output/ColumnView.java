@@ -139,7 +139,7 @@ public final class ColumnView {
     return numbers;
   }
 
-  /** All offsets, in one copy. */
+  /** Bulk-copies the Arrow offsets buffer into an array. */
   int[] offsets() {
     int[] all = new int[length + 1];
     offsets.asIntBuffer().get(all);
@@ -189,7 +189,7 @@ public final class ColumnView {
     return new ColumnView(type, count, parts, null);
   }
 
-  /** A lower bound on the size of the column's values in the row layout. */
+  /** A lower bound on the size of the column's values if they were encoded row by row. */
   long rowLayoutBytesMin() {
     int each =
         switch (layout) {

@@ -88,7 +88,6 @@ public sealed interface Frame {
    * @param total the size of the whole body, in bytes
    */
   record RowPiece(int at, int total, byte[] bytes) implements Frame {
-    /** Whether this is the first piece of its row. */
     public boolean first() {
       return at == 0;
     }

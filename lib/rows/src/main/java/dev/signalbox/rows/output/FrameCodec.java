@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Encodes and decodes frames. A frame consists of a length (4 bytes, big-endian, counting the bytes
- * after it), a kind (1 byte) and a body. Readers scan a file by following the lengths, and treat an
- * incomplete last frame as not yet written.
+ * Encodes and decodes frames, the records of an attempt's output. A frame consists of a length (4
+ * bytes, big-endian, counting the bytes after it), a kind (1 byte) and a body. Readers scan a file
+ * by following the lengths, and treat an incomplete last frame as not yet written.
  */
 public final class FrameCodec {
   /** The size of a frame's length and kind fields. */
@@ -37,7 +37,9 @@ public final class FrameCodec {
   public static final int KIND_NOTICE = 6;
   public static final int KIND_ROW_PIECE = 7;
 
-  /** Added to the kind of a log frame whose body begins with a time. Needs feature level 4. */
+  /**
+   * Flag in the kind byte of a {@link Frame.Log} with a timestamp. Needs cluster feature level 4.
+   */
   public static final int TIMED = 0x10;
 
   /** The size of a log frame's timestamp, which is big-endian milliseconds since 1970. */
@@ -54,7 +56,6 @@ public final class FrameCodec {
 
   private FrameCodec() {}
 
-  /** Appends the frame. */
   public static void write(Frame frame, ByteWriter out) {
     int start = out.size();
     out.i32(0);
@@ -171,7 +172,7 @@ public final class FrameCodec {
     return new Frame.Rows(packed);
   }
 
-  /** Encodes rows as the body of a rows frame. */
+  /** Encodes rows as the body of a {@link Frame.Rows}. */
   public static byte[] packRows(List<List<Value>> rows) {
     ByteWriter out = new ByteWriter(256);
     out.varint(rows.size());
@@ -181,25 +182,24 @@ public final class FrameCodec {
     return out.toByteArray();
   }
 
-  /** The number of rows in the body of a rows frame. Its first six bytes suffice. */
+  /** Reads the row count of encoded rows. Only the first six bytes are needed. */
   public static int countRows(ByteReader body) {
     int count = body.count(Integer.MAX_VALUE);
     return (count == 0 && body.remaining() > 0) ? body.count(Integer.MAX_VALUE) : count;
   }
 
-  /** Converts a body to the row layout, for readers that do not support {@link ColumnBatch}. */
+  /** Re-encodes columnar data row by row, for readers without {@link ColumnBatch} support. */
   public static byte[] inRowLayout(byte[] packed) {
     return ColumnBatch.isLayoutOf(packed) ? packRows(unpackRows(packed)) : packed;
   }
 
-  /** Appends one row in the encoding of a rows frame. */
+  /** Appends one row, encoded as in {@link #packRows}. */
   public static void writeRow(List<Value> row, ByteWriter out) {
     writeValues(row, out);
   }
 
   /**
-   * Appends a rows frame.
-   *
+   * Appends an encoded {@link Frame.Rows}.
    * @param rows the rows as encoded by {@link #writeRow}
    */
   public static void writeRows(int count, ByteWriter rows, ByteWriter out) {
@@ -209,9 +209,8 @@ public final class FrameCodec {
   }
 
   /**
-   * Decodes the body of a rows frame.
-   *
-   * @throws MalformedException if the body is invalid
+   * Decodes rows from either the row-wise or the columnar encoding.
+   * @throws MalformedException if the bytes are invalid
    */
   public static List<List<Value>> unpackRows(byte[] packed) {
     if (ColumnBatch.isLayoutOf(packed)) {

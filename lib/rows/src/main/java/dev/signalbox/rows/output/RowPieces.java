@@ -44,7 +44,7 @@ public final class RowPieces<E extends Exception> {
     pieces.give();
   }
 
-  /** The encoded size of a frame body with only this row. Scans every character. */
+  /** The size that {@link FrameCodec#packRows} would give this row. Scans every character. */
   public static long bytes(List<Value> row) {
     return 1 + valuesBytes(row);
   }

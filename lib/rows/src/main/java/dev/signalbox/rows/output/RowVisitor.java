@@ -9,10 +9,9 @@ import java.util.Arrays;
  * arrays that it receives, so callers must not reuse them, except with {@link #temporal}.
  */
 public interface RowVisitor {
-  /** A row begins. */
+  /** Called before each row's first value. */
   void row();
 
-  /** The row has no more values. */
   void rowEnd();
 
   void nothing();

@@ -29,7 +29,7 @@ final class TemporalText {
     };
   }
 
-  /** Returns the length of the text. All calls must have the same type. */
+  /** Formats the value into the buffer and returns its length. Always pass the same type. */
   int format(TypeId type, long value) {
     size = 0;
     boolean timeOfDay = type == TypeId.TIME || type == TypeId.TIME_NS;

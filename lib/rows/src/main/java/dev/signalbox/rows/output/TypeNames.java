@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the names of types. */
+/** Parses database type names into {@link ColumnType}s. */
 public final class TypeNames {
   /** Types that are nested more deeply are treated as JSON. */
   private static final int DEPTH_MAX = 16;

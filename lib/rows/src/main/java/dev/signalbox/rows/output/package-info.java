@@ -1,7 +1,6 @@
 /**
- * The output of an attempt as a file of frames: log bytes and typed rows only. Owns the binary
- * encoding of frames and the JSON form of values. Must not know where frames are stored or who
- * reads them.
+ * An attempt's output as a file of frames: records that hold log bytes or typed rows. Owns their
+ * binary encoding and the JSON form of values. Must not know where they are stored or read.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.rows.output;

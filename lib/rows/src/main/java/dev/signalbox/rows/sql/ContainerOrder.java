@@ -33,11 +33,12 @@ public record ContainerOrder(
   private static final int VERSION_WITH_RETRY = 2;
 
   /**
-   * Used only for copies, so that an older image fails instead of ignoring the {@link CopyOrder}.
+   * The format version for copy tasks, so that an older container image fails instead of ignoring
+   * the {@link CopyOrder}.
    */
   private static final int VERSION_WITH_COPY = 3;
 
-  /** Used only with a file format, so that an older image fails instead of ignoring it. */
+  /** The version for requests with file format options, which older images must not ignore. */
   private static final int VERSION_WITH_FORMAT = 4;
 
   private static final int BYTES_MAX = 64 * 1024 * 1024;

@@ -32,7 +32,7 @@ public record CopyOrder(
     this(spec, FileFormat.NONE, id, target);
   }
 
-  /** The value of {@link #SETTING}. Older images ignore the fields at its end. */
+  /** Encodes the value of {@link #SETTING}. Older container images ignore the trailing fields. */
   public String encode() {
     ByteWriter out = new ByteWriter(256);
     spec.write(out);

@@ -10,23 +10,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The kinds of frames in which a DuckDB file passes between processes. A frame is its kind's
- * ordinal, a length and the data.
+ * The message types for streaming a DuckDB file between processes. Each message (frame) has the
+ * type's ordinal, a length and the data.
  */
-@SuppressWarnings("EnumOrdinal") // The order of the constants is the protocol.
+@SuppressWarnings("EnumOrdinal") // The ordinals are part of the protocol.
 public enum DatabaseFrame {
   /** The next chunk of the database file. */
   FILE,
   /** The next chunk of the database's write-ahead log. */
   LOG,
-  /** Sent every second while SQL programs hold the database. */
+  /** A heartbeat, sent every second while running SQL programs keep the database busy. */
   WAITING,
   /** The last frame, sent only on success. Its data is a human-readable message. */
   END;
 
   private static final int BYTES_MAX = 256 * 1024;
 
-  /** Receives frames in order. */
   public interface Receiver {
     void accept(DatabaseFrame kind, byte[] data) throws IOException;
   }

@@ -6,11 +6,10 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A chunk of output frames, encoded as one line of a container's log, which supports only lines of
- * text. All other lines in that log are human-readable output.
- *
- * @param offset the number of frame bytes before this chunk, so that a reader can detect gaps
- * @param bytes the chunk, which need not start or end at a frame boundary
+ * A chunk of binary task output, encoded as one line of a container's text-only log. All other
+ * lines in that log are human-readable output.
+ * @param offset the number of output bytes before this chunk, so that a reader can detect gaps
+ * @param bytes the chunk, which may start or end in the middle of an output record
  */
 public record FrameLine(Kind kind, long offset, byte[] bytes) {
   /**
@@ -33,7 +32,6 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
 
   private static final String PREFIX = "#signalbox ";
 
-  /** The type of a line. */
   public enum Kind {
     DATA,
     /** The next lines are in {@link #SPOOL_FILE}. */
@@ -47,7 +45,7 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
     return (PREFIX + kind + " " + offset + " " + data + "\n").getBytes(US_ASCII);
   }
 
-  /** Parses a log line. Returns empty if it is not a valid frame line. */
+  /** Parses a log line; empty if it is not in the format of {@link #encode}. */
   public static Optional<FrameLine> decode(byte[] line) {
     String text = new String(line, US_ASCII);
     String[] parts = text.split(" ", 4);

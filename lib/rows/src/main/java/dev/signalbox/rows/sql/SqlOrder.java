@@ -36,7 +36,7 @@ public record SqlOrder(
     params = Bounds.copy(params);
   }
 
-  /** Creates an order that contains its statements and has no program file. */
+  /** Creates a request with inline statements instead of a program file. */
   public SqlOrder(
       Action.Sql sql,
       Map<String, String> params,
@@ -52,7 +52,6 @@ public record SqlOrder(
     return new SqlOrder(read, params, defaultDatabasePath, valuesFile, statementRetry);
   }
 
-  /** Returns a copy with another data source. */
   public SqlOrder on(String datasource) {
     return new SqlOrder(
         sql.withDatasource(datasource).sql(),

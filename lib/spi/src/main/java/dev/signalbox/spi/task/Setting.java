@@ -7,12 +7,11 @@ import java.util.TreeMap;
 
 
 /**
- * A key of a task type. Its texts may contain references, also to secrets.
- *
- * @param problem says what is wrong with a value or, for a map, with a name, as in "must be a number". It checks a constant when the job is read, and any other value when the attempt starts
+ * A job file setting of a task type. Its values may contain references, including to secrets.
+ * @param problem validates a value, or a map's key, and returns an error such as "must be a
+ * number". Constants are checked when the job is parsed, and other values when the attempt starts
  */
 public record Setting(String name, Form form, String description, Function<String, Optional<String>> problem) {
-  /** How the value is written. */
   public enum Form {
     REQUIRED_TEXT,
     TEXT,
@@ -28,12 +27,12 @@ public record Setting(String name, Form form, String description, Function<Strin
     return new Setting(name, form, description, text -> valid.test(text) ? Optional.empty() : Optional.of("must be " + expected));
   }
 
-  /** The key under which a task stores one entry of this map. */
+  /** The flattened key, {@code name.entry}, that stores one entry of a map-valued setting. */
   public String keyOf(String entry) {
     return name + "." + entry;
   }
 
-  /** The entries of this map among a task's stored settings. */
+  /** Extracts this map-valued setting's entries from a task's flattened settings. */
   public Map<String, String> entriesIn(Map<String, String> stored) {
     Map<String, String> entries = new TreeMap<>();
     String prefix = keyOf("");

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import dev.signalbox.spi.Extensions;
 
 
-/** The process of one attempt. Its argument is the name of the task type. */
+/** The main class that runs one attempt of an extension task. Its argument is the type's name. */
 public final class TaskProgram {
   private static final String COUNT = "SIGNALBOX_SETTINGS";
   private static final String KEY = "SIGNALBOX_SETTING_KEY_";

@@ -5,12 +5,12 @@ import dev.signalbox.spi.Extensions;
 
 
 /**
- * A type of task. The job file's parser, its schema, the reference and the Python signature are derived from the declaration.
+ * A task type provided by an extension. Its job file parser, JSON Schema, reference documentation
+ * and Python signature are derived from {@link #declaration}.
  */
 public interface TaskType {
   /**
-   * What job files can say about a task of this type. Descriptions are Markdown for the reference.
-   *
+   * A task type's settings and outputs. Descriptions are Markdown for the documentation.
    * @param name the task's key in a job file, which holds a map of the settings
    * @param example the value of that key, as one line of YAML
    */

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Creates the results of checks, and the parts of their texts. */
+/** Factory methods and text formatting for the results of {@code signalbox doctor}. */
 public final class Checks {
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
   public static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
   public static final Duration TIMEOUT_MAX = Duration.ofMinutes(2);
 
-  /** Starts the line in which the server's program passes a result to the CLI, in Base64. */
+  /** Prefixes the output line in which the server program passes a Base64 result to the CLI. */
   public static final String RESULT_PREFIX = "diagnosis=";
 
   private static final int LISTED_MAX = 5;
@@ -51,7 +51,7 @@ public final class Checks {
     return check.toBuilder().setNode(node).build();
   }
 
-  /** Sets the node of the checks that have none. */
+  /** Attributes checks to the given server or worker, unless they already name one. */
   public static List<Check> on(String node, List<Check> checks) {
     return checks.stream().map(each -> each.getNode().isEmpty() ? on(node, each) : each).toList();
   }

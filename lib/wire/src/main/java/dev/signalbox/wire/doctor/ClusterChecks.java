@@ -21,10 +21,9 @@ public final class ClusterChecks {
   private ClusterChecks() {}
 
   /**
-   * Judges a cluster.
-   *
-   * @param hasWarnings false if the description may lack its warnings, as for a caller without the
-   *     admin role or from an earlier release
+   * Evaluates a cluster's health.
+   * @param hasWarnings false if {@code info} may omit warnings, because the caller is not an admin
+   * or the server is older
    */
   public static List<Check> judge(ClusterInfo info, boolean hasWarnings) {
     Optional<ClusterInfo.Member> leader =
@@ -173,7 +172,7 @@ public final class ClusterChecks {
     nodes.computeIfAbsent(version, _ -> new TreeSet<>()).add(id);
   }
 
-  /** Each of the leader's warnings is a finding, followed by a sentence of advice. */
+  /** Converts the leader's warnings, each a finding followed by advice, into check results. */
   private static List<Check> warnings(ClusterInfo info, boolean complete) {
     List<String> warnings = new ArrayList<>(info.getWarningsList());
     if (warnings.isEmpty()) {

@@ -31,7 +31,6 @@ public final class Probes {
     return timeout;
   }
 
-  /** What is left of the timeout. */
   public Duration remaining() {
     return Duration.ofNanos(endNs - System.nanoTime()).minus(GRACE);
   }
@@ -47,7 +46,7 @@ public final class Probes {
     running.add(new Running(name, advice, task));
   }
 
-  /** Waits for the results, which are in the order of the starts. */
+  /** Waits for the results, and returns them in the order in which the probes were started. */
   public List<Check> results() throws InterruptedException {
     List<Check> checks = new ArrayList<>();
     try {
