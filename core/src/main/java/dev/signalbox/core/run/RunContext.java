@@ -20,18 +20,17 @@ public record RunContext(
     Function<String, Optional<String>> variables,
     RuleSet rules,
     StateBudget budget) {
-  /** Creates a context for a trial run, which is not charged to the cluster's state budget. */
+  /** Creates a context for a simulated run, which does not count against memory limits. */
   public RunContext(
       JobLookup jobs, Function<String, Optional<String>> variables, RuleSet rules) {
     this(jobs, variables, rules, new StateBudget());
   }
 
-  /** The variables that a run of this submission gets. */
   public Variables variablesOf(Submission submission) {
     return Variables.of(submission.spec(), submission.effectiveParams(), variables, rules.values());
   }
 
-  /** Evaluates a task's references by the rules of this level. */
+  /** Returns the evaluator of a task's {@code ${...}} references. */
   public Resolver resolver(Run run, int task) {
     ValueRules own = rules.values().of(run.taskSpec(task));
     List<Parameter> declared =

@@ -63,7 +63,6 @@ public record RunDetails(
     appends = Bounds.copy(appends);
   }
 
-  /** A copy with some fields changed. */
   RunDetails with(Consumer<Builder> change) {
     Builder copy = new Builder();
     copy.kind = kind;

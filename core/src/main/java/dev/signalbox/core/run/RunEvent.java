@@ -24,7 +24,7 @@ public sealed interface RunEvent {
 
   record RunEnded(RunId run, RunState state, String message, long timeMs) implements RunEvent {}
 
-  /** Loops or nested jobs were expanded. The new tasks are at the end of the spec. */
+  /** Loops or nested jobs were expanded into tasks, which are at the end of the spec. */
   record TasksExpanded(RunId run, JobSpec spec) implements RunEvent {}
 
   record TaskReady(RunId run, int task, long notBeforeMs, long timeMs) implements RunEvent {}
@@ -41,10 +41,12 @@ public sealed interface RunEvent {
     }
   }
 
-  /** The task state for the next attempt. With {@code first}, it is also the initial state. */
+  /**
+   * The task has read the values that it keeps between runs, for its next attempt. With {@code
+   * first}, they are also recorded as the values that it started from.
+   */
   record StateRead(RunId run, int task, Values values, boolean first) implements RunEvent {}
 
-  /** The task now has these child tasks. */
   record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}
 
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs, long gpus)

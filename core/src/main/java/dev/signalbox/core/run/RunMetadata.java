@@ -27,14 +27,17 @@ import java.util.function.Consumer;
 public final class RunMetadata {
   private RunMetadata() {}
 
-  /** Whether a task of the job, or of a job that it calls, may read {@code run.NAME}. */
+  /** Whether a task of the job, or of a job that it calls, may read {@code run.*} values. */
   public static boolean mayBeRead(JobSpec job, FeatureLevel level) {
     return level.has(Feature.EXPRESSIONS)
         && job.tasks().stream()
             .anyMatch(task -> isReadBy(task) || task.action() instanceof Action.JobCall);
   }
 
-  /** The text of a SQL file is not known before its task starts, so it may read anything. */
+  /**
+   * Whether the task may read {@code run.*} values. A task with a SQL file always may, because the
+   * file's text is not known before the task starts.
+   */
   public static boolean isReadBy(TaskSpec task) {
     return task.get(TaskOption.EXPRESSIONS) || !task.files().sqlFile().isEmpty();
   }
@@ -55,7 +58,7 @@ public final class RunMetadata {
     return with(outdated(run), details -> details.afterBackfill = true);
   }
 
-  /** Adds a warning to a run that was released while it was still blocked by {@code wait}. */
+  /** Adds a warning to a run that a user started without the input described by {@code wait}. */
   public static Submission released(Submission run, Optional<String> wait) {
     return wait.map(
             text -> withCarryover(run, Carryover.onlyWarnings(List.of(releaseWarning(text)))))
@@ -92,7 +95,7 @@ public final class RunMetadata {
         });
   }
 
-  /** A retry keeps the time, the trigger and the updates of the run that it repeats. */
+  /** Copies the time, the trigger and the triggering dataset updates of a run to its retry. */
   public static Submission repeating(Run earlier, Submission retry, RuleSet rules) {
     return with(
         retry,
@@ -111,7 +114,7 @@ public final class RunMetadata {
         });
   }
 
-  /** Marks a run as not the latest, because a later tick of its schedule has passed. */
+  /** Marks a run as not the latest, because a later time of its schedule has passed. */
   public static Submission outdated(Submission run) {
     return with(run, details -> details.latest = false);
   }
@@ -132,7 +135,7 @@ public final class RunMetadata {
         : run;
   }
 
-  /** Records the run's tick as its schedule writes it, if the user has given it another offset. */
+  /** Records the scheduled time in the schedule's zone, if the user gave another UTC offset. */
   public static Submission atLocalTick(Submission run, String tick, FeatureLevel level) {
     return level.has(Feature.TYPED_VALUES)
             && mayBeRead(run.spec(), level)
@@ -141,7 +144,6 @@ public final class RunMetadata {
         : run;
   }
 
-  /** Records the commit that the run's version is from. */
   public static Submission withCommit(Submission run, String commit) {
     return with(run, details -> details.commit = commit);
   }
@@ -165,7 +167,7 @@ public final class RunMetadata {
     return isOfBackfill(run) || of(run).afterBackfill();
   }
 
-  /** Whether the run uses a backfill's copy of the task state. Never under release 0.4's rules. */
+  /** Whether the run uses its backfill's copy of the values that tasks keep between runs. */
   public static boolean hasBackfillState(Run run) {
     return isOfBackfill(run) && run.spec().rules() != JobRules.V0_4;
   }
@@ -189,7 +191,7 @@ public final class RunMetadata {
         || !(run.submission().cause() == Cause.BACKFILL || of(run).trigger() == RunKind.BACKFILL);
   }
 
-  /** When the run was created or, for a retry, the run that it repeats. */
+  /** When the run was created. For a retry, when the original run was created. */
   public static long firstCreatedMs(Run run) {
     return Times.parse(Objects.requireNonNullElse(of(run).time(), ""), ZoneOffset.UTC)
         .orElse(run.createdMs());

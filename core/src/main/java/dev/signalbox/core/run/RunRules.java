@@ -43,7 +43,8 @@ public final class RunRules {
   }
 
   /**
-   * Sets a trial run's source of results. It is called once per due task, and may end that task.
+   * Sets the source of task results for a simulated run. The function is called once for each task
+   * that is about to start. If it returns a result, the task ends with that instead.
    */
   public RunRules withResults(BiFunction<Run, Integer, Optional<Reuse.Result>> others) {
     results = others;
@@ -82,13 +83,13 @@ public final class RunRules {
     return run.taskSpec(task).standsForOthers();
   }
 
-  /** Ends a task as a user has decided. Only a wait-for task may have a live attempt. */
+  /** Ends a task in the given state. Only a task that waits for something may still be running. */
   public void mark(int task, TaskState state, String message) {
     if (run.task(task).live().isPresent()) {
       Outcome stopped = new Outcome(AttemptState.CANCELLED, -1, 0, message);
       emit(new RunEvent.AttemptEnded(run.id(), task, stopped, nowMs));
     }
-    // A loop item that was never admitted frees no place under the loop's limit.
+    // A loop item that is still WAITING takes no slot of the loop's concurrency limit.
     boolean letIn = run.task(task).state() != TaskState.WAITING;
     end(task, state, message);
     settle(List.of(task), letIn);
@@ -104,9 +105,8 @@ public final class RunRules {
   // ---- attempts ------------------------------------------------------------------------------
 
   /**
-   * Gives a ready task its state, for its next attempt.
-   *
-   * @return false if the task has ended instead, because of a condition on that state
+   * Gives a ready task the values that it stored in earlier runs, for its next attempt.
+   * @return false if the task has ended instead, because of a condition on those values
    */
   public boolean readState(int task, Values stored) {
     boolean first = context.rules().recovery().carriesOver() && run.task(task).successes().isEmpty();
@@ -156,9 +156,7 @@ public final class RunRules {
     }
   }
 
-  /**
-   * Ends the live attempt, and makes the task ready at once so that the next one adopts the pod.
-   */
+  /** Ends the live attempt, and makes the task ready so that a new attempt takes over its pod. */
   public void handOver(int task) {
     Outcome outcome = Adoption.handedOver(run.liveAttempt(task).worker());
     emit(new RunEvent.AttemptEnded(run.id(), task, outcome, nowMs));
@@ -240,7 +238,7 @@ public final class RunRules {
           unsettled.add(task);
         }
       }
-      // An item that ended during this propagation had been admitted, so it frees a place.
+      // An item that ended during this call had a concurrency slot, so the next item may start.
       if (makeRoom || (context.rules().flow().admitsAfterMarks() && !ended.contains(over))) {
         FanOutLimit.next(run, over, dueToExpand).stream()
             .filter(this::endsOnEntry)
@@ -293,7 +291,10 @@ public final class RunRules {
     return run.stopped(task) ? TaskState.CANCELLED : TaskState.FAILED;
   }
 
-  /** Admits the next item of a limited loop. Returns true if it ended with a reused result. */
+  /**
+   * Starts the next item of a loop with a concurrency limit. Returns true if the item ended at
+   * once, by reusing the result of an earlier run.
+   */
   private boolean endsOnEntry(int task) {
     if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start) {
       admit(task);
@@ -301,7 +302,7 @@ public final class RunRules {
     return run.task(task).state().terminal();
   }
 
-  /** Ends a due task with its reused result, and returns whether there was one. */
+  /** Ends the task with its result from an earlier run, if it has one to reuse. */
   private boolean reuses(int task) {
     Optional<Reuse.Result> result = results.apply(run, task);
     result.ifPresent(given -> end(task, given.state(), given.message()));
@@ -333,7 +334,10 @@ public final class RunRules {
     }
   }
 
-  /** Inspects the items, because the expanded loop's own task no longer has their action. */
+  /**
+   * Whether an item was skipped in a loop whose items can skip themselves. Only the items show that
+   * they can: after expansion, the loop's own task no longer has their action.
+   */
   private boolean hasSkippedItem(TaskSpec loop) {
     return loop.needs().stream()
             .limit(1)
@@ -341,7 +345,10 @@ public final class RunRules {
         && Upstream.results(run, loop.needs()).contains(Upstream.Result.SKIPPED);
   }
 
-  /** Fails the task, but skips an optional approval: an optional failure lets later tasks run. */
+  /**
+   * Fails a task that has not started. An optional task that needs approval is skipped instead,
+   * because its failure would be tolerated, and later tasks would run unapproved.
+   */
   private void failBeforeStart(int task, String why) {
     TaskSpec spec = run.taskSpec(task);
     boolean approves = context.rules().recovery().needsApproval(spec, context.jobs());

@@ -89,7 +89,7 @@ public final class RunSize {
             : HeapSize.of(ActionCodec.storedTexts(action)));
   }
 
-  /** The size that counts against the limits on outputs and task state, as released. */
+  /** The size of the map as released versions count it, for limits on outputs and stored values. */
   public static long texts(Map<String, String> map) {
     long bytes = 0;
     for (Map.Entry<String, String> each : map.entrySet()) {

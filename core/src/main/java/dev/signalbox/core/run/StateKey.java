@@ -12,11 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Identifies the state of a task across runs.
- *
+ * Identifies the values that a task keeps between runs.
  * @param job the full name of the run's job
- * @param task its name, in which a loop's item is never replaced by a number. If it has a {@code
- *     state-key}, "@" and the key's value follow
+ * @param task the task's name, in which a loop's item is never replaced by a number. If the task
+ * has a {@code state-key}, "@" and the key's value follow
  */
 public record StateKey(String job, String task) implements Comparable<StateKey> {
   private static final Comparator<StateKey> ORDER =
@@ -26,7 +25,7 @@ public record StateKey(String job, String task) implements Comparable<StateKey> 
     return withFormer(run, task).getFirst();
   }
 
-  /** The task's key, and then those that it had before it or its nested job was renamed. */
+  /** The task's current key, followed by its keys from before a task or nested job was renamed. */
   public static List<StateKey> withFormer(Run run, int task) {
     String suffix = suffix(run, task);
     return names(run.spec(), run.taskSpec(task), false).stream()
@@ -35,8 +34,8 @@ public record StateKey(String job, String task) implements Comparable<StateKey> 
   }
 
   /**
-   * Like the task names in {@link #withFormer}, but distinct for each round of a nested job. They
-   * identify a task across the retries of its run.
+   * The names that identify a task across the retries of its run. They are like the task names in
+   * {@link #withFormer}, but distinct for each repetition of a nested job.
    */
   public static List<String> slots(Run run, int task) {
     String suffix = suffix(run, task);
@@ -51,7 +50,7 @@ public record StateKey(String job, String task) implements Comparable<StateKey> 
     try {
       key = Resolver.plain(Scope.of(run.parameters(task))).text(key);
     } catch (ExpressionException e) {
-      // A run has all parameters that its tasks refer to, unless it fails before any starts.
+      // A parameter is missing. Such a run fails before any task starts, so any key will do.
       return "@";
     }
     return "@" + key.replace("%", "%25").replace("@", "%40");

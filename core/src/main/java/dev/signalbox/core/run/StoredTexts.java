@@ -3,7 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.text.Spans;
 
-/** The messages that have been reworded. A replay must produce the text of its release. */
+/** Messages whose wording differs between releases. Log replay must produce the original text. */
 public class StoredTexts {
   public String of(ExpressionException e) {
     return e.getMessage();

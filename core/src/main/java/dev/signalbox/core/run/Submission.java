@@ -61,7 +61,6 @@ public record Submission(
     this(spec, params, priority, fetchTimeoutMs, cause, requestId, Origin.NONE);
   }
 
-  /** A manual submission with default settings. */
   public static Submission of(JobSpec spec) {
     return new Submission(spec, Map.of(), 0, 0, Cause.MANUAL, "");
   }
@@ -121,7 +120,8 @@ public record Submission(
   }
 
   /**
-   * Removes a defaulted window, so a repeated request matches even after the next scheduled time.
+   * Removes a data interval that was filled in by default, so that a repeated request still matches
+   * after the next scheduled time.
    */
   Submission withoutImpliedWindow() {
     return origin.impliedWindow()
@@ -152,12 +152,10 @@ public record Submission(
         : FullName.namespace(spec.name()) + "\0" + requestId;
   }
 
-  /** The texts of its {@link #values}. */
   public Map<String, String> params() {
     return values.texts();
   }
 
-  /** The texts of its {@link #effectiveValues}. */
   public Map<String, String> effectiveParams() {
     return effectiveValues().texts();
   }

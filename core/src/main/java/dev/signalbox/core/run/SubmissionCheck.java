@@ -12,7 +12,6 @@ import java.util.TreeMap;
 public final class SubmissionCheck {
   private SubmissionCheck() {}
 
-  /** The submission's problems; empty if it is valid. */
   public static List<Problem> check(Submission submission) {
     SpecCheck check = new SpecCheck(submission.spec(), submission.effectiveParams());
     Map<String, String> params = new TreeMap<>(submission.params());

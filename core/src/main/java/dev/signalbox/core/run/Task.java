@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param message a description for users
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
- * @param stored its task state from earlier runs, as read for its last attempt
- * @param firstStored the task state as read before any of its attempts had succeeded; null if it
+ * @param stored the values that the task stored in earlier runs, as read for its last attempt
+ * @param firstStored the stored values as read before any attempt had succeeded; null if the task
  * has read none, and below feature level 5
  * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
  * failures do not count for later tasks

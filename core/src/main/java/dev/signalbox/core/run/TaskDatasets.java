@@ -28,9 +28,7 @@ public final class TaskDatasets {
         .orElse(run.submission().origin().version());
   }
 
-  /**
-   * The parameters that hold the task's window. A nested job without its own has that of the run.
-   */
+  /** The parameters with the task's data interval: its nested job's if set, or else the run's. */
   public static Map<String, String> params(Run run, int task) {
     return run.nestedJobOf(task)
         .map(Action.NestedJob::params)
@@ -38,7 +36,6 @@ public final class TaskDatasets {
         .orElseGet(run.submission()::effectiveParams);
   }
 
-  /** The full name of a dataset that the task names. */
   public static String fullName(Run run, int task, String written) {
     return FullName.in(FullName.namespace(job(run, task)), written);
   }
@@ -51,7 +48,7 @@ public final class TaskDatasets {
   public static List<String> producedAtEnd(Run run, int task, FlowRules flow) {
     TaskSpec spec = run.taskSpec(task);
     List<String> names = DatasetUse.of(spec).produces();
-    // A loop's adjacent items decide, because a loop over a literal list has no task of its own.
+    // Items update a loop's datasets, because a loop over a literal list has no task of its own.
     boolean isLoop = spec.fanOut().standsForOthers(spec.name());
     if (names.isEmpty()
         || !isComplete(run, task)
@@ -74,7 +71,7 @@ public final class TaskDatasets {
         .anyMatch(fullName(run, task, name)::equals);
   }
 
-  /** Whether the task checks a loop whose items for this dataset were all skipped. */
+  /** Whether the task runs data checks on a loop whose writers of this dataset were all skipped. */
   private static boolean checksUnwritten(Run run, int task, String name) {
     List<TaskState> writers =
         CheckedTasks.checkedBy(run.spec(), run.taskSpec(task)).stream()
@@ -146,9 +143,10 @@ public final class TaskDatasets {
     return !plainLoop(item).isEmpty() && plainLoop(item).equals(plainLoop(other));
   }
 
-  /** The name of the loop over a plain list that the task is an item of, or empty. */
+  /** The name of the task's loop, if that loops over a literal list; otherwise empty. */
   private static String plainLoop(TaskSpec task) {
-    // A loop of calls or waits that produces datasets is always expanded by the run.
+    // Job calls and waits need no case here: if they produce datasets, their loops are always
+    // expanded at run time.
     return task.fanOut().isNone() && task.env().containsKey(FanOut.VARIABLE) ? task.listLoop() : "";
   }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Decides which resources an attempt gets. Placement and the engines both ask here. */
+/** Decides which resources an attempt gets, both for choosing a worker and for running it. */
 public final class TaskResources {
   private TaskResources() {}
 
@@ -30,8 +30,8 @@ public final class TaskResources {
   }
 
   /**
-   * The task spec with its live attempt's memory. The worker cannot derive that, because it lacks
-   * the earlier attempts.
+   * The task spec with the memory limit of its live attempt. The limit grows after out-of-memory
+   * failures, and the worker does not know the earlier attempts.
    */
   static TaskSpec forWorker(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);

@@ -44,7 +44,6 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return new Tasks(SharedList.copyOf(tasks), open, running, attempts, valuesBytes);
   }
 
-  /** Returns a copy with the task at the index replaced. */
   Tasks with(int index, Task task) {
     Task before = all.get(index);
     return new Tasks(
@@ -99,7 +98,6 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
     return running;
   }
 
-  /** The total number of attempts. */
   int attempts() {
     return attempts;
   }

@@ -26,9 +26,7 @@ public final class Teardowns {
 
   private Teardowns() {}
 
-  /**
-   * The resources of the run's own set-up tasks, each with its teardowns that have not succeeded.
-   */
+  /** The resources that this run has set up, each with its teardown tasks that did not succeed. */
   public static Map<Resource, List<String>> unreleased(Run run) {
     Map<Resource, List<String>> open = new LinkedHashMap<>();
     bySetUp(run)
@@ -46,7 +44,7 @@ public final class Teardowns {
     return open;
   }
 
-  /** The resources of earlier runs that this one has released. */
+  /** The resources that earlier runs have set up and this run has torn down. */
   public static Set<Resource> released(Run run) {
     Set<Resource> released = new LinkedHashSet<>();
     bySetUp(run)
@@ -62,7 +60,6 @@ public final class Teardowns {
     return released;
   }
 
-  /** The names of the teardowns of these resources. */
   public static List<String> names(Map<Resource, List<String>> resources) {
     return resources.values().stream().flatMap(Collection::stream).distinct().toList();
   }

@@ -18,7 +18,6 @@ import java.util.Set;
 
 /** Decides whether a task may start, from its trigger rule and its dependencies. */
 public final class Triggers {
-  /** The decision for a waiting task. */
   public sealed interface Verdict {
     /** A dependency has not ended. */
     record Wait() implements Verdict {}
@@ -67,7 +66,7 @@ public final class Triggers {
     return affected;
   }
 
-  /** Adds the teardowns that depend on this task through tasks that have ended before it. */
+  /** Adds the teardown tasks that depend on {@code ended} through tasks that have already ended. */
   private static void addIndirectTeardowns(Run run, int ended, List<Integer> affected) {
     BitSet seen = new BitSet();
     Deque<Integer> open = new ArrayDeque<>(List.of(ended));
@@ -115,8 +114,8 @@ public final class Triggers {
   }
 
   /**
-   * Whether the task's condition reads its state, and so is evaluated only when the task has
-   * claimed that state. Otherwise two runs could both find that work is still to do.
+   * Whether the task's condition reads values stored by earlier runs, and must wait until the task
+   * has locked them. Otherwise two runs could see the same values and do the same work.
    */
   static boolean awaitsState(Run run, int task, RunContext context) {
     return run.task(task).stored().isEmpty()
@@ -125,8 +124,9 @@ public final class Triggers {
   }
 
   /**
-   * Whether the condition must hold for the state that the next attempt reads. Another run can
-   * change it between two attempts. An adopted pod and a repetition continue work that has begun.
+   * Whether the task's condition must be evaluated on the stored values before the next attempt,
+   * because another run can change them between attempts. False if the attempt continues earlier
+   * work, by taking over a pod or by repeating a task that has succeeded.
    */
   static boolean dependsOnState(Run run, int task, RunContext context) {
     return context.rules().values().defersStateConditions()
@@ -184,7 +184,10 @@ public final class Triggers {
     return skip == null ? ended(run, task, rule) : skip;
   }
 
-  /** A skip waits for all dependencies, so that its cause does not depend on their order. */
+  /**
+   * Applies the trigger rules. A task is skipped only after all dependencies have ended, so that
+   * the reason does not depend on the order in which they end.
+   */
   private static Verdict byResults(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     boolean waits = waitsForAnother(run, task);
@@ -244,8 +247,8 @@ public final class Triggers {
   }
 
   /**
-   * Checks the whole group, because after a failure, cancellation or early start a teardown's
-   * direct dependencies can end before its indirect ones.
+   * Whether all tasks between the set-up tasks and the teardown have ended. After a failure,
+   * cancellation or early start, direct dependencies can end before indirect ones.
    */
   private static boolean groupHasEnded(Run run, List<String> setups, int teardown) {
     TaskGraph tasks = run.spec().tasks();

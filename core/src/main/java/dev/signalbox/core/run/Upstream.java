@@ -64,7 +64,7 @@ public final class Upstream {
     return result(run, task) == Result.BLOCKED;
   }
 
-  /** Whether the task stands for the items of a loop. */
+  /** Whether this is the task that represents all items of an expanded loop. */
   static boolean isLoop(TaskSpec task) {
     return task.fanOut().standsForOthers(task.name()) && !task.isRound();
   }
@@ -106,7 +106,7 @@ public final class Upstream {
   }
 
   /**
-   * Whether the rule holds for these results. Only a rule that starts early may have pending ones.
+   * Whether the results satisfy the rule. PENDING is allowed only if {@code rule.startsEarly()}.
    */
   static boolean satisfies(TriggerRule rule, Set<Result> results) {
     boolean blocks = results.contains(Result.FAILED) || results.contains(Result.BLOCKED);

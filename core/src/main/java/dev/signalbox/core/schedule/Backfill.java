@@ -35,7 +35,7 @@ public record Backfill(
   /** The maximum number of failed runs that are listed individually. */
   private static final int FAILED_MAX = 100;
 
-  /** Ordinals are part of the format. */
+  /** Ordinals are stored on disk: add at the end only. */
   public enum Phase {
     RUNNING,
     /** Started runs continue, but no new ones start. */
@@ -57,7 +57,7 @@ public record Backfill(
     CANCEL
   }
 
-  /** A tick and the number of its run. */
+  /** A scheduled time and the number of its run. */
   public record Ran(Tick tick, long run) {}
 
   public Backfill {
@@ -91,19 +91,18 @@ public record Backfill(
     return order.job();
   }
 
-  /** The tick whose run may begin now. */
+  /** The scheduled time whose run may start now. */
   public Optional<Tick> next() {
     return phase == Phase.RUNNING && begun < count && live.size() < order.atMost()
         ? Optional.of(order.ticks().get(begun))
         : Optional.empty();
   }
 
-  /** The times whose runs it has yet to start. */
   public List<Tick> notStarted() {
     return order.ticks().subList(Math.min(begun, order.ticks().size()), order.ticks().size());
   }
 
-  /** A pending, running or failed tick that the downstream job depends on. */
+  /** A pending, running or failed scheduled time that the downstream job depends on. */
   Optional<Tick> owedTo(Dependency downstream) {
     return Stream.concat(
             Stream.concat(live.stream(), failed.stream()).map(Ran::tick),
@@ -112,7 +111,7 @@ public record Backfill(
         .findFirst();
   }
 
-  /** The times that have not run yet, or run now. */
+  /** The scheduled times whose runs are pending or in progress. */
   Set<Long> awaited() {
     TreeSet<Long> times = new TreeSet<>();
     live.forEach(ran -> times.add(ran.tick().timeMs()));
@@ -121,7 +120,7 @@ public record Backfill(
   }
 
 
-  /** Records that the next tick has started this run. */
+  /** Records that this run has started for the next scheduled time. */
   Backfill began(long run) {
     List<Ran> all = new ArrayList<>(live);
     all.add(new Ran(order.ticks().get(begun), run));

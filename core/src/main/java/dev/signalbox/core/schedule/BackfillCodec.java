@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes backfills and backfill requests. */
 public final class BackfillCodec {
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
   private static final TaggedFields.Field STARTED_BY = FIELDS.field(1, Feature.AUTH);

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Starts runs for past ticks. As with schedules, one log entry both consumes a tick and starts its
- * run, so each tick gets one run even if the leader changes.
+ * Starts runs for past scheduled times. One log entry both consumes a time and starts its run, so
+ * each time gets one run even if the leader changes.
  */
 public final class BackfillDecisions {
   /** The most runs that one log entry starts. The next entry starts the rest. */
@@ -99,7 +99,7 @@ public final class BackfillDecisions {
     return StateBudget.exceedsShared(own, (long) live.size() + added, Backfills.LIVE_MAX);
   }
 
-  /** A live run for one of the backfill's ticks, however it was started. */
+  /** A live run for one of the backfill's scheduled times, however it was started. */
   private static Optional<Run> liveRun(ScheduleView state, BackfillOrder order) {
     TreeSet<String> times = new TreeSet<>();
     order.ticks().forEach(tick -> times.add(tick.text()));
@@ -189,7 +189,7 @@ public final class BackfillDecisions {
         new Submission(
             spec,
             backfill.order().paramsFor(tick),
-            // The lowest priority, so that current work goes first.
+            // The lowest priority, so that regular runs go first.
             -Bounds.PRIORITY_MAX,
             0,
             Cause.BACKFILL,
@@ -207,7 +207,9 @@ public final class BackfillDecisions {
     return true;
   }
 
-  /** The job's current version, with the rules under which the backfill began. */
+  /**
+   * The job's current spec, with the release semantics (0.4 or 0.5) that the backfill began with.
+   */
   private static JobSpec specOf(BackfillOrder order, RegisteredJob job) {
     boolean old = order.rules() == JobRules.V0_4;
     return old == (job.rules() == JobRules.V0_4)
@@ -219,7 +221,7 @@ public final class BackfillDecisions {
     return order.queue().isEmpty() ? job.spec().queue() : order.queue();
   }
 
-  /** Whether the backfill itself allows its next run to start. */
+  /** Whether the backfill's next run may start, if the cluster has capacity for it. */
   public static boolean mayContinue(ScheduleView state, Backfill backfill) {
     return !state.jobs().isPaused(backfill.job())
         && backfill.next().isPresent()

@@ -122,14 +122,13 @@ public record BackfillOrder(
     return new BackfillOrder(requestId, job, queue, atMost, continuesOnFailure, List.of(), startedBy, Map.of());
   }
 
-  /** The parameters of the run for one of its ticks. */
   public Map<String, String> paramsFor(Tick tick) {
     Map<String, String> all = new TreeMap<>(params);
     all.putAll(tick.params());
     return all;
   }
 
-  /** The backfill's size in the state budget, including the lists of live and failed runs. */
+  /** The backfill's estimated heap size, including the lists of live and failed runs. */
   public long bytes() {
     return BACKFILL_BYTES + TICK_BYTES * ticks.size() + HeapSize.of(params);
   }

@@ -34,7 +34,6 @@ public final class Backfills {
     return Optional.ofNullable(byNumber.get(number));
   }
 
-  /** The backfill that this request created. */
   public Optional<Backfill> ofRequest(String requestId) {
     return byNumber.values().stream()
         .filter(b -> !requestId.isEmpty() && b.order().requestId().equals(requestId))
@@ -45,7 +44,7 @@ public final class Backfills {
     return byNumber.values().stream().filter(b -> !b.phase().ended()).toList();
   }
 
-  /** An active backfill with a pending or running tick that the request also covers. */
+  /** An active backfill with a pending or running scheduled time that the request also covers. */
   public Optional<Backfill> overlapping(BackfillOrder order) {
     return live().stream()
         .filter(b -> b.job().equals(order.job()))
@@ -58,7 +57,7 @@ public final class Backfills {
   }
 
   /**
-   * Describes the upstream backfill run that a downstream tick still waits for.
+   * Describes the upstream backfill run that a downstream job still waits for.
    * @param sinceMs backfills that failed before this time are ignored
    */
   public Optional<String> lacks(String upstream, Dependency downstream, long sinceMs) {
@@ -83,7 +82,7 @@ public final class Backfills {
     return with(Backfill.begin(number, order, nowMs));
   }
 
-  /** Records that the backfill's next tick has started this run. */
+  /** Records that this run has started for the backfill's next scheduled time. */
   public Backfills began(long number, long run) {
     return changed(number, backfill -> backfill.began(run));
   }
@@ -103,7 +102,7 @@ public final class Backfills {
             });
   }
 
-  /** A run of the job for this time has succeeded. */
+  /** Clears the backfills' failures for this scheduled time, because a run for it has succeeded. */
   public Backfills done(String job, long timeMs) {
     Backfills all = this;
     for (Backfill backfill : byNumber.values()) {

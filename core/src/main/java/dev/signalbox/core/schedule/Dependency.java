@@ -1,9 +1,9 @@
 package dev.signalbox.core.schedule;
 
 /**
- * Which runs of an upstream job one scheduled time waits for.
- *
- * @param byWindow those whose windows overlap its own, instead of those scheduled in its window
+ * Selects the runs of an upstream job that the run for {@code tick} waits for.
+ * @param byWindow if true, selects runs whose data interval overlaps that of {@code tick};
+ * otherwise, runs that were scheduled within that interval
  */
 public record Dependency(Tick tick, boolean byWindow) {
 

@@ -35,24 +35,22 @@ public record Plan(
 
   private static final int UNDONE_MAX = 1_000;
 
-  /** Below this count, more ticks are computed, so that they are known before they are due. */
+  /** With fewer upcoming scheduled times than this, the leader computes more in advance. */
   private static final int TICKS_MIN = 2;
 
-  /** The decision for the next tick. */
+  /** What to do about the next scheduled time. */
   public enum Verdict {
-    /** The tick is not due. */
     NOT_YET,
     RUN,
     SKIP,
-    /** Undecided until it is known whether a newer tick is also due. */
+    /** Undecided until it is known whether a later scheduled time is also due. */
     ASK
   }
 
   /**
-   * A tick's wait for other jobs.
-   * @param deadlineMs the wall time at which the tick is reported as late; {@link #NEVER} after
-   * that
-   * @param held the tick is not checked again until one of its inputs changes
+   * How the next scheduled run waits for other jobs.
+   * @param deadlineMs the wall time at which it is reported as late; {@link #NEVER} after that
+   * @param held if true, it is not checked again until one of its inputs changes
    */
   public record Wait(boolean begun, long deadlineMs, boolean held) {
     static final Wait NONE = new Wait(false, NEVER, false);
@@ -62,7 +60,7 @@ public record Plan(
     }
   }
 
-  /** A tick and the number of its run. The window is empty if it was recorded below level 4. */
+  /** A scheduled run that has not succeeded. Its interval is empty below feature level 4. */
   public record Undone(long timeMs, long run, long fromMs, long toMs) {
     Tick tick() {
       return new Tick(timeMs, fromMs, toMs, 0);
@@ -77,7 +75,7 @@ public record Plan(
 
   /**
    * The plan of a new schedule. It includes past times only if the schedule has a start time and
-   * catches up on all ticks.
+   * catches up on all missed times.
    */
   public static Plan begin(String job, Schedule schedule, boolean paused, long nowMs) {
     boolean fromStart = schedule.catchUp() == Schedule.CatchUp.ALL && schedule.startMs() > 0;
@@ -91,27 +89,27 @@ public record Plan(
     return schedule.jitterMs() == 0 ? 0 : Math.floorMod(job.hashCode(), schedule.jitterMs());
   }
 
-  /** When the next tick is due. The plan must have a tick. */
+  /** The next scheduled time plus jitter. {@code ticks} must not be empty. */
   long dueMs() {
     return ticks.getFirst().timeMs() + delayMs();
   }
 
-  /** For how long the next tick has been due; 0 if it is not. */
+  /** For how long the next scheduled run has been due; 0 if it is not due. */
   public long overdueMs(long clockMs) {
     return paused || ticks.isEmpty() ? 0 : Math.max(0, clockMs - Math.max(dueMs(), resumedMs));
   }
 
-  /** Whether the next tick waits for other jobs. */
+  /** Whether the next scheduled run waits for other jobs. */
   public boolean waits() {
     return waiting.begun();
   }
 
-  /** Whether the leader should compute more ticks. */
+  /** Whether the leader should compute more scheduled times. */
   public boolean needsTicks() {
     return !paused && ticks.size() < TICKS_MIN && knownMs < schedule.endMs();
   }
 
-  /** The time after which to compute ticks. Earlier ticks would not run. */
+  /** From when to compute scheduled times. Earlier ones are known, or too old to catch up on. */
   public long findFromMs(long clockMs) {
     long nowMs = clockMs - delayMs();
     return switch (schedule.catchUp()) {
@@ -123,8 +121,8 @@ public record Plan(
   }
 
   /**
-   * Decides the next tick, assuming that nothing else blocks it.
-   * @param isLastRunLive whether the previous tick's run is still live
+   * Decides whether the next scheduled time runs, assuming that nothing else blocks it.
+   * @param isLastRunLive whether the previous scheduled run is still live
    */
   public Verdict next(long clockMs, boolean isLastRunLive) {
     long nowMs = clockMs - delayMs();
@@ -159,8 +157,8 @@ public record Plan(
   }
 
   /**
-   * Switches to another schedule, continuing from the current position. No tick runs twice, due
-   * runs are not lost, and downstream jobs keep waiting for failed runs.
+   * Switches to another schedule, continuing from the current position. No scheduled time runs
+   * twice, due runs are not lost, and downstream jobs keep waiting for failed runs.
    */
   Plan changed(Schedule other, long nowMs) {
     long decidedMs = ticks.isEmpty() ? knownMs : ticks.getFirst().timeMs() - 1;
@@ -179,7 +177,6 @@ public record Plan(
         resumedMs);
   }
 
-  /** Appends newly computed ticks. */
   Plan withNextTicks(List<Tick> next, long untilMs) {
     List<Tick> all = new ArrayList<>(ticks);
     all.addAll(next);
@@ -187,7 +184,7 @@ public record Plan(
         job, schedule, paused, all, untilMs, lastRun, ran, waiting, undone, skippedMs, resumedMs);
   }
 
-  /** Removes the first tick, which started this run, or was skipped if {@code run} is 0. */
+  /** Removes the first scheduled time, which started {@code run}, or was skipped if that is 0. */
   Plan decided(long run, ScheduleRules rules) {
     List<Tick> rest = ticks.subList(1, ticks.size());
     long timeMs = ticks.getFirst().timeMs();
@@ -220,7 +217,7 @@ public record Plan(
     return more.subList(Math.max(0, more.size() - countMax), more.size());
   }
 
-  /** Marks the next tick as waiting for other jobs. It then runs however late it is. */
+  /** Marks the next scheduled run as waiting for other jobs. It then starts however late it is. */
   Plan waiting(long deadlineMs) {
     return waiting(new Wait(true, deadlineMs, waiting.held()));
   }
@@ -252,7 +249,7 @@ public record Plan(
         : Optional.empty();
   }
 
-  /** Describes the first run or time of this job that a downstream time still waits for. */
+  /** Describes this job's first run or scheduled time that the downstream job still waits for. */
   Optional<String> lacks(Dependency downstream) {
     Optional<Undone> run =
         undone.stream().filter(each -> downstream.needs(each.tick())).findFirst();
@@ -273,7 +270,7 @@ public record Plan(
     if (!ticks.isEmpty()) {
       return downstream.isBefore(ticks.getFirst());
     }
-    // The next window is known once the leader has computed the next tick.
+    // The next data interval is known once the leader has computed the next scheduled time.
     return (downstream.byWindow() && !paused)
         ? !needsTicks()
         : knownMs >= downstream.tick().needsUntilMs();
@@ -284,8 +281,8 @@ public record Plan(
   }
 
   /**
-   * Handles the clock being set back. Ticks skipped while it was wrong may be due again. A waiting
-   * tick keeps waiting, unless other ticks now precede it.
+   * Handles the clock being set back. Scheduled times skipped while it was wrong may be due again.
+   * A waiting run keeps waiting, unless other scheduled times now precede it.
    */
   Plan setBack(long clockMs) {
     long nowMs = clockMs - delayMs();
@@ -310,7 +307,7 @@ public record Plan(
         Math.min(resumedMs, clockMs));
   }
 
-  /** Drops the ticks up to this time, including those not computed yet. */
+  /** Drops the scheduled times up to {@code nowMs}, including those not computed yet. */
   Plan skippedUntil(long nowMs) {
     List<Tick> later = ticks.stream().filter(tick -> tick.timeMs() > nowMs).toList();
     return new Plan(

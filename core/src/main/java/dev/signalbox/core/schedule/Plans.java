@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** The plans of all scheduled jobs, indexed by due time. */
+/** The schedule progress ({@link Plan}) of all scheduled jobs, indexed by due time. */
 public final class Plans {
   private record Due(long timeMs, String job) implements Comparable<Due> {
     @Override
@@ -47,7 +47,7 @@ public final class Plans {
   /**
    * Creates an empty set of plans.
    * @param lives whether the run with this number is live
-   * @param datasetLacks describes the data that a dataset is missing for a tick
+   * @param datasetLacks describes the data that a dataset is missing for a scheduled time
    */
   public Plans(
       LongPredicate lives,
@@ -69,7 +69,7 @@ public final class Plans {
   /** A page of the plans whose job names follow this one. */
   public List<Plan> after(String job, int countMax) {
     List<Plan> page = new ArrayList<>();
-    // A stream would first count the whole tail.
+    // Use a loop: a stream would first compute the tail map's size, in linear time.
     for (Plan plan : plans.tailMap(job, false).values()) {
       if (page.size() == countMax) {
         break;
@@ -79,12 +79,12 @@ public final class Plans {
     return page;
   }
 
-  /** When the next tick is due, by the wall clock. */
+  /** When the next scheduled run is due, by the wall clock. */
   public OptionalLong nextDueMs() {
     return nextDueMs(_ -> 0);
   }
 
-  /** When the next tick is due, if each plan is postponed until {@code heldUntilMs}. */
+  /** When the next scheduled run is due, if each plan is postponed until {@code heldUntilMs}. */
   public OptionalLong nextDueMs(ToLongFunction<Plan> heldUntilMs) {
     long firstMs = Plan.NEVER;
     for (Map.Entry<Due, Plan> next : due.entrySet()) {
@@ -97,12 +97,12 @@ public final class Plans {
     return firstMs == Plan.NEVER ? OptionalLong.empty() : OptionalLong.of(firstMs);
   }
 
-  /** Up to {@code countMax} plans with a due tick, most overdue first. */
+  /** Up to {@code countMax} plans whose next run is due, most overdue first. */
   public List<Plan> due(long nowMs, int countMax) {
     return due(nowMs, countMax, _ -> 0);
   }
 
-  /** The due plans, excluding held ones so that they do not delay others. */
+  /** The due plans, without those postponed by {@code heldUntilMs}, which must not delay others. */
   public List<Plan> due(long nowMs, int countMax, ToLongFunction<Plan> heldUntilMs) {
     return due.entrySet().stream()
         .takeWhile(next -> next.getKey().timeMs() <= nowMs)
@@ -112,7 +112,7 @@ public final class Plans {
         .toList();
   }
 
-  /** Up to {@code countMax} plans that need more ticks computed. */
+  /** Up to {@code countMax} plans that need more scheduled times computed. */
   public List<Plan> needsTicks(int countMax) {
     return needsTicks.stream().limit(countMax).map(plans::get).toList();
   }
@@ -121,7 +121,7 @@ public final class Plans {
     return plan.lastRun() > 0 && lives.test(plan.lastRun());
   }
 
-  /** The scheduled jobs that name this one in {@code after}. */
+  /** The scheduled jobs that wait for this job, by listing it under {@code after}. */
   public Set<String> followersOf(String job) {
     return Collections.unmodifiableSet(dependents.getOrDefault(job, NOBODY));
   }
@@ -145,7 +145,7 @@ public final class Plans {
         : inputs.apply(plan).orElse("");
   }
 
-  /** Describes the upstream work that the plan's next tick waits for; empty if it can run. */
+  /** Describes the job or dataset that the next scheduled run waits for; empty if it can start. */
   public Optional<String> lacks(Plan plan) {
     if (plan.ticks().isEmpty()) {
       return Optional.empty();
@@ -163,7 +163,7 @@ public final class Plans {
         .findFirst();
   }
 
-  /** Describes the upstream job's scheduled run that a downstream tick still waits for. */
+  /** Describes the upstream job's scheduled run that the downstream job still waits for. */
   public Optional<String> lacks(String upstream, Dependency downstream) {
     Plan plan = plans.get(upstream);
     return plan == null
@@ -171,7 +171,7 @@ public final class Plans {
         : plan.lacks(downstream);
   }
 
-  /** The job has changed, or was paused or resumed. */
+  /** Updates the plan after its job was changed, paused or resumed. */
   public void change(RegisteredJob job, long nowMs) {
     if (!job.paused() && rules.get().recordsResume()) {
       get(job.name()).filter(Plan::paused).ifPresent(plan -> put(plan.resumed(nowMs)));
@@ -179,7 +179,6 @@ public final class Plans {
     change(job.name(), job.schedule(), job.paused(), nowMs);
   }
 
-  /** Sets the job's schedule. */
   void change(String job, Schedule schedule, boolean paused, long nowMs) {
     Plan before = plans.get(job);
     if (schedule.isNone()) {
@@ -219,7 +218,7 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.decided(run, rules.get())));
   }
 
-  /** Re-evaluates waiting ticks, whose dependencies can change with the feature level. */
+  /** Re-evaluates waiting schedules, whose dependencies can change when the cluster is upgraded. */
   public void reconsider() {
     dependents.keySet().forEach(this::relistFollowers);
   }
@@ -228,12 +227,12 @@ public final class Plans {
     relistFollowers(DatasetGraph.DATASET + dataset);
   }
 
-  /** The clock was set back. */
+  /** Adjusts all plans after the wall clock was set back. */
   public void setBack(long nowMs) {
     List.copyOf(plans.values()).forEach(plan -> put(plan.setBack(nowMs)));
   }
 
-  /** Records that the job's next tick is waiting. */
+  /** Records that the job's next scheduled run is waiting to start. */
   public void waits(String job, long deadlineMs) {
     get(job).ifPresent(plan -> put(plan.waiting(deadlineMs)));
   }
@@ -242,7 +241,7 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.waiting(plan.waiting().held(held))));
   }
 
-  /** A run of the job has ended: the next tick may have waited for it. */
+  /** Re-evaluates the job's plan after a run has ended, which may unblock its next run. */
   public void ended(String job) {
     get(job).ifPresent(this::put);
   }
@@ -252,7 +251,7 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.done(timeMs)));
   }
 
-  /** Restores plans from a snapshot. Restore the runs first, because a tick may wait for one. */
+  /** Restores plans from a snapshot. Restore the runs first, because a plan may wait for one. */
   public void restore(List<Plan> all) {
     TreeMaps.putAll(plans, all.stream().map(plan -> Map.entry(plan.job(), plan)).toList());
     List<Map.Entry<Due, Plan>> coming = new ArrayList<>(all.size());
@@ -307,14 +306,14 @@ public final class Plans {
     return untilMs == Plan.NEVER ? Optional.empty() : Optional.of(new Due(untilMs, plan.job()));
   }
 
-  /** When a tick that waits is late, or fails, whichever comes first. */
+  /** When a waiting scheduled run becomes late or times out, whichever comes first. */
   private static long waitsUntilMs(Plan plan) {
     return Math.min(
         Math.max(plan.dueMs(), plan.waiting().deadlineMs()),
         plan.schedule().after().timeoutMs() > 0 ? timeoutMs(plan) : Plan.NEVER);
   }
 
-  /** When the next tick's wait for other jobs times out. */
+  /** When the next scheduled run stops waiting for other jobs, and fails. */
   public static long timeoutMs(Plan plan) {
     return plan.dueMs() + plan.schedule().after().timeoutMs();
   }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Scheduled times, their time zones, and backfills. */
+/** Commands for scheduled times, their time zones, and backfills. */
 public sealed interface ScheduleCommand extends Command {
   /**
    * The leader has computed a schedule's next times.
@@ -51,7 +51,6 @@ public sealed interface ScheduleCommand extends Command {
     }
   }
 
-  /** Pauses, resumes or cancels a backfill. */
   record ControlBackfill(long backfill, Backfill.Action action) implements ScheduleCommand {
     private static final int TAG = 19;
 

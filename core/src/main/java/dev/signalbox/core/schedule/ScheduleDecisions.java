@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Starts scheduled runs. One log entry both consumes a tick and starts its run, so each tick gets
- * at most one run, even if the leader changes or the same time is processed again.
+ * Starts scheduled runs. One log entry both consumes a scheduled time (tick) and starts its run, so
+ * each tick gets at most one run, even if the leader changes or it is processed again.
  */
 public final class ScheduleDecisions {
   /** The most schedules that one log entry handles. The next entry handles the rest. */
@@ -62,15 +62,13 @@ public final class ScheduleDecisions {
     }
   }
 
-  /** The deadline of a tick that waits for its namespace's quota, or 0 if it does not wait. */
+  /** The next scheduled run's deadline if it waits for its namespace's quota; otherwise 0. */
   public static long heldUntilMs(ScheduleView state, Plan plan) {
     boolean held = plan.waits() && lacksQuota(state, plan).isPresent();
     return held ? plan.waiting().deadlineMs() : 0;
   }
 
-  /**
-   * Describes the quota that blocks the next tick. Empty if the tick can cancel a run to make room.
-   */
+  /** Describes the quota that blocks the next run; empty if it can cancel a run to make room. */
   private static Optional<String> lacksQuota(ScheduleView state, Plan plan) {
     Optional<String> lack = state.readyQueues().quotas().lacksForRun(plan.job());
     if (lack.isEmpty() || !state.admissionRules().replacesAtQuota()) {
@@ -82,7 +80,7 @@ public final class ScheduleDecisions {
         : JobLimits.lacksQuota(state, submission(job, plan.ticks().getFirst()));
   }
 
-  /** Whether the next tick has yet to cancel the run of the previous one. */
+  /** Whether the next scheduled run has yet to cancel the previous one. */
   private static boolean cancelsLast(ScheduleView state, Plan plan) {
     return plan.schedule().overlap() == Schedule.Overlap.CANCEL
         && state.plans().isLastRunLive(plan)
@@ -100,7 +98,7 @@ public final class ScheduleDecisions {
         : delay;
   }
 
-  /** Runs or skips the next tick. Returns false if that cannot be decided yet. */
+  /** Runs or skips the next scheduled time. Returns false if that cannot be decided yet. */
   private static boolean decideNext(Step<? extends ScheduleView> step, Plan plan) {
     ScheduleView state = step.state();
     return switch (plan.next(state.clockMs(), state.plans().isLastRunLive(plan))) {
@@ -113,12 +111,12 @@ public final class ScheduleDecisions {
     };
   }
 
-  /** Starts the run of the tick that waits, although its inputs are not ready. */
+  /** Starts the job's waiting scheduled run, although its inputs are not ready. */
   public static void release(Step<? extends ScheduleView> step, RegisteredJob job) {
     run(step, step.state().plans().get(job.name()).orElseThrow(), job, true);
   }
 
-  /** Starts the next tick's run. If there is no capacity for the run, the tick stays due. */
+  /** Starts the next scheduled run. If there is no capacity for the run, it stays due. */
   private static boolean run(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, boolean released) {
     ScheduleView state = step.state();
@@ -131,7 +129,7 @@ public final class ScheduleDecisions {
         && !released
         && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
       markWaiting(step, plan, job, lack.get());
-      // Plans tracks upstream schedules itself. For other inputs, hold the tick until they change.
+      // The class Plans watches upstream schedules. For other inputs, suspend until they change.
       if (!plan.waiting().held() && state.plans().lacks(plan).isEmpty()) {
         step.emit(new ScheduleEvent.TickHeld(plan.job(), true));
       }
@@ -145,7 +143,7 @@ public final class ScheduleDecisions {
     if (state.liveRuns() >= StateView.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
       return false;
     }
-    // Wait until the leader computes the next tick, which shows whether this run is the latest.
+    // Wait for the leader to compute the next time, which shows whether this run is the latest.
     if (plan.needsTicks()
         && plan.knownMs() < state.clockMs()
         && RunMetadata.mayBeRead(job.spec(), state.level())) {
@@ -171,9 +169,9 @@ public final class ScheduleDecisions {
   }
 
   /**
-   * Cancels the runs that the tick replaces, and returns whether its run fits into the quota. With
-   * {@code overlap: cancel} alone, the new run would start beside the cancelled one. At a full
-   * quota the tick therefore waits for that to end, so that runs that never end cannot pile up.
+   * Cancels the runs that the new run replaces, and returns whether it fits into the quota. With
+   * {@code overlap: cancel} alone, it would start beside the cancelled run. At a full quota it
+   * therefore waits for that run to end, so that runs that never end cannot pile up.
    */
   private static boolean makeRoom(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, Submission submission) {
@@ -207,8 +205,8 @@ public final class ScheduleDecisions {
   }
 
   /**
-   * Records that the tick is waiting or late. The run's deadline applies to the tick until the run
-   * exists.
+   * Records that the next scheduled run is waiting or late. The job's deadline applies even though
+   * the run has not been created yet.
    */
   private static void markWaiting(
       Step<? extends ScheduleView> step, Plan plan, RegisteredJob job, String lack) {
@@ -225,7 +223,7 @@ public final class ScheduleDecisions {
     }
   }
 
-  /** Records the run's commit, and whether its job's schedule has passed a later time. */
+  /** Records the job's git commit in the run, and whether a later scheduled time has passed. */
   public static Submission withLatest(ScheduleView state, Submission submitted) {
     Submission run =
         submitted.cause() == Cause.RETRY ? submitted : state.jobs().withCommit(submitted);

@@ -5,24 +5,24 @@ import dev.signalbox.core.registry.Window;
 import java.util.List;
 import java.util.Optional;
 
-/** What scheduled times and backfills wait for. */
+/** Decides which runs and datasets a scheduled run or a backfill waits for. */
 public class ScheduleRules {
   /**
-   * Windows are compared only for a job that declares one. The default window ends at the
-   * scheduled time, so it would overlap the next upstream run's, and delay the job by almost a
-   * period.
+   * Selects the upstream runs to wait for. Data intervals are compared only if the job declares
+   * one. The default interval ends at the scheduled time, so it would overlap the interval of the
+   * next upstream run, and delay the job by almost a period.
    */
   public Dependency dependency(Tick tick, Schedule schedule) {
     return new Dependency(
         tick, schedule.window().model() == Window.Model.CALENDAR && Dependency.hasWindow(tick));
   }
 
-  /** The record of a tick that has started this run. */
+  /** Creates the entry that tracks a scheduled run until it succeeds. */
   public Plan.Undone undone(Tick tick, long run) {
     return new Plan.Undone(tick.timeMs(), run, tick.fromMs(), tick.toMs());
   }
 
-  /** Describes the job's own earlier run that its next tick waits for. */
+  /** Describes the job's own earlier run that its next scheduled run waits for. */
   public Optional<String> lacksLast(Plan plan) {
     return plan.lacksLast();
   }
@@ -34,12 +34,12 @@ public class ScheduleRules {
         : schedule.datasets().after();
   }
 
-  /** Whether a backfill run and a triggered run of the same window wait for each other. */
+  /** Whether a backfill run and a dataset-triggered run for one interval wait for each other. */
   public boolean serializesWindows() {
     return true;
   }
 
-  /** Whether the time of resuming a job is recorded, so that earlier ticks count as missed. */
+  /** Whether resuming a job records the time, so that earlier scheduled runs count as missed. */
   public boolean recordsResume() {
     return true;
   }

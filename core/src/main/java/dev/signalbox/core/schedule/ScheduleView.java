@@ -19,20 +19,19 @@ public interface ScheduleView extends SubmissionView {
   Collection<String> sourcesOf(List<String> datasets);
 
   /**
-   * Describes the input that the plan's next time waits for.
-   *
+   * Describes the job or dataset that the next scheduled run waits for.
    * @param visible the jobs that the text may name
-   * @param advice whether the text says how to end a wait behind a failed run
+   * @param advice whether the text says what to do if an upstream run has failed
    */
   Optional<String> waitOf(Plan plan, Predicate<String> visible, boolean advice);
 
-  /** Describes the input that the backfill's next tick waits for. */
+  /** Describes the job or dataset that the backfill's next run waits for. */
   Optional<String> waitOf(Backfill backfill, Predicate<String> visible, boolean advice);
 
-  /** A live run that the job's trigger has started for the tick's window. */
+  /** A live run that a dataset update has started for the data interval of {@code tick}. */
   Optional<Long> triggeredRunFor(String job, Tick tick);
 
-  /** The error message if the tick's window starts before the dataset's first window. */
+  /** The error message if the data interval of {@code tick} starts before the dataset's first. */
   Optional<String> tooEarly(String dataset, Tick tick);
 
   ScheduleRules scheduleRules();

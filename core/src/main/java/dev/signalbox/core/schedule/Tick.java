@@ -27,14 +27,14 @@ public record Tick(
   }
 
   /**
-   * The latest upstream scheduled time that this tick needs. A day's data is produced by runs that
-   * are due after that day ends.
+   * The latest upstream scheduled time that this run depends on. It is at least {@code timeMs},
+   * because a day's data is produced by runs that are due after that day ends.
    */
   public long needsUntilMs() {
     return Math.max(toMs, timeMs);
   }
 
-  /** The run parameters that describe this tick. */
+  /** The run parameters with the scheduled time and its data interval. */
   public TreeMap<String, String> params() {
     TreeMap<String, String> params = new TreeMap<>();
     params.put("tick", text());

@@ -9,18 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes ticks and plans. */
 public final class TickCodec {
   /** Marks that three UTC offsets follow. No real offset is this large. */
   private static final int SEVERAL_OFFSETS = 1_000_000;
 
-  /** A third value of the waiting flag: the tick waits, and a deadline follows. */
+  /** A third value of the stored waiting flag: the next run waits, and its deadline follows. */
   private static final int WAITS_UNTIL = 2;
 
   private static final TaggedFields.Schema FIELDS = new TaggedFields.Schema();
   private static final TaggedFields.Field RESUMED = FIELDS.field(1, Feature.RESUME_TIMES);
 
-  /** The window of each tick whose run has not succeeded. */
+  /** The data interval of each scheduled run that has not succeeded. */
   private static final TaggedFields.Field WINDOWS = FIELDS.field(2, Feature.WINDOW_DEPENDENCIES);
 
   private static final TaggedFields.Field HELD = FIELDS.field(3, Feature.READINESS);

@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records which ticks have started a run, as a flat list of (first, last) time ranges. After a
- * skipped tick, the last range is empty: its start is after its end.
+ * Records which scheduled times have started a run, as a flat list of (first, last) ranges. After a
+ * skipped time, the last range is empty: its start is after its end.
  */
 final class TickRanges {
   private static final int RANGES_MAX = 16;
 
-  /** The longest pause after the clock is set back. Beyond it, forgotten ticks may run again. */
+  /**
+   * The longest that a schedule pauses after the clock is set back. Beyond that, times that are too
+   * old to be in the ranges may run again.
+   */
   private static final long SILENCE_MS_MAX = 3_600_000;
 
   private TickRanges() {}
@@ -24,7 +27,7 @@ final class TickRanges {
     return false;
   }
 
-  /** The next tick has begun a run. */
+  /** Records that this scheduled time has started a run. */
   static List<Long> with(List<Long> ranges, long timeMs) {
     List<Long> all = new ArrayList<>(ranges);
     int last = all.size() - 2;
@@ -39,7 +42,7 @@ final class TickRanges {
     return bounded(all);
   }
 
-  /** The next tick was skipped, so the range has ended. */
+  /** Records that this scheduled time was skipped, which ends the current range. */
   static List<Long> without(List<Long> ranges, long timeMs) {
     int last = ranges.size() - 2;
     if (last < 0 || ranges.get(last) > ranges.get(last + 1) || contains(ranges, timeMs)) {
@@ -54,7 +57,10 @@ final class TickRanges {
     return ranges.subList(Math.max(0, ranges.size() - 2 * RANGES_MAX), ranges.size());
   }
 
-  /** After the clock is set back, the time from which the ranges show which ticks have run. */
+  /**
+   * From when to resume after the clock is set back. If old ranges may have been dropped, it is the
+   * start of the oldest remaining range, but at most {@link #SILENCE_MS_MAX} ahead.
+   */
   static long forgottenMs(List<Long> ranges, long nowMs) {
     return ranges.size() < 2 * RANGES_MAX
         ? nowMs

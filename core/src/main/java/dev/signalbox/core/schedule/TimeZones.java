@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The rules of the time zones that schedules use. The leader records them from its database. */
+/** The rules of the time zones that schedules use, copied from the leader's tz database. */
 public final class TimeZones {
   private final Map<String, TimeZoneRules> byId = new TreeMap<>();
 

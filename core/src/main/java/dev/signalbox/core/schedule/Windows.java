@@ -60,7 +60,10 @@ public final class Windows {
     };
   }
 
-  /** A weekly window ends on the next Sunday. A monthly window spans the first to the last day. */
+  /**
+   * Computes a window of Optimus's version 1. A weekly window ends on the next Sunday. A monthly
+   * window spans the first to the last day.
+   */
   private static Interval first(Window window, ZonedDateTime due) {
     if (window.truncate() != Unit.MONTH) {
       ZonedDateTime end =

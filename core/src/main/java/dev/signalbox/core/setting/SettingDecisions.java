@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Changes of settings. */
 public final class SettingDecisions {
   private SettingDecisions() {}
 

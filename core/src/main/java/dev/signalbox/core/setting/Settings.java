@@ -16,10 +16,10 @@ public final class Settings {
   /** The limit for each kind of record. */
   public static final int RECORDS_MAX = 50_000;
 
-  /** The size of one record in the state budget. */
+  /** The heap size that one setting counts as in the memory budget. */
   public static final long RECORD_BYTES = 1_000;
 
-  /** By tag and key. No inner map is empty. */
+  /** The settings by their kind's tag, and then by key. No inner map is empty. */
   private final SortedMap<Integer, SortedMap<String, Setting>> records;
 
   private final long version;
@@ -29,7 +29,7 @@ public final class Settings {
     this.version = version;
   }
 
-  /** The number of changes since feature level 5. */
+  /** The number of changes to settings since the cluster reached feature level 5. */
   public long version() {
     return version;
   }

@@ -173,8 +173,8 @@ final class CommandStep implements Step<State> {
   }
 
   /**
-   * Judges the checks of the attempt that is about to end, and notes its dataset report. The
-   * report's updates count only if the recorded outcome is a success.
+   * Evaluates the data checks of an attempt that is about to end, and saves the dataset updates
+   * that it reports. The updates count only if the recorded outcome is a success.
    */
   AttemptCommand.ReportEnded report(AttemptCommand.ReportEnded end) {
     reporter = end.key();
@@ -213,7 +213,10 @@ final class CommandStep implements Step<State> {
     wakeups.checkTriggers();
   }
 
-  /** Adds the consequences of the command to its decision, which shares this step's lists. */
+  /**
+   * Resumes the tasks and schedules that the command has unblocked. The resulting events appear in
+   * {@code decision}, which shares this step's lists.
+   */
   Decision settle(Decision decision) {
     int settled = endAwaitingTasks(0);
     // A scheduled run that waits for a quota gets the freed capacity before any submission can.
@@ -228,7 +231,10 @@ final class CommandStep implements Step<State> {
     return decision;
   }
 
-  /** Ending a task can end its run, which another task may await. Returns the next index. */
+  /**
+   * Ends the tasks that wait for the runs in {@code ended}, from this index on. That can end
+   * further runs, which are handled too. Returns the first index not yet handled.
+   */
   private int endAwaitingTasks(int from) {
     for (int i = from; i < ended.size(); i++) {
       SeparateRuns.ended(this, ended.get(i));

@@ -71,7 +71,7 @@ public record Entry(long timeMs, List<Command> commands) {
           BackupPlan.KIND,
           BackupProgress.KIND);
 
-  /** Reads the commands of one feature. Returns null for the tag of another. */
+  /** Reads the commands of one package. Returns null if the tag belongs to another package. */
   interface CommandReader {
     @Nullable Command read(int tag, ByteReader in);
   }
@@ -139,7 +139,6 @@ public record Entry(long timeMs, List<Command> commands) {
         .map(feature -> rejection(level, feature));
   }
 
-  /** The rejection for a feature that this level does not support. */
   public static Decision.Rejected rejection(FeatureLevel level, Feature feature) {
     return new Decision.Rejected(
         Decision.Reason.FEATURE_LEVEL,

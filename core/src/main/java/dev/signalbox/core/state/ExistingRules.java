@@ -8,13 +8,13 @@ import dev.signalbox.core.run.Run;
 import java.util.List;
 
 /**
- * Pins existing work to its old job rules when a cluster upgrades from feature level 4 or lower to
- * 6 or higher.
+ * Makes existing jobs, runs and backfills keep their old semantics when a cluster upgrades from
+ * feature level 4 or lower to 6 or higher.
  */
 final class ExistingRules {
   private ExistingRules() {}
 
-  /** Pinning the rules affects neither queue positions nor due times. */
+  /** Pins jobs, runs and backfills to the old semantics. Queue positions and due times stay. */
   static void keep(State state, LiveRuns runs, FeatureLevel next) {
     if (!LevelRules.pinsExistingWork(state.level(), next)) {
       return;

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds what fills a namespace's state budget. It scans the state, and needs no lock. */
+/** Finds what uses up a namespace's memory budget. It scans the state, and needs no lock. */
 public final class Holders {
-  /** Something that a user can delete, such as a job's task state. */
+  /** Something that a user can delete to free memory, such as the values a job's tasks store. */
   public record Holder(String name, long bytes, long count) {}
 
   private final String namespace;
@@ -24,8 +24,8 @@ public final class Holders {
   }
 
   /**
-   * The holders, largest first. Omits request ids, which have no names, and tokens, which only
-   * admins may list.
+   * What uses the namespace's memory, largest first. Omits request ids, which have no names, and
+   * tokens, which only admins may list.
    */
   public static List<Holder> of(State state, String namespace, StateKind kind) {
     Holders found = new Holders(namespace);

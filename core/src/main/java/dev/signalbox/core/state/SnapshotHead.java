@@ -89,7 +89,7 @@ final class SnapshotHead {
     return state;
   }
 
-  /** The workers get their slots and labels from the rest of the block. */
+  /** Registers the workers by name only. Their slots and labels come later in the snapshot. */
   private static void readWorkers(ByteReader in, ReadyQueues readyQueues, Consumer<WorkerId> read) {
     try {
       while (in.remaining() > 0) {
@@ -127,7 +127,7 @@ final class SnapshotHead {
     if (!state.readyQueues().pools().sizes().isEmpty()) {
       fields.put(POOLS, state.readyQueues().pools()::write);
     }
-    // From this level on, task states and notes can be large, so they have their own blocks.
+    // With STATE_BUDGET, tasks' stored values and notes can be large, so they get their own blocks.
     boolean inHead = !state.level().has(Feature.STATE_BUDGET);
     if (inHead && !state.taskStates().isEmpty()) {
       fields.put(TASK_STATES, state.taskStates()::write);

@@ -367,7 +367,6 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-  /** Applies the event, and returns the updated run. */
   Run evolve(RunEvent event) {
     if (event instanceof RunEvent.RunSubmitted(Run submitted)) {
       admit(submitted);
@@ -376,7 +375,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     return evolveRun(event);
   }
 
-  /** A new version rejects the commands that the earlier settings have authorized. */
+  /** Changes settings and raises their version, so commands authorized earlier are rejected. */
   private void changeSettings(SettingsChanged change) {
     Settings after = settings.changed(change.removed(), change.added());
     chargeSettings(change, after);
@@ -386,7 +385,7 @@ public final class State implements AttemptView, LineageView, SettingView {
 
   void setSettings(Settings other) {
     auth = new AuthState(other);
-    settings = other; // Set last, so that records are never older than the version read.
+    settings = other; // Last, so that auth is never older than the settings' version.
     readyQueues.quotas().configure(auth, rules().limits());
   }
 
@@ -497,9 +496,9 @@ public final class State implements AttemptView, LineageView, SettingView {
     return admissionRules().limitsOf(run, jobs);
   }
 
-  // The immutable parts are charged to the budget here. The mutable parts charge it themselves.
+  // Memory accounting for the immutable parts of the state. The mutable parts do their own.
 
-  /** Call before the jobs change. */
+  /** Updates the memory accounting for these jobs. Call before {@code jobs} is replaced. */
   private void chargeJobs(List<RegisteredJob> changed, List<String> gone) {
     gone.forEach(name -> jobs.get(name).ifPresent(old -> charge(old, -1)));
     for (RegisteredJob job : changed) {
@@ -508,7 +507,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     }
   }
 
-  /** An event can name one record twice. */
+  /** Updates the memory accounting once per setting, although an event can list one twice. */
   private void chargeSettings(SettingsChanged change, Settings after) {
     Set<String> seen = new TreeSet<>();
     Stream.concat(change.removed().stream(), change.added().stream())
@@ -530,7 +529,7 @@ public final class State implements AttemptView, LineageView, SettingView {
     values = removed ? before.without(value.kind(), value.name()) : before.with(value);
   }
 
-  /** Recomputes the charge for all backfills, which are a few hundred at most. */
+  /** Redoes the memory accounting of all backfills, which are a few hundred at most. */
   private void setBackfills(Backfills after) {
     if (!after.equals(backfills)) {
       backfills.all().forEach(each -> charge(each, -1));
@@ -595,7 +594,6 @@ public final class State implements AttemptView, LineageView, SettingView {
     return nextFence;
   }
 
-  /** Sets the counters of a restored state. */
   void counters(long restoredIndex, long restoredMs, long restoredRun, long restoredFence) {
     index = restoredIndex;
     timeMs = restoredMs;

@@ -57,13 +57,16 @@ import java.util.function.UnaryOperator;
 public final class StateCodec {
   private static final int VERSION = 10;
 
-  /** Still written at level 4: task state and notes are in the head, and requests have no owner. */
+  /**
+   * Still written at feature level 4. Tasks' stored values and notes are in the first block, and
+   * request ids have no owner.
+   */
   private static final int VERSION_WITHOUT_BUDGET = 9;
 
-  /** Still written for a state without datasets, which includes all of level 3. */
+  /** Still written for a state without datasets, and so always at feature level 3. */
   private static final int VERSION_WITHOUT_DATASETS = 8;
 
-  /** Still written at level 2, so that its release can read the snapshot and compare hashes. */
+  /** Still written at feature level 2, so that old servers can read it and compare hashes. */
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
 
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -71,10 +74,10 @@ public final class StateCodec {
   /** The format before secrets, variables and alerts. */
   private static final int VERSION_WITHOUT_VALUES = 5;
 
-  /** The format before plans recorded skipped ticks. */
+  /** The format before schedules recorded skipped times. */
   private static final int VERSION_WITHOUT_SKIPS = 4;
 
-  /** The format before backfills. Its plans also have fewer fields. */
+  /** The format before backfills. It also has fewer fields of {@link Plan}. */
   private static final int VERSION_WITHOUT_BACKFILLS = 3;
 
   /** The format before registered jobs. */

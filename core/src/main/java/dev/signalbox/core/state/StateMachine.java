@@ -40,7 +40,7 @@ import dev.signalbox.core.taskstate.TaskStateDecisions;
 import dev.signalbox.core.timer.Timer;
 import java.util.OptionalLong;
 
-/** Passes each command to its feature. */
+/** Dispatches each command to the package that handles it. */
 final class StateMachine {
   /** The most timers that one log entry fires. The next entry fires the rest. */
   private static final int TIMERS_MAX = 1_000;

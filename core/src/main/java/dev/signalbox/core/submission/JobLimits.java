@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * wait, and do not count toward rejection or replacement, because they cover different times.
  */
 public final class JobLimits {
-  /** Bounds one log entry's work. More runs can exist only from before the job had its limit. */
+  /** The most runs that one log entry cancels. More can exist only from before the job's limit. */
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
@@ -42,8 +42,8 @@ public final class JobLimits {
 
   /**
    * Describes the namespace quota that blocks the submission. A run that replaces another is
-   * exempt. The excess is bounded, because it stays queued until that run has ended, and a queued
-   * run ends at once when it is replaced in turn.
+   * exempt. The excess is bounded: the new run stays queued until the old one has ended, and a
+   * queued run ends at once if it is itself replaced.
    */
   public static Optional<String> lacksQuota(SubmissionView state, Submission next) {
     Quotas quotas = state.readyQueues().quotas();
@@ -77,7 +77,8 @@ public final class JobLimits {
   }
 
   /**
-   * Cancels a run in favour of a newer one. It will not be retried, so its tick counts as skipped.
+   * Cancels a run in favour of a newer one. It will not be retried, so its scheduled time counts as
+   * skipped.
    */
   public static void replace(Step<? extends SubmissionView> step, RunId id, String why) {
     Submission old = step.state().run(id).orElseThrow().submission();

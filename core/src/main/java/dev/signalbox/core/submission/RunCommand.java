@@ -11,9 +11,8 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import org.jspecify.annotations.Nullable;
 
-/** Client commands that submit or cancel a run, or mark one of its tasks. */
+/** Client commands that submit or cancel a run, or mark a task as skipped or succeeded. */
 public sealed interface RunCommand extends Command {
-  /** Starts a run. */
   record SubmitRun(Submission submission) implements RunCommand {
     private static final int TAG = 1;
 

@@ -28,7 +28,6 @@ import dev.signalbox.core.validation.Variables;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides the commands that submit or cancel a run, or mark one of its tasks. */
 public final class RunDecisions {
   private RunDecisions() {}
 
@@ -123,8 +122,8 @@ public final class RunDecisions {
   }
 
   /**
-   * Whether all tasks need the same labels and resources. Placement of a queued run ignores that
-   * tasks were marked as done.
+   * Whether all tasks need the same labels and resources. This matters because the worker for a
+   * queued run is chosen without regard to tasks that a user has marked as done.
    */
   private static boolean beginsAnywhere(Run run) {
     return run.spec().tasks().stream()
@@ -155,7 +154,7 @@ public final class RunDecisions {
     if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, flow))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
     }
-    // The items of a plain list share their upstream and downstream tasks, so check only one.
+    // The items of a loop over a literal list have the same neighbours, so check only one.
     Optional<String> approval =
         Approvals.bypassedByMark(run.get(), tasks.getFirst(), mark.state(), step.state().jobs());
     if (approval.isPresent()) {
@@ -166,7 +165,7 @@ public final class RunDecisions {
               + "; approve or reject that, or cancel the run");
     }
     for (int task : tasks) {
-      // Marking one item can decide another, such as the next stage of its program.
+      // Check again: marking one item can end or start another, such as a later stage of it.
       if (step.state().run(mark.run()).filter(now -> isMarkable(now, task, flow)).isPresent()) {
         step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
       }

@@ -43,8 +43,8 @@ public final class SeparateRuns {
   }
 
   /**
-   * Starts the job for the attempt that was just assigned. After a lost worker or a timeout, the
-   * attempt waits for the run of the earlier one instead.
+   * Starts the job for the attempt that was just assigned. After a lost worker or a timeout, waits
+   * instead for the run that the previous attempt started.
    */
   public static void await(
       Step<? extends SubmissionView> step, Run run, int task, Action.AwaitedJob call) {

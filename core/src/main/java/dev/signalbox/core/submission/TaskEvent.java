@@ -45,7 +45,7 @@ public record TaskEvent(String event, String id, Map<String, String> fields) {
     return name.equals(OUTPUT) || name.startsWith(OUTPUT + "_");
   }
 
-  /** The events among these outputs, in order. Throws like the constructor. */
+  /** Parses the events in task outputs, in order. Throws IllegalArgumentException if invalid. */
   public static List<TaskEvent> in(Map<String, String> outputs) {
     return new TreeMap<>(outputs)
         .entrySet().stream()

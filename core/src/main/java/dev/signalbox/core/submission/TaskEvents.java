@@ -29,9 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts the runs for a task's events, in the log entry that also stores its state. If one cannot
- * start, the attempt fails and stores no state, so the next attempt sends the events again. Their
- * ids then prevent a second run for those that did start.
+ * Starts the runs for the events that a task sends, in the log entry that also stores the values
+ * that the task keeps between runs. If a run cannot start, the attempt fails and stores nothing, so
+ * the next attempt sends the events again. Event ids then prevent duplicate runs.
  */
 public final class TaskEvents {
   private static final class Unsendable extends Exception {
@@ -50,7 +50,7 @@ public final class TaskEvents {
 
   private TaskEvents() {}
 
-  /** Returns the outcome to record: with the number of started runs, or a failure. */
+  /** Starts the events' runs. Returns the outcome with their count as an output, or a failure. */
   public static Outcome send(
       Step<? extends SubmissionView> step,
       Run run,
@@ -61,7 +61,7 @@ public final class TaskEvents {
       return outcome;
     }
     try {
-      // All are validated first, so that an invalid event sends none.
+      // Validate all events first, so that no run starts if one of them is invalid.
       List<Start> starts = new ArrayList<>();
       for (TaskEvent event : events) {
         starts.addAll(startsOf(step, run, task, event));
@@ -131,7 +131,7 @@ public final class TaskEvents {
     return RunMetadata.startedByEvent(next);
   }
 
-  /** Returns false for a repeated id, whatever fields the event had before. */
+  /** Submits the run. Returns false if the event's id was seen before, even with other fields. */
   private static boolean submit(Step<? extends SubmissionView> step, Start start)
       throws Unsendable {
     if (step.state().requests().find(start.run().requestKey(), step.state().timeMs()).isPresent()) {

@@ -7,7 +7,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.machine.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes the state of all tasks of a job, which need not be registered. */
+/** Deletes the values that a job's tasks keep between runs. The job need not be registered. */
 public record ClearJobState(String job) implements Command {
   private static final int TAG = 55;
 

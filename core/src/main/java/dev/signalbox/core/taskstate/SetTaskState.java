@@ -10,7 +10,7 @@ import dev.signalbox.core.run.StateKey;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Sets values of a task's state for a user. An empty map deletes the whole state. */
+/** A user's change to the values that a task keeps between runs. An empty map deletes them all. */
 public record SetTaskState(StateKey key, Map<String, String> values, String author)
     implements Command {
   private static final int TAG = 43;

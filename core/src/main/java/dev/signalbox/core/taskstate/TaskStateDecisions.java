@@ -23,13 +23,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Reads and writes task state. An attempt holds a {@link Claim} on its state from the read to the
- * write, and only a report with its fence can end it, so no update is lost or stale.
+ * Reads and writes the values that tasks keep between runs. An attempt locks them with a {@link
+ * Claim} from the read to the write. Only a report with the attempt's fencing token can end it, so
+ * no update is lost or stale.
  */
 public final class TaskStateDecisions {
   private TaskStateDecisions() {}
 
-  /** Reads the task's state. Returns false if a condition on that state has ended the task. */
+  /** Loads the task's stored values. Returns false if a condition on them has ended the task. */
   public static boolean read(Step<? extends TaskStateView> step, Run run, int task) {
     if (run.taskSpec(task).get(TaskOption.STATE).isEmpty()) {
       return true;
@@ -46,7 +47,7 @@ public final class TaskStateDecisions {
     return step.rulesOf(run.id()).readState(task, values);
   }
 
-  /** The outcome, or a failure if its state cannot be stored. */
+  /** Returns the outcome, or a failure if the values to keep for later runs cannot be stored. */
   public static Outcome checked(TaskStateView state, Run run, int task, Outcome outcome) {
     List<TaskStates.Stored> changes = after(state, run, task, outcome);
     Optional<String> problem =
@@ -66,7 +67,7 @@ public final class TaskStateDecisions {
         .orElse(outcome);
   }
 
-  /** The states that the outcome changes. */
+  /** The stored task values that this outcome changes, with their new contents. */
   public static List<TaskStates.Stored> after(
       TaskStateView state, Run run, int task, Outcome outcome) {
     TaskSpec spec = run.taskSpec(task);
@@ -90,11 +91,11 @@ public final class TaskStateDecisions {
     return changes;
   }
 
-  /** A task's state after a successful attempt with these outputs. */
+  /** The task's stored values after a successful attempt with these outputs. */
   public static Values updated(TaskSpec task, Values state, Values outputs) {
     Values.Builder changed = state.edit();
     for (String name : task.get(TaskOption.STATE).keySet()) {
-      // The maximum of no new rows is NULL, which must not reset a watermark.
+      // SQL's max() over no rows is NULL, which must not reset a stored watermark.
       outputs
           .find(name)
           .filter(value -> !value.isNullOrEmpty())
@@ -109,10 +110,7 @@ public final class TaskStateDecisions {
     }
   }
 
-  /**
-   * Moves a job's state to its tasks' current names. Evaluates {@code renames} only if there is
-   * state.
-   */
+  /** Moves stored values to the tasks' new names. Calls {@code renames} only if there are any. */
   public static void renameTasks(
       Step<? extends TaskStateView> step, String job, Supplier<TaskRenames> renames) {
     List<TaskStates.Stored> states = step.state().taskStates().ofJob(job);
@@ -124,7 +122,7 @@ public final class TaskStateDecisions {
     }
   }
 
-  /** If the new name has a state too, the more recent one wins. */
+  /** Moves stored values to another key. If that has values too, the more recent ones win. */
   private static void move(
       Step<? extends TaskStateView> step, TaskStates.Stored from, StateKey to) {
     if (step.state()

@@ -2,5 +2,5 @@ package dev.signalbox.core.taskstate;
 
 import dev.signalbox.core.machine.Event;
 
-/** A task's state was replaced. */
+/** The values that a task keeps between runs were replaced. */
 public record TaskStateStored(TaskStates.Stored state) implements Event {}

@@ -27,13 +27,12 @@ public final class TaskStates {
   private static final long ENTRY_BYTES = 150;
 
   /**
-   * The state of one task.
-   *
-   * @param values empty to delete the state
-   * @param author the run or user that last changed the state
+   * The values that one task keeps between runs.
+   * @param values empty to delete the entry
+   * @param author the run or user that last changed the values
    */
   public record Stored(StateKey key, Values values, String author, long timeMs) {
-    /** The run that last changed the state; empty if a user did. */
+    /** The run that last changed the values; empty if a user did. */
     public Optional<RunId> run() {
       return RunId.parse(author).stream().mapToObj(RunId::new).findFirst();
     }
@@ -50,7 +49,7 @@ public final class TaskStates {
       return new Stored(key, Values.NONE, author, timeMs);
     }
 
-    /** The size in the state budget. */
+    /** The estimated heap size. */
     public long bytes() {
       return values.isEmpty()
           ? 0
@@ -79,7 +78,7 @@ public final class TaskStates {
     return Collections.unmodifiableCollection(all.values());
   }
 
-  /** The states of the job's tasks, ordered by task name. */
+  /** The stored values of the job's tasks, ordered by task name. */
   public List<Stored> ofJob(String job) {
     return all.tailMap(new StateKey(job, "")).values().stream()
         .takeWhile(each -> each.key().job().equals(job))
@@ -95,19 +94,19 @@ public final class TaskStates {
     return Optional.ofNullable(all.get(key));
   }
 
-  /** The state of a run's task, which may still be stored under a former name. */
+  /** The stored values of a run's task, which may still be under a former name of the task. */
   public Optional<Stored> find(Run run, int task) {
     return StateKey.withFormer(run, task).stream().flatMap(key -> find(key).stream()).findFirst();
   }
 
-  /** The states whose job names start with this text. */
+  /** The entries whose job names start with the prefix. */
   List<Stored> withPrefix(String prefix) {
     return all.tailMap(new StateKey(prefix, "")).values().stream()
         .takeWhile(each -> each.key().job().startsWith(prefix))
         .toList();
   }
 
-  /** The error message, if the state would exceed a limit. */
+  /** The error message if storing these values would exceed a limit. */
   Optional<String> problem(Stored next, LimitRules limits) {
     if (next.values().texts().entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))

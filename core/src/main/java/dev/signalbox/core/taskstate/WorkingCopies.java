@@ -17,9 +17,9 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /**
- * A retry and a backfill work on their own copy of a task's state, so that they can repeat old work
- * without moving the state of newer runs. A copy is stored under the job name {@code JOB#r42} or
- * {@code JOB#b7}, until that run or backfill has ended.
+ * Gives retries and backfills their own copy of the values that a task keeps between runs, so that
+ * repeating old runs does not overwrite newer values. A copy is stored under the job name {@code
+ * JOB#r42} or {@code JOB#b7}, until that run or backfill has ended.
  */
 public final class WorkingCopies {
   private static final String OF_RUN = "#r";
@@ -27,7 +27,7 @@ public final class WorkingCopies {
 
   private WorkingCopies() {}
 
-  /** Empty if the run uses the job's state directly. */
+  /** The key of the run's own copy of the stored values; empty if it uses the job's directly. */
   static Optional<StateKey> keyOf(TaskStateView state, Run run, StateKey key) {
     long backfill = run.submission().origin().backfill();
     if (!state.rules().recovery().carriesOver()
@@ -38,7 +38,9 @@ public final class WorkingCopies {
     return Optional.of(new StateKey(key.job() + owner, key.task()));
   }
 
-  /** Whether a run with a working copy may also change the job's state to these values. */
+  /**
+   * Whether a run with its own copy of the stored values may also write them to the job's entry.
+   */
   static boolean mayPublish(TaskStates states, Run run, int task, Values next) {
     StateKey key = StateKey.of(run, task);
     Carryover carryover = RunMetadata.of(run).carryover();
@@ -67,8 +69,8 @@ public final class WorkingCopies {
   }
 
   /**
-   * Whether a time or number would decrease; other values have no order. This can happen because a
-   * task may store its window's date regardless of what it read.
+   * Whether a stored time or number would decrease; other values have no order. This can happen
+   * because a task may store the date that it processed, regardless of the value that it read.
    */
   private static boolean goesBack(Values from, Values to) {
     return from.texts().entrySet().stream()
@@ -88,7 +90,7 @@ public final class WorkingCopies {
     }
   }
 
-  /** Deletes the job's copies whose runs and backfills have ended. */
+  /** Deletes the copies of stored task values whose runs and backfills have ended. */
   public static void discard(
       Step<? extends TaskStateView> step, String job, LongPredicate isLiveBackfill) {
     TaskStates states = step.state().taskStates();

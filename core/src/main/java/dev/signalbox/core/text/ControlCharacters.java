@@ -2,7 +2,7 @@ package dev.signalbox.core.text;
 
 import java.util.HexFormat;
 
-/** Keeps text that a message quotes from controlling a terminal. */
+/** Escapes control characters, so that quoted user input cannot manipulate a terminal. */
 public final class ControlCharacters {
   private ControlCharacters() {}
 

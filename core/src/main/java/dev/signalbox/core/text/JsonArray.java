@@ -34,8 +34,8 @@ public final class JsonArray {
   }
 
   /**
-   * Strings without their quotes, null as an empty string, and all else as it is written. Empty if
-   * the text is not a JSON array.
+   * Returns the array's items: strings without their quotes, null as an empty string, and other
+   * values as written. Empty if the text is not a JSON array.
    */
   public static Optional<List<String>> items(String text) {
     JsonArray reader = new JsonArray(text.strip());
@@ -55,7 +55,7 @@ public final class JsonArray {
     return items("[" + text + "]").filter(items -> items.size() == 1).isPresent();
   }
 
-  /** The JSON of an object's members by key, or of an array's by index. Empty for other text. */
+  /** The JSON text of each object member by key, or array item by index. Empty for other text. */
   public static Optional<Map<String, String>> fields(String text) {
     JsonArray reader = new JsonArray(text.strip());
     Map<String, String> fields = new LinkedHashMap<>();
@@ -70,7 +70,9 @@ public final class JsonArray {
     }
   }
 
-  /** An array or object without spaces, and with sorted keys. Other text stays as it is. */
+  /**
+   * Rewrites a JSON array or object without spaces and with sorted keys. Other text is unchanged.
+   */
   public static String canonical(String text) {
     Map<String, String> fields = fields(text).orElse(null);
     if (fields == null) {
@@ -89,7 +91,7 @@ public final class JsonArray {
                 .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /** An array of strings, on one line. */
+  /** Formats the strings as a JSON array, on one line. */
   public static String of(List<String> items) {
     return items.stream().map(JsonArray::quoted).collect(Collectors.joining(",", "[", "]"));
   }

@@ -8,7 +8,6 @@ import java.util.HexFormat;
 public final class JsonString {
   private JsonString() {}
 
-  /** Appends the text as a quoted JSON string. */
   public static void quote(String text, StringBuilder json) {
     json.append('"');
     if (isPlain(text)) {

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The lines in which two texts differ, as in a unified diff, with a few lines of context. */
 public final class LineDifference {
-  /** The lines of context in the text form. */
+  /** The default number of unchanged lines shown around a change. */
   static final int AROUND = 2;
 
   /** The size limit of the comparison table. Larger texts are shown as entirely replaced. */
@@ -26,7 +26,6 @@ public final class LineDifference {
 
   /** A line of a diff, without a prefix. */
   public record Line(Kind kind, String text) {
-    /** With {@code -} before a removed line, and {@code +} before an added one. */
     public String prefixed() {
       return switch (kind) {
         case SAME -> "  " + text;
@@ -82,7 +81,7 @@ public final class LineDifference {
     return text.toString();
   }
 
-  /** A hunk's first line and length in the text that lacks the lines of this kind. */
+  /** A hunk's "start,length": in the old text if {@code absent} is ADDED, or else in the new. */
   private static String range(List<Line> all, int from, int to, Kind absent) {
     long earlier = all.subList(0, from).stream().filter(line -> line.kind() != absent).count();
     long length = all.subList(from, to).stream().filter(line -> line.kind() != absent).count();

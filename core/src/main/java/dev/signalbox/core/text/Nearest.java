@@ -31,7 +31,7 @@ public final class Nearest {
     return Optional.ofNullable(nearest);
   }
 
-  /** As in {@code Did you mean "load"?} with a space before it; empty if nothing is near. */
+  /** Returns a space and {@code Did you mean "load"?}, or "" if no candidate is similar. */
   public static String hint(String word, Collection<String> candidates) {
     return to(word, candidates).map(near -> " Did you mean \"" + near + "\"?").orElse("");
   }

@@ -7,7 +7,6 @@ import java.util.OptionalLong;
 public final class Spans {
   public static final String FORM = "a duration such as 30s, 5m, 1h30m or 250ms";
 
-  /** 365 days. */
   public static final long MS_MAX = 365L * 24 * 3_600 * 1_000;
 
   private static final List<String> UNITS = List.of("d", "h", "m", "s", "ms");
@@ -21,7 +20,6 @@ public final class Spans {
     return parse(text, MS_MAX);
   }
 
-  /** Parses a duration of at most {@code msMax} milliseconds. */
   public static OptionalLong parse(String text, long msMax) {
     String rest = text.strip();
     if (rest.isEmpty()) {

@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 
 /** A retry, timeout or deadline of a run or one of its tasks. */
 public record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<Timer> {
-  /** What happens when the timer fires. */
   public enum Kind {
     RETRY,
     ATTEMPT_TIMEOUT,
@@ -50,7 +49,6 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
             new Timer(run.startedMs() + timeout, run.id().value(), 0, Timer.Kind.RUN_TIMEOUT));
   }
 
-  /** The timer of one task. */
   public static Optional<Timer> of(Run run, int index) {
     Task task = run.task(index);
     long id = run.id().value();
@@ -68,8 +66,9 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
   }
 
   /**
-   * When the timeout starts. A wait-for task counts from its first attempt, because the earlier
-   * attempts were only lost. An adopted pod counts from its own start.
+   * When the timeout starts counting. A {@code wait-for} task counts from its first attempt,
+   * because the earlier attempts were only lost. An attempt that took over a running pod counts
+   * from the pod's start.
    */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
     long firstMs = task.attempts().getFirst().startedMs();
@@ -95,7 +94,6 @@ public record Timer(long timeMs, long run, int task, Kind kind) implements Compa
     return byTask != 0 ? byTask : kind.compareTo(other.kind);
   }
 
-  /** Performs the timer's action. */
   public void fire(Step<?> step) {
     RunId id = new RunId(run);
     Run live = step.state().run(id).orElseThrow();

@@ -13,8 +13,8 @@ import java.util.List;
  */
 public record Cursor(int changes, int turn, List<Position> positions, List<Delivered> delivered) {
   /**
-   * The limit of positions and delivered entries together. Outputs beyond it wait until another one
-   * is drained.
+   * The most entries in {@code positions} and {@code delivered} together. The output of further
+   * attempts is not read until one of these has been read to its end.
    */
   public static final int POSITIONS_MAX = 256;
 
@@ -54,9 +54,9 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
   }
 
   /**
-   * A number of responses.
+   * Counts the responses that a client got from a pod's output.
    * @param total how many were delivered
-   * @param repeated how many of them the attempt that adopted the pod has yet to repeat
+   * @param repeated how many to skip, because a new attempt rereads the pod's output from its start
    */
   public record Count(long total, long repeated) {
     public static final Count ZERO = new Count(0, 0);
@@ -77,10 +77,10 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
   /**
    * A position in one attempt's output.
    * @param ordinal the attempt's ordinal in its run
-   * @param offset the file offset of a frame
-   * @param given how many of that frame's responses were delivered
+   * @param offset the file offset of a frame (one chunk of output)
+   * @param given how many responses from that frame were delivered
    * @param stdoutOpen whether the last delivered stdout line is incomplete
-   * @param stderrOpen the same for stderr
+   * @param stderrOpen whether the last delivered stderr line is incomplete
    */
   public record Position(
       int ordinal, long offset, int given, boolean stdoutOpen, boolean stderrOpen) {
@@ -90,7 +90,6 @@ public record Cursor(int changes, int turn, List<Position> positions, List<Deliv
       }
     }
 
-    /** At the beginning of an output. */
     public static Position start(int ordinal) {
       return new Position(ordinal, 0, 0, false, false);
     }

@@ -24,7 +24,9 @@ public record Token(RunId run, long index, Cursor cursor, long createdMs) {
     this(run, index, cursor, 0);
   }
 
-  /** The first token of a run that was submitted at this level. */
+  /**
+   * A token positioned at the run's start. It has the creation time if the feature level allows.
+   */
   public static Token start(Run run, FeatureLevel level) {
     long createdMs = level.has(Feature.DATED_TOKENS) ? run.createdMs() : 0;
     return new Token(run.id(), run.index(), Cursor.START, createdMs);
@@ -36,12 +38,14 @@ public record Token(RunId run, long index, Cursor cursor, long createdMs) {
         && (createdMs == 0 || createdMs == found.createdMs());
   }
 
-  /** A token positioned at the start of the run. */
   public static Token start(RunId run, long index) {
     return new Token(run, index, Cursor.START);
   }
 
-  /** Whether all servers can read {@link Cursor#delivered}, which came with dated tokens. */
+  /**
+   * Whether the token may carry {@link Cursor#delivered}. Servers support that from the same
+   * feature level as {@code createdMs}.
+   */
   public boolean holdsDelivered() {
     return createdMs != 0;
   }

@@ -117,7 +117,7 @@ case Action.JobCall call -> call(call);
   }
 
   private void waitWithText(String text) {
-    // For compatibility with earlier releases, also count the three strings of a probe.
+    // As in earlier releases, also count the overhead of three unused strings of a wait task.
     check.countBytes(3L * Bounds.TEXT_BYTES);
     check.text(".waitFor", text, Bounds.VALUE_BYTES_MAX);
     waitSettings();

@@ -14,7 +14,6 @@ import java.util.Set;
 public final class Cycle {
   private Cycle() {}
 
-  /** Finds a cycle among a job's tasks. */
   public static Optional<List<String>> find(List<TaskSpec> tasks) {
     Map<String, List<String>> needs = new LinkedHashMap<>();
     tasks.forEach(task -> needs.put(task.name(), task.needs()));

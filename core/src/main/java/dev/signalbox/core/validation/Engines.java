@@ -8,7 +8,7 @@ import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.Optional;
 
-/** The labels in {@code runs-on} that choose an engine, and what cannot run there. */
+/** The {@code runs-on} labels that select Docker, Kubernetes or Argo, and the limits of each. */
 public final class Engines {
   /** Runs the containers of tasks that ask for no other engine. */
   public static final String DOCKER = "docker";
@@ -28,14 +28,14 @@ public final class Engines {
 
   /** Whether the task starts a program, as opposed to waiting or grouping other tasks. */
   public static boolean isProgram(TaskSpec task) {
-    // A loop keeps the container and the labels of its items.
+    // A loop counts, because its task has the container and the labels of its items.
     return task.action() instanceof Action.Program || task.action() instanceof Action.Loop;
   }
 
   public static boolean isInWorkflow(TaskSpec task) {
     return task.runsOn().contains(ARGO) && canRunInContainer(task); }
 
- /** A task's image does not have the code of extensions. */
+ /** False for task types from extensions, because the container image lacks their code. */
  private static boolean canRunInContainer(TaskSpec task) { return isProgram(task) && !(task.action() instanceof Action.Extension); }
 
   public static boolean isInPod(TaskSpec task) {

@@ -82,7 +82,6 @@ public final class SpecCheck {
     }
   }
 
-  /** What is wrong with a job; empty if nothing is. */
   public static List<Problem> check(JobSpec spec) {
     return new SpecCheck(spec, spec.params()).result();
   }
@@ -103,7 +102,7 @@ public final class SpecCheck {
     return Optional.of(new Problem(path, what + ": use 1 to " + Bounds.NAME_CHARS_MAX + form));
   }
 
-  /** What is wrong with the full name of a job or a queue. */
+  /** Validates a job or queue name of the form {@code NAME} or {@code NAMESPACE/NAME}. */
   public static Optional<Problem> fullName(String path, String value) {
     if (value.indexOf('/') < 0 || FullName.is(value)) {
       return FullName.is(value) ? Optional.empty() : name(path, value);
@@ -314,7 +313,7 @@ public final class SpecCheck {
     }
   }
 
-  /** Input is not stored, so it cannot be replayed to a second attempt. */
+  /** Validates a task that reads client input. Input is not stored, so it cannot be retried. */
   private void input(TaskSpec task, int tasks) {
     if (task.input()) {
       require(tasks == 1, ".input", "only the one task of a run can have an input");

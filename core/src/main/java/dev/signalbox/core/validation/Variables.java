@@ -168,7 +168,6 @@ public record Variables(Values values, String problem) {
                     Quoting.quote(bound.container().image())));
   }
 
-  /** The error message for a missing variable. */
   public static String missing(String fullName) {
     return "there is no variable "
         + fullName
@@ -182,7 +181,7 @@ public record Variables(Values values, String problem) {
     return withAssets(job, false, EarlyVariables.names(job, job.params()));
   }
 
-  /** Like {@link #named}, without SQL strings such as 'vars.csv' that may be something else. */
+  /** Like {@link #named}, without SQL strings such as 'vars.csv' that only look like variables. */
   public static Set<String> expected(JobSpec job) {
     return withAssets(job, true, EarlyVariables.names(job, job.params()));
   }

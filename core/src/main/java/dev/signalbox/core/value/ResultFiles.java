@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The results of Python tasks that are files: tables, bytes, and values too large for an output. An
- * output has the path of each.
+ * The results of Python tasks that are files: tables, bytes, and values too large for a task
+ * output. The task output then contains the file's path.
  */
 public final class ResultFiles {
   public static final String DIRECTORY = "signalbox-results";
@@ -15,7 +15,7 @@ public final class ResultFiles {
 
   private ResultFiles() {}
 
-  /** The paths in the text of an output. */
+  /** The paths of the result files that a task output mentions. */
   public static List<String> in(String text) {
     return text.contains(DIRECTORY)
         ? PATH.matcher(text).results().map(path -> path.group()).toList()

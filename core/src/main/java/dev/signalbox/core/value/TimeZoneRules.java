@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public record TimeZoneRules(
     String id, List<ZoneOffsetTransition> changes, List<ZoneOffsetTransitionRule> yearly) {
-  /** Runs store these rules, so they omit the changes of the last century. */
+  /** The start of 2000. Earlier clock changes are omitted, because runs store these rules. */
   private static final Instant SINCE = Instant.ofEpochSecond(946_684_800);
 
   public TimeZoneRules {
@@ -51,7 +51,7 @@ public record TimeZoneRules(
     return ZoneRules.of(first, first, List.of(), changes, yearly);
   }
 
-  /** The same instant as the zone's clocks show it. */
+  /** Converts the time to this zone, keeping the instant. */
   public OffsetDateTime atInstant(OffsetDateTime time) {
     return time.withOffsetSameInstant(rules().getOffset(time.toInstant()));
   }

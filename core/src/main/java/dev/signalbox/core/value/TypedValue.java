@@ -4,7 +4,10 @@ import dev.signalbox.core.text.JsonArray;
 import java.util.List;
 import java.util.Optional;
 
-/** A parameter, output or item. A string is its plain text, and any other value is its JSON. */
+/**
+ * The value of a parameter, task output or loop item. {@code text} is the plain text of a string,
+ * and the JSON of any other value.
+ */
 public record TypedValue(String text, ValueType type) {
   public static TypedValue untyped(String text) {
     return new TypedValue(text, ValueType.UNKNOWN);
@@ -18,7 +21,7 @@ public record TypedValue(String text, ValueType type) {
         : new TypedValue(text, Numbers.isNumber(text) ? ValueType.NUMBER : ValueType.JSON);
   }
 
-  /** The same value, typed if it has no type and is a JSON array or object. */
+  /** Gives an untyped JSON array or object the type JSON. Other values are unchanged. */
   public TypedValue structured() {
     return type == ValueType.UNKNOWN && isStructure() ? ofJson(text) : this;
   }
@@ -28,7 +31,7 @@ public record TypedValue(String text, ValueType type) {
     return JsonArray.fields(text).isPresent();
   }
 
-  /** A value without a type is a string unless it is a JSON number, boolean, array or object. */
+  /** The value as JSON. Untyped text is quoted, unless it is a number, boolean, array or object. */
   public String json() {
     return switch (type) {
       case TEXT, TIME_OF_DAY, DURATION, RUN_TIME -> JsonArray.quoted(text);

@@ -2,13 +2,13 @@ package dev.signalbox.core.value;
 
 /** What is known about a value beyond its text. The names of the constants are stored. */
 public enum ValueType {
-  /** Read as whatever its text looks like. */
+  /** No declared type: it is inferred from the text. */
   UNKNOWN,
   /** Exactly one string, even if it has commas or looks like a number. */
   TEXT,
   NUMBER,
   BOOLEAN,
-  /** Exact items, joined by commas. */
+  /** A comma-separated list, whose items are taken verbatim. */
   LIST,
   /** A JSON array, object, boolean or null. */
   JSON,
@@ -16,10 +16,12 @@ public enum ValueType {
   PARAMETER_TEXT,
   TIME_OF_DAY,
   DURATION,
-  /** A scheduled time or a bound of its window, which follows the run's time zone. */
+  /**
+   * A scheduled time, or the start or end of a run's data interval. It uses the run's time zone.
+   */
   RUN_TIME;
 
-  /** Whether two spellings of one number are different values of this type. */
+  /** Whether values compare as text, so that "1" and "1.0" differ. */
   public boolean isText() {
     return switch (this) {
       case TEXT, PARAMETER_TEXT, TIME_OF_DAY, DURATION, RUN_TIME -> true;

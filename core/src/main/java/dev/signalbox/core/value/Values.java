@@ -21,7 +21,8 @@ public final class Values {
   private static final String TYPE_PREFIX = "_sb_type_";
 
   /**
-   * A flag that parameter defaults may use variables, stored as the type of an unnamed variable.
+   * If this key is present, variables in parameter defaults are substituted. It has the form of a
+   * type entry, so that it is not listed as a value.
    */
   private static final String DEFAULTS_HAVE_VARIABLES = "vars." + TYPE_PREFIX;
 
@@ -45,7 +46,7 @@ public final class Values {
     return encoded;
   }
 
-  /** The values as users see them. */
+  /** The text of each value by name, without the entries that store types. */
   public Map<String, String> texts() {
     if (!hasTypes) {
       return encoded;
@@ -80,7 +81,6 @@ public final class Values {
         .orElse(ValueType.UNKNOWN);
   }
 
-  /** The values whose names match, with their types. */
   public Values filter(Predicate<String> keep) {
     Builder kept = edit();
     return kept.encoded.keySet().removeIf(key -> !keep.test(nameOf(key))) ? kept.build() : this;
@@ -147,7 +147,7 @@ public final class Values {
     return encoded.toString();
   }
 
-  /** Collects values. A prefix is empty or ends in a dot. */
+  /** Builds {@link Values}. Each {@code prefix} argument must be empty or end in a dot. */
   public static final class Builder {
     private final Map<String, String> encoded;
 
@@ -170,7 +170,7 @@ public final class Values {
       return this;
     }
 
-    /** Sets a text, and keeps any type that the name has. */
+    /** Sets a value's text, and keeps its current type. */
     public Builder putText(String name, String text) {
       encoded.put(name, text);
       return this;

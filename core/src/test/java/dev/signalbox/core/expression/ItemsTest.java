@@ -83,7 +83,7 @@ class ItemsTest {
           TaskSpec.of("t", new Action.Command(texts(random))).withEnv(Map.of("V", text(random)));
       List<String> items = texts(random);
       List<TaskSpec> tasks = new ArrayList<>(FanOut.tasks(task, items, new HashSet<>()));
-      // Fills the job exactly to its limit if the measure is the real size.
+      // The padding reaches the size limit by the estimate, so the real size must exceed it.
       int rest = Bounds.SPEC_BYTES_MAX - (int) TaskSize.ofCopies(task, items);
       JobSpec job = JobSpec.of("j", tasks.toArray(TaskSpec[]::new));
       SpecCheck check = new SpecCheck(job, Map.of());

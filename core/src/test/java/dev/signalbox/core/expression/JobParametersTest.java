@@ -23,7 +23,7 @@ class JobParametersTest {
             JobSpec.QUEUE_DEFAULT,
             0,
             List.of(TaskSpec.of("load", new Action.Script("./load.sh"))));
-    // Users can then pass them manually, and rerun a scheduled run.
+    // Users can pass these parameters by hand, to repeat a scheduled run.
     assertThat(
             JobParameters.problem(
                 job,

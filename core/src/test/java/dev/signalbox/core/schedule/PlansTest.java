@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Tests a job that is due every minute. The test computes its ticks as the leader would. */
+/** Tests a job that is due every minute. The test computes its times as the leader would. */
 class PlansTest {
   private static final long MINUTE = 60_000;
   private static final long BEGAN = 1_000 * MINUTE;

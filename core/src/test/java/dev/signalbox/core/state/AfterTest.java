@@ -58,7 +58,7 @@ class AfterTest {
         job.spec(), 0, schedule.about(Window.OF_TICKS, after), job.text() + after, "");
   }
 
-  /** Registers both jobs, and computes their ticks. */
+  /** Registers both jobs, and computes their scheduled times. */
   private void registerJobs(long timeoutMs) {
     story.registerJobs(definition("first", After.NOTHING));
     story.registerJobs(definition("second", new After(List.of("first"), timeoutMs)));

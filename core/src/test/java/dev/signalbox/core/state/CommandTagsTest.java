@@ -7,7 +7,7 @@ import dev.signalbox.core.machine.Command;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Each feature declares the tags of its own commands, so only a test can see a collision. */
+/** Command tags are declared in many packages, so only a test can detect a collision. */
 final class CommandTagsTest {
   @Test
   void noTagHasTwoReaders() {
@@ -24,7 +24,7 @@ final class CommandTagsTest {
 
   @Test
   void everyReleasedTagStillHasAReader() {
-    // No release has used the first four.
+    // No release has used the tags 13, 27, 28 and 29.
     assertThat(IntStream.rangeClosed(1, 55).filter(tag -> readersOf(tag) == 0))
         .containsExactly(13, 27, 28, 29, Command.Forwarded.TAG);
   }

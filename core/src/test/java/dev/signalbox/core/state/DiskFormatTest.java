@@ -63,7 +63,7 @@ class DiskFormatTest {
     assertThat(golden).hasSameSizeAs(samples());
   }
 
-  /** In the old format, each interval ends at its tick's scheduled time. */
+  /** In the old format, each data interval ends at its scheduled time. */
   @Test
   void ticksWithoutTheEndOfTheirIntervalAreRead() {
     String entry = "0180d095ffbc310110076e696768746c7905090180d095ffbc318080babbc82ea038";

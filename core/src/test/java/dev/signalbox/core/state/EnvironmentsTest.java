@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One job gets other data sources, images and defaults in each namespace. */
+/** Tests that one job gets different data sources, images and defaults in each namespace. */
 class EnvironmentsTest {
   private Story story = Story.withSlots(8);
 

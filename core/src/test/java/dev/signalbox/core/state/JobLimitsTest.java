@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests per-job concurrency limits. */
 class JobLimitsTest {
   private final Story story = Story.withSlots(100);
 

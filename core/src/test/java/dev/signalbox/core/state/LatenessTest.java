@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Runs that take longer than they should. */
 class LatenessTest {
   private static final RunId RUN = new RunId(1);
 

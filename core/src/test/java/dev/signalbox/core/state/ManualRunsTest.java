@@ -114,7 +114,7 @@ class ManualRunsTest {
     story.accept(new RegistryCommand.PauseJob("job", false, true));
     story.pass(0);
     assertThat(story.state.runs()).isEmpty();
-    // If the computed ticks have run out, the leader continues from the current time.
+    // If no computed scheduled times are left, the leader continues from the current time.
     Tick next = tick(seconds + 1L);
     story.accept(
         new ScheduleCommand.PlanTicks("job", story.state.clockMs(), List.of(next), next.timeMs()));

@@ -71,7 +71,7 @@ final class RandomHistory {
     random = new Random(seed);
   }
 
-  /** Makes entries and applies them. */
+  /** Generates and applies {@code count} log entries. */
   RandomHistory go(int count) {
     for (int i = 0; i < count; i++) {
       List<Command> commands = new ArrayList<>();
@@ -180,7 +180,7 @@ final class RandomHistory {
         : new After(List.of(job()), random.nextInt(2) * 2_000L);
   }
 
-  /** Plans ticks for a schedule that needs more, or for "job0" if none does. */
+  /** Computes scheduled times for a job that needs more, or for "job0" if none does. */
   private Command ticks() {
     List<Plan> needsTicks = state.plans().needsTicks(1);
     String job = needsTicks.isEmpty() ? "job0" : needsTicks.getFirst().job();

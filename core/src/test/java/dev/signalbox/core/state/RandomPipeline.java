@@ -63,7 +63,8 @@ final class RandomPipeline {
   record Seen(Map<String, String> inputs, String item, List<Blob> artifacts) {}
 
   /**
-   * With {@code outcomes}, it also has optional tasks and the other rules that wait for all needs.
+   * With {@code outcomes}, the job also has optional tasks, and the remaining trigger rules that
+   * wait for all dependencies.
    */
   RandomPipeline(Random random, boolean outcomes) {
     this.outcomes = outcomes;

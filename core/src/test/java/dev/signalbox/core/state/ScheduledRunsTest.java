@@ -38,7 +38,7 @@ class ScheduledRunsTest {
     story.registerJobs(new JobDefinition(job.spec(), 7, schedule, job.text(), ""));
   }
 
-  /** What a leader proposes when the state runs short of ticks. */
+  /** The command with which a leader supplies a job's next scheduled times. */
   private ScheduleCommand.PlanTicks ticks(int count) {
     Plan plan = story.state.plans().needsTicks(1).getFirst();
     long firstMs = (plan.knownMs() / MINUTE + 1) * MINUTE;

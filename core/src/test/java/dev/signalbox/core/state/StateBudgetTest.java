@@ -98,7 +98,7 @@ class StateBudgetTest {
     story.accept(new AttemptCommand.ReportEnded(story.key(run, task), outcome, 0, 0));
   }
 
-  /** Shrinks the budget, as if other namespaces had grown or a smaller server had joined. */
+  /** Shrinks the memory budget until namespace "alpha" uses this percentage of its limit. */
   private void shrinkUntilAlphaIsAt(int percent) {
     register(Story.WORKER, story.state.budget().bytes("alpha") * 125 / percent);
   }

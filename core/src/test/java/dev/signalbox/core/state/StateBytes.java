@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** A state as bytes, and back. */
+/** Converts a state to snapshot bytes and back. */
 final class StateBytes {
   private StateBytes() {}
 

@@ -116,7 +116,7 @@ final class StateFiller {
     return LocalDate.ofEpochDay(day) + "T00:00:00Z";
   }
 
-  /** Each consumer waits for a second input that never comes. */
+  /** Adds a dataset update that stays pending, because its consumers await a second dataset. */
   private Decision pending(int n) {
     String dataset = namespace + "/input";
     for (int consumer = 0; n == 0 && consumer < 20; consumer++) {

@@ -102,7 +102,7 @@ final class StateText {
     };
   }
 
-  /** As in {@code ops: 1 gathered, 0 owed}. */
+  /** Formats each channel's alerts, such as {@code ops: 1 gathered, 0 owed} (awaiting delivery). */
   private static String alerts(Alerts alerts) {
     return alerts.outboxes().stream()
         .map(
@@ -122,7 +122,6 @@ final class StateText {
     return String.join(", ", words);
   }
 
-  /** As in {@code nightly v2 paused}. */
   static String job(RegisteredJob job) {
     return job.name() + " v" + job.latest().number() + (job.paused() ? " paused" : "");
   }

@@ -52,7 +52,6 @@ final class Story {
     state = new State(level);
   }
 
-  /** Creates a state with one worker that has the given number of slots. */
   static Story withSlots(int slots) {
     return withSlots(slots, FeatureLevel.CURRENT);
   }
@@ -96,7 +95,7 @@ final class Story {
     throw new AssertionError(command + " gives " + decision);
   }
 
-  /** The reason for which the command is rejected. */
+  /** Applies a command that must be rejected, and returns the reason. */
   Decision.Reason reject(Command command) {
     Decision decision = apply(command);
     if (decision instanceof Decision.Rejected rejected) {
@@ -137,7 +136,7 @@ final class Story {
     return accepted.run().id();
   }
 
-  /** The run as it is, or as it ended. */
+  /** Returns the run, whether it is live or has ended. */
   Run run(RunId id) {
     Run run = state.run(id).orElseGet(() -> ended.get(id));
     if (run == null) {
@@ -203,7 +202,7 @@ final class Story {
     return state.run(id).map(run -> Reasons.of(state, run, _ -> true)).orElse(List.of());
   }
 
-  /** The effects that are due for all live attempts. */
+  /** The pending instructions to workers, for all live attempts. */
   static List<Effect> due(State state) {
     return state.workers().stream()
         .flatMap(worker -> state.dueEffects(worker.id()).stream())

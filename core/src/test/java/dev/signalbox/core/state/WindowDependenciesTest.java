@@ -19,9 +19,7 @@ import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * The job "report" comes after "orders". Both have a daily window, unless a test says otherwise.
- */
+/** The job "report" depends on "orders". By default, each run of both covers one day of data. */
 class WindowDependenciesTest {
   private static final long HOUR = 3_600_000;
   private static final long DAY = 24 * HOUR;
@@ -40,7 +38,7 @@ class WindowDependenciesTest {
             JobSpec.of(name, Story.task("a")), 0, schedule, List.of(after).toString(), ""));
   }
 
-  /** A tick at this day and hour, whose window is the previous day. */
+  /** A scheduled time at this day and hour, whose data interval is the previous day. */
   private static Tick tick(int day, int hour) {
     return new Tick(day * DAY + hour * HOUR, (day - 1) * DAY, day * DAY, 0);
   }

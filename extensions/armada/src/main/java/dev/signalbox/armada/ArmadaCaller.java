@@ -5,7 +5,7 @@ import io.grpc.Status;
 
 /** The permissions of one call's client. The server implements this. */
 public interface ArmadaCaller {
-  /** A pseudo queue name that only callers with access to all queues may use. */
+  /** Stands for all queues in {@link #allowedIn}. */
   String EVERY_QUEUE = "";
 
   /** Whether the caller may make this call for a queue. */
@@ -17,7 +17,7 @@ public interface ArmadaCaller {
   /** The error for a job in a forbidden queue. It does not reveal the queue. */
   Status deniedJob(String id);
 
-  /** The headers that may go to Armada. */
+  /** Returns the headers that may be forwarded to Armada. */
   Metadata forwarded(Metadata headers);
 
   /** Whether the server's own login to Armada may be used for this caller. */

@@ -26,10 +26,8 @@ public record ArmadaConfig(
 
   /** How the server authenticates to Armada. */
   public sealed interface Login {
-    /** No authentication. */
     record None() implements Login {}
 
-    /** A name and a password. */
     record Basic(String user, String password) implements Login {
       @Override
       public String toString() {

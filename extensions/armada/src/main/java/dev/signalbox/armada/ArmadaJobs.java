@@ -28,7 +28,7 @@ import java.util.logging.Logger;
 
 /** The module's entry point: wires the Armada job cache and the services that use it. */
 public final class ArmadaJobs implements AutoCloseable {
-  /** Some jobs have large pods. */
+  /** Armada's messages include pod specs, which can be large. */
   private static final int MESSAGE_BYTES_MAX = 64 * 1024 * 1024;
 
   /**
@@ -128,12 +128,11 @@ public final class ArmadaJobs implements AutoCloseable {
     return new JobServiceCalls(sets, caller);
   }
 
-  /** An internal service, only for other servers of the cluster. */
+  /** The internal service through which other servers of the cluster get job state changes. */
   public ServerServiceDefinition follow() {
     return follow.bindService();
   }
 
-  /** Armada's own API. */
   public ArmadaMethods armadaMethods() {
     return methods;
   }

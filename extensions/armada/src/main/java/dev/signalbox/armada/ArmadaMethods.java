@@ -21,7 +21,7 @@ import java.util.function.Function;
  * the cache can answer it.
  */
 public final class ArmadaMethods {
-  /** The methods that pollers call. */
+  /** The Armada methods that clients call to poll the status of jobs. */
   public static final List<String> POLLED = List.of(JobsApi.STATUS, JobsApi.ERRORS);
 
   private static final String PACKAGE = "api.";
@@ -38,7 +38,7 @@ public final class ArmadaMethods {
     this.queues = queues;
   }
 
-  /** Empty if the name is not in Armada's package. */
+  /** Returns a raw-bytes descriptor of the method; empty if it is not in Armada's package. */
   public static Optional<MethodDescriptor<byte[], byte[]>> named(String name) {
     return name.startsWith(PACKAGE)
         ? Optional.of(

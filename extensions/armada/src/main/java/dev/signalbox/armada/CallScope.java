@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 record CallScope(List<String> queues, List<String> jobs) {
   private static final String DETAILS = "api.Jobs/GetJobDetails";
 
-  /** A method that is not listed here may affect any queue. */
+  /** Parses the request. A method that is not listed here is assumed to affect every queue. */
   static CallScope of(String method, byte[] request) throws InvalidProtocolBufferException {
     if (method.equals(JobsApi.STATUS) || method.equals(JobsApi.ERRORS) || method.equals(DETAILS)) {
       // All three request types have the job ids in field 1.
@@ -67,8 +67,8 @@ record CallScope(List<String> queues, List<String> jobs) {
   }
 
   /**
-   * Removes the jobs whose queue was not checked from a response. Armada may have learned of such a
-   * job since it was asked for the queue.
+   * Removes from a response the jobs whose queue was not authorized. Armada may have learned of
+   * such a job after its queue was looked up.
    */
   byte[] restrict(String method, byte[] response, Set<String> checked)
       throws InvalidProtocolBufferException {

@@ -42,7 +42,7 @@ final class Credentials extends CallCredentials {
 
   @Override
   public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
-    // The executor given is the connection's own thread, which must not wait for a command.
+    // gRPC's executor here is the connection's I/O thread, and fetching a token can block.
     Thread.startVirtualThread(
         () -> {
           try {
@@ -64,7 +64,7 @@ final class Credentials extends CallCredentials {
         });
   }
 
-  /** Runs the command again when its token may be old. */
+  /** Gets tokens from an external command, and caches each one for a minute. */
   static final class TokenCommand {
     private static final long GOOD_FOR_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long TIMEOUT_SECONDS = 30;

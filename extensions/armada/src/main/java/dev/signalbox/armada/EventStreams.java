@@ -51,7 +51,6 @@ final class EventStreams implements AutoCloseable {
   private volatile long eventAgeSeconds;
   private volatile boolean closed;
 
-  /** The sources of events: Armada, and the other servers. */
   record Source(Channel armada, CallCredentials credentials, Peers peers) {}
 
   /** At most {@code streamsMax} streams are open at a time. */
@@ -63,7 +62,7 @@ final class EventStreams implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("signalbox-armada").daemon().unstarted(this::rounds);
   }
 
-  /** Starts streaming, including all job sets with live jobs. Call after the cursors are loaded. */
+  /** Starts the streams of all job sets with live jobs. Call after the saved state is loaded. */
   void begin() {
     cache.sets().stream()
         .filter(set -> set.live() > 0)
@@ -87,7 +86,7 @@ final class EventStreams implements AutoCloseable {
     return events.sum();
   }
 
-  /** How old the last event from Armada was when it came. */
+  /** The delay between the creation of Armada's last event and its arrival here. */
   long eventAgeSeconds() {
     return eventAgeSeconds;
   }
@@ -145,7 +144,6 @@ final class EventStreams implements AutoCloseable {
     stream.start();
   }
 
-  /** Ends the stream of a job set, if it has one. */
   void close(JobSet set) {
     Optional.ofNullable(streams.remove(set)).ifPresent(Stream::cancel);
   }

@@ -30,7 +30,9 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
   /** The interval of empty pages, which show that the stream is alive. */
   private static final long HEARTBEAT_MS = 5_000;
 
-  /** After this long without Armada, the stream ends so that the caller can try another server. */
+  /**
+   * If Armada is unreachable for this long, the stream ends so the caller can try another server.
+   */
   private static final long STALE_MS_MAX = 3_000;
 
   private final JobSets sets;
@@ -77,7 +79,6 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     }
   }
 
-  /** One caller's stream. */
   private final class PeerStream {
     private final JobSet set;
     private final ServerCallStreamObserver<FollowPage> caller;
@@ -100,7 +101,8 @@ final class FollowCalls extends ArmadaMembersGrpc.ArmadaMembersImplBase {
     }
 
     private void run() throws InterruptedException {
-      // Wait for the catch-up, or the caller would treat a partial history as complete.
+      // Wait until all past events are read, or the caller would take a partial history as
+      // complete.
       set.read().join();
       while (!caller.isCancelled()) {
         if (!sets.askAgain(set)) {

@@ -35,15 +35,14 @@ record Job(
 
   private static final int REASON_CHARS_MAX = 8 * 1024;
 
-  /** Whether the job is in a terminal state. */
   boolean ended() {
     return coarse == State.SUCCEEDED || coarse == State.FAILED || coarse == State.CANCELLED;
   }
 
   /**
    * Applies an event without updating the time and version. Returns this object if nothing changes.
-   * Events may be repeated, so only a returned lease or a retryable failure moves the state back,
-   * and a terminal state never changes.
+   * Events may be repeated, so the state moves back only if Armada requeues the job, after a
+   * returned lease or a retryable failure. A terminal state never changes.
    */
   Job after(EventMessage event) {
     if (ended()) {
@@ -88,7 +87,10 @@ record Job(
     };
   }
 
-  /** Keeps a key that was set by a relayed submission, which is more accurate than the event's. */
+  /**
+   * Marks the job as submitted. Keeps a {@link JobKey} that came from the proxied submit request,
+   * which is more accurate than the event's.
+   */
   private Job submitted(long name) {
     Job reached = reached(JobState.SUBMITTED);
     return key == 0 ? reached.named(name) : reached;
@@ -106,7 +108,6 @@ record Job(
     return in(how, State.FAILED, reason.isEmpty() ? event.getReason() : reason);
   }
 
-  /** Whether the reason was not truncated. */
   boolean isReasonWhole() {
     return reason.length() <= REASON_CHARS_MAX;
   }
@@ -121,7 +122,7 @@ record Job(
         : this;
   }
 
-  /** Sets the submitter's key, unless it is 0. */
+  /** Sets the hash of the job's client-chosen name, unless {@code newKey} is 0. */
   Job named(long newKey) {
     return newKey == 0 || newKey == key
         ? this
@@ -134,7 +135,6 @@ record Job(
         : new Job(next, nextCoarse, changedSeconds, key, bounded(why), version);
   }
 
-  /** Returns a copy with this change time and version. */
   Job at(long seconds, long newVersion) {
     return new Job(state, coarse, (int) seconds, key, reason, newVersion);
   }

@@ -41,7 +41,6 @@ final class JobCache {
     return Optional.ofNullable(sets.get(key));
   }
 
-  /** The job set of a job. */
   Optional<JobSet> jobSetOf(JobId job) {
     return Optional.ofNullable(setsByJob.get(job));
   }
@@ -86,13 +85,11 @@ final class JobCache {
     return set;
   }
 
-  /** Restores a saved job. */
   void restore(JobSet set, JobId id, Job job) {
     set.restore(id, job);
     setsByJob.put(id, set);
   }
 
-  /** Forgets all about a job set. */
   void forget(JobSet set) {
     sets.remove(set.key(), set);
     set.jobs().keySet().forEach(job -> setsByJob.remove(job, set));

@@ -4,12 +4,10 @@ import java.util.Arrays;
 
 /** A job's id. Armada's are ULIDs, which take a third of the memory of their text. */
 sealed interface JobId {
-  /** Parses an id. */
   static JobId of(String text) {
     return text.length() == Ulid.CHARS ? Ulid.parse(text) : new Text(text);
   }
 
-  /** The id in Armada's text form. */
   String text();
 
   /** 128 bits, written as 26 digits of 5 bits. */

@@ -28,7 +28,7 @@ final class JobQueries {
   private static final int JOBS_MAX = 10_000;
   private static final long WAIT_SECONDS_MAX = 60;
 
-  /** The delay for batching changes, which arrive in bursts and are cheaper than responses. */
+  /** Changes arrive in bursts. Waiting this long lets one response carry many of them. */
   private static final long GATHER_MS = 20;
 
   /** How soon a waiting caller sees that the server is stopping. */

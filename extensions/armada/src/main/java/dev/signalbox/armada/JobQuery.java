@@ -26,7 +26,6 @@ record JobQuery(Set<JobId> ids, Map<Long, String> keys) {
         || (job.key() != 0 && keys.containsKey(job.key()));
   }
 
-  /** Passes each matching job to the consumer. */
   void find(JobSet set, BiConsumer<JobId, Job> found) {
     if (!ids.isEmpty() && keys.isEmpty()) {
       ids.forEach(id -> set.job(id).ifPresent(job -> found.accept(id, job)));

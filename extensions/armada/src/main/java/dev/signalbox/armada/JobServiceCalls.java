@@ -52,7 +52,7 @@ final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
         .thenAccept(response -> answer(observer, response));
   }
 
-  /** Returns a terminal state immediately. Otherwise waits for the job set to catch up. */
+  /** Returns a terminal state immediately. Otherwise first waits for past events to be read. */
   private CompletableFuture<JobServiceResponse> status(JobSet set, JobId id) {
     return set.job(id)
         .filter(Job::ended)
@@ -60,7 +60,7 @@ final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
         .orElseGet(() -> sets.read(set).thenApply(read -> known(set, id)));
   }
 
-  /** Prefers a cached state to an error, so that a broken stream hides no state. */
+  /** Answers from the cache. A broken stream is reported as an error only for an unknown job. */
   private static JobServiceResponse known(JobSet set, JobId id) {
     Optional<Subscription.Stale> stale = set.subscription().stale();
     Optional<Job> known = set.job(id);

@@ -103,7 +103,7 @@ final class JobSet {
     return Collections.unmodifiableMap(jobs);
   }
 
-  /** Completes when the current or upcoming catch-up ends. */
+  /** Completes when the current or next stream has read all past events, or has failed. */
   CompletableFuture<Void> read() {
     return read;
   }
@@ -116,14 +116,14 @@ final class JobSet {
       changed |= subscription.knownMs() != before;
       if (!whole) {
         whole = true;
-        // Jobs that were hidden during the catch-up now count as changed.
+        // Jobs that were hidden while past events were being read now count as changed.
         jobs.replaceAll((id, job) -> job.ended() ? job : renewed(id, job));
       }
     }
     answer();
   }
 
-  /** Releases the queries that wait for the catch-up, even if it is incomplete. */
+  /** Unblocks the queries that wait for past events to be read, even if some are still unread. */
   void answer() {
     read.complete(null);
   }
@@ -134,7 +134,7 @@ final class JobSet {
     return news;
   }
 
-  /** Records that the idle stream was closed. The next query waits for a catch-up. */
+  /** Records that the idle stream was closed. The next query waits for the missed events. */
   void parked(long nowMs) {
     CompletableFuture<Void> earlier = read;
     read = new CompletableFuture<>();
@@ -247,13 +247,11 @@ final class JobSet {
     }
   }
 
-  /** Restores a saved job. */
   synchronized void restore(JobId id, Job job) {
     jobs.put(id, job.at(job.changedSeconds(), versions.incrementAndGet()));
     live += LIVE.contains(job.state()) ? 1 : 0;
   }
 
-  /** Restores the saved cursor and idle time. */
   synchronized void restore(String oldCursor, long oldQuietSinceMs) {
     cursor = oldCursor;
     quietSinceMs = oldQuietSinceMs;
@@ -266,7 +264,7 @@ final class JobSet {
     return live == 0 && nowMs - quietSinceMs > retentionMs && !subscription.wanted(nowMs);
   }
 
-  /** Takes what has changed since the last time; empty if nothing has. */
+  /** Returns and clears the unsaved changes; empty if there are none. */
   synchronized Optional<Unwritten> takeUnwritten() {
     if (!changed) {
       return Optional.empty();

@@ -63,7 +63,6 @@ final class JobSetList {
     return described.build();
   }
 
-  /** The cache's sizes and activity counters. */
   ArmadaFigures figures() {
     return ArmadaFigures.newBuilder()
         .setJobs(cache.jobs())
@@ -77,9 +76,8 @@ final class JobSetList {
   }
 
   /**
-   * Forgets a job set.
-   *
-   * @throws IllegalArgumentException if there is none of that name; the text is for the caller
+   * Evicts a job set from the caches of all servers.
+   * @throws IllegalArgumentException with a message for the caller, if there is no such job set
    */
   ForgetArmadaJobSetResponse forget(ForgetArmadaJobSetRequest request) {
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());

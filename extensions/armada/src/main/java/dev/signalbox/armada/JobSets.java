@@ -58,7 +58,7 @@ final class JobSets {
     return set.subscription().fresh(clock.millis());
   }
 
-  /** Completes when the job set has caught up, or the wait times out. */
+  /** Completes when the job set's past events have been read, or the wait times out. */
   CompletableFuture<Void> read(JobSet set) {
     CompletableFuture<Void> read = set.read();
     return read.isDone()
@@ -66,7 +66,7 @@ final class JobSets {
         : read.copy().completeOnTimeout(null, timeouts.holdMs(), TimeUnit.MILLISECONDS);
   }
 
-  /** Releases all queries that wait for a catch-up. */
+  /** Unblocks all queries that wait for past events to be read. */
   void wake() {
     cache.sets().forEach(JobSet::answer);
   }
@@ -103,7 +103,6 @@ final class JobSets {
     return forwarded;
   }
 
-  /** The error message for a full cache. */
   String noRoom() {
     return ErrorCode.ARMADA_CACHE_FULL.message(
         "%,d jobs are cached, which is the limit of armada.jobs; raise it, or shorten armada.retention"

@@ -19,6 +19,5 @@ public interface Peers {
   /** The server that streams the job set from Armada; empty if it is this server. */
   Optional<Peer> follower(String queue, String jobSet);
 
-  /** All other servers. */
   List<Channel> all();
 }

@@ -135,7 +135,7 @@ final class StateFile implements AutoCloseable {
     }
   }
 
-  /** Reads everything: each job set, and its jobs after it. */
+  /** Loads all saved job sets and their jobs into the cache. */
   void read(JobCache into) throws SQLException {
     try (Statement sets = connection.createStatement();
         PreparedStatement jobs =
@@ -207,7 +207,6 @@ final class StateFile implements AutoCloseable {
     statement.executeUpdate();
   }
 
-  /** Deletes a job set. */
   void forget(JobSet.Key key) throws SQLException {
     transaction(
         () -> {

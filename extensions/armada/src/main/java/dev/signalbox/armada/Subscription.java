@@ -9,7 +9,7 @@ import java.util.Optional;
  * random numbers from 0 to 1.
  */
 final class Subscription {
-  /** What is to be done about the stream. */
+  /** The next action to take on the event stream. */
   enum Step {
     NOTHING,
     /** Open or replace the stream: catch up from the cursor, then watch. */
@@ -56,7 +56,7 @@ final class Subscription {
   private boolean reading;
   private long openedMs;
 
-  /** When a silent stream is renewed, or given up. */
+  /** When a stream without messages is reopened, or treated as failed. */
   private long dueMs;
 
   private long retryMs;
@@ -98,7 +98,6 @@ final class Subscription {
     return stale.isEmpty() || Math.abs(nowMs - stale.get().brokenMs) < timeouts.freshMs;
   }
 
-  /** The next action for the stream. */
   synchronized Step next(long nowMs) {
     // Clamp the deadlines, in case the clock was set back.
     if (askedMs > nowMs) {
@@ -118,7 +117,7 @@ final class Subscription {
     return nowMs < dueMs ? Step.NOTHING : reading ? Step.GIVE_UP : Step.OPEN;
   }
 
-  /** Records that a catch-up has started. Fresh data briefly stays fresh. */
+  /** Records that a stream has begun to read missed events. A fresh cache stays so for freshMs. */
   synchronized void opened(long nowMs) {
     open = true;
     reading = true;
@@ -137,7 +136,6 @@ final class Subscription {
     stale = Optional.empty();
   }
 
-  /** Records that a message arrived. */
   synchronized void onReceived(long nowMs) {
     dueMs = Math.max(dueMs, nowMs + timeouts.silenceMs);
     if (reading) {
@@ -148,7 +146,7 @@ final class Subscription {
     }
   }
 
-  /** The cursor has advanced, so the back-off starts again even if the catch-up is unfinished. */
+  /** Resets the retry backoff, because the stream has delivered a new event. */
   synchronized void progressed() {
     failures = 0;
   }

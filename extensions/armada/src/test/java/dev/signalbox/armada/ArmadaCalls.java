@@ -11,7 +11,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Callable;
 
-/** Binds the bulk queries to gRPC, as the server's operation table does. */
+/** Serves the bulk job queries over gRPC, as the real server does. */
 final class ArmadaCalls extends ArmadaGrpc.ArmadaImplBase {
   private final ArmadaJobs jobs;
 

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The cache behind a port, in front of a scripted Armada. */
+/** Runs the job cache as a gRPC server, connected to a fake Armada. */
 final class Fixture implements AutoCloseable {
   static final Peers NO_PEERS =
       new Peers() {
@@ -172,7 +172,7 @@ final class Fixture implements AutoCloseable {
     return Optional.ofNullable(channel).orElseThrow();
   }
 
-  /** Asks as a poller of the old Job Service does. */
+  /** Queries a job's status through Armada's old Job Service API. */
   JobServiceResponse ask(String queue, String set, String job) {
     return JobServiceGrpc.newBlockingStub(channel())
         .getJobStatus(

@@ -21,7 +21,7 @@ final class JobSetTest {
     set.applyFromPeer(ID, new Job(state, coarse, seconds, 0, "", 0), 0);
   }
 
-  /** The scheduler's clock and the executor's differ. */
+  /** Armada's scheduler and executor stamp their events with different clocks. */
   @Test
   void laterPeerUpdateWinsRegardlessOfTimestamp() {
     applyFromPeer(JobState.RUNNING, State.RUNNING, 100);

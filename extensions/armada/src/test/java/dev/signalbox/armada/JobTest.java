@@ -51,7 +51,7 @@ final class JobTest {
         row(JobState.LEASED, State.SUBMITTED, SUBMITTED, QUEUED, LEASED),
         row(JobState.PENDING, State.SUBMITTED, SUBMITTED, QUEUED, LEASED, PENDING),
         row(JobState.RUNNING, State.RUNNING, SUBMITTED, RUNNING),
-        // The stream began in the middle.
+        // The stream has missed the job's first events.
         row(JobState.RUNNING, State.RUNNING, RUNNING),
         row(JobState.QUEUED, State.RUNNING, SUBMITTED, RUNNING, RETURNED),
         row(JobState.LEASED, State.RUNNING, SUBMITTED, RUNNING, RETURNED, LEASED),

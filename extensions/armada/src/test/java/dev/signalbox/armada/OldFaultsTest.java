@@ -174,7 +174,7 @@ final class OldFaultsTest {
     for (int i = 0; i < 20; i++) {
       fixture.armada.say(Q, SET, Events.succeeded("job" + i));
       await(State.SUCCEEDED, "job" + i);
-      // Between catching up and watching there is no stream to cut.
+      // Wait for the live stream, which opens only after the past events have been read.
       Fixture.until(() -> fixture.armada.streams() == 1);
       fixture.armada.cut();
     }

@@ -59,7 +59,7 @@ public final class HttpTask implements TaskType {
   @Override
   public void run(TaskContext context) throws IOException, InterruptedException {
     HttpRequest request = request(context);
-    // The path and the query may have credentials, as those of webhooks do.
+    // Messages omit the path and the query, which may contain credentials, as webhook URLs do.
     String subject = request.method() + " " + origin(request.uri());
     int status;
     try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(Duration.ofSeconds(CONNECT_SECONDS)).build()) {
@@ -97,7 +97,7 @@ public final class HttpTask implements TaskType {
     return request.build();
   }
 
-  /** Follows the redirects of reads. The JDK would send headers such as API keys to any host. */
+  /** Follows GET and HEAD redirects by hand: the JDK would send API key headers to any host. */
   private static HttpResponse<InputStream> send(HttpClient client, HttpRequest first) throws IOException, InterruptedException {
     boolean reads = first.method().matches("GET|HEAD") && first.bodyPublisher().filter(body -> body.contentLength() != 0).isEmpty();
     HttpRequest request = first;
@@ -123,7 +123,7 @@ public final class HttpTask implements TaskType {
         return target;
       }
     } catch (URISyntaxException ignored) {
-      // Its message would quote the location, which may be a signed URL.
+      // The exception's message would quote the location, which may be a signed URL.
     }
     throw new IOException("a redirect has an invalid target, or one without TLS");
   }
@@ -131,7 +131,7 @@ public final class HttpTask implements TaskType {
   /** The file appears only when it is complete. */
   private static long save(InputStream body, Path file) throws IOException {
     Path part = Files.createDirectories(Objects.requireNonNull(file.getParent())).resolve("." + UUID.randomUUID() + ".part");
-    // For a timeout or a cancellation.
+    // Cleans up if the process is terminated by a timeout or a cancellation.
     part.toFile().deleteOnExit();
     try {
       long bytes = Files.copy(body, part);

@@ -30,13 +30,17 @@ record AirflowFile(String text, String dag, String checksum, String body) {
     return parse(HEADER.formatted(Cells.printable(dag.id()), checksumOf(body)) + "\n" + body);
   }
 
-  /** The same text with a comment on its sources after the header, in place of an earlier one. */
+  /**
+   * Returns the text with this comment after the header. It replaces any earlier list of sources.
+   */
   String withSources(String comment) {
     Matcher header = HEADER_LINE.matcher(ImportedSources.without(text));
     return header.replaceFirst(line -> Matcher.quoteReplacement(line.group() + comment));
   }
 
-  /** Editors and git may change the line endings and the encoding, which is not an edit. */
+  /**
+   * Normalizes line endings and encoding, so that changes by editors or git are not seen as edits.
+   */
   static AirflowFile read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = TextEncoding.toUtf8(in.readNBytes(2 * JobFile.BYTES_MAX));

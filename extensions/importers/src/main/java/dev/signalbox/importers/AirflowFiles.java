@@ -35,7 +35,9 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
     UNCHANGED,
     /** The file was edited and is left unchanged. The translation has not changed since. */
     EDITED,
-    /** The file is left unchanged, although it lacks the current translation. */
+    /**
+     * The file is not overwritten: both it and its DAG have changed, or it is not from this DAG.
+     */
     CONFLICT,
     INVALID
   }

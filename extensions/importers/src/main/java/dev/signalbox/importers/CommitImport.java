@@ -48,7 +48,7 @@ record CommitImport(ImportExtension.SyncSettings settings) {
     new AirflowReport(ImportExtension.SYNCED_JOBS, false, files.jobs(), List.of(), problems, translation.notes(), needs)
         .text()
         .lines()
-        // Each import starts without files, so only the sync knows which jobs are new.
+        // Remove the "new" markers: the output directory starts empty, so every job looks new.
         .filter(line -> !line.startsWith("+ "))
         .map(line -> line.replaceFirst("^(\\d+ jobs?) \\(\\d+ new\\)", "$1"))
         .forEach(log);

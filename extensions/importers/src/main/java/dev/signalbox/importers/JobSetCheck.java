@@ -64,7 +64,7 @@ final class JobSetCheck {
                 named.add(name);
                 return name;
               });
-      // The message of a cycle also names datasets.
+      // Take the first name that is a job: a cycle's message also names datasets.
       Optional<RegisteredJob> first =
           named.stream().map(rest::get).flatMap(Optional::stream).findFirst();
       if (problem.isEmpty() || first.isEmpty()) {

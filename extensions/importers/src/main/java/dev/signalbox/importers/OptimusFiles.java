@@ -22,10 +22,6 @@ final class OptimusFiles {
   private final Terminal terminal;
   private final Path directory;
 
-  /**
-   * Creates a reader.
-   * @param directory the base directory for relative paths
-   */
   OptimusFiles(Terminal terminal, Path directory) {
     this.terminal = terminal;
     this.directory = directory;

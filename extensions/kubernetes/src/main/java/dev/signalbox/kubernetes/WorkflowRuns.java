@@ -33,7 +33,10 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Gives the Argo engine access to runs in this server's state, which is wired after the worker. */
+/**
+ * Gives the Argo engine access to runs. {@code server} is a future, because the worker is created
+ * before the server's state.
+ */
 record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) implements Runs {
   private Run run(AttemptKey key) {
     return server
@@ -79,8 +82,8 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
       return List.of();
     }
     Action.Sql sql = database.sql();
-    // Do not split SQL with a setup or files: each step would repeat the setup and lack earlier
-    // files.
+    // Keep SQL with setup statements or artifacts in one step. Each step is a new pod, which would
+    // repeat the setup and lack the files of earlier steps.
     List<Integer> all =
         sql.setup().isEmpty()
                 && task.files().artifacts().isEmpty()

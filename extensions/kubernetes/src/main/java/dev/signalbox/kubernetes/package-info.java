@@ -1,4 +1,7 @@
-/** Connects the engine for pods and workflows to a worker, its server and the doctor. Must not know other engines. */
+/**
+ * Connects the Kubernetes and Argo engine to a worker, its server and {@code signalbox doctor}.
+ * Must not know other engines.
+ */
 @NullMarked
 package dev.signalbox.kubernetes;
 

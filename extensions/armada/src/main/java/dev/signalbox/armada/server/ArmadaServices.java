@@ -120,7 +120,7 @@ record ArmadaServices(ArmadaJobs jobs) implements ApiExtension.Handlers {
     return new QueueAccess(caller, Role.VIEWER);
   }
 
-  /** The totals cover all queues, so they need the role in all of them. */
+  /** Filters the list by the caller's queues. Totals are shown only with access to all queues. */
   private static ListArmadaJobSetsResponse visible(
       ListArmadaJobSetsResponse all, QueueAccess access) {
     return access.allowedIn(ArmadaCaller.EVERY_QUEUE)

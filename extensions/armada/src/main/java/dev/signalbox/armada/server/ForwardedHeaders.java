@@ -11,7 +11,9 @@ import java.util.regex.Pattern;
 final class ForwardedHeaders {
   private static final String AUTHORIZATION = "authorization";
 
-  /** A caller's own login to Armada, when {@code authorization} has the Signalbox token. */
+  /**
+   * The header with a caller's Armada login, when {@code authorization} has the Signalbox token.
+   */
   private static final String ARMADA_AUTHORIZATION = "armada-authorization";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9._-]+");

@@ -16,7 +16,7 @@ import io.grpc.Status;
  * @param role what the call needs
  */
 record QueueAccess(Caller caller, Role role) implements ArmadaCaller {
-  /** A queue whose name is no valid namespace needs the role in all namespaces. */
+  /** The namespace that controls access to the queue; all namespaces if the name is invalid. */
   private static String namespace(String queue) {
     return Bounds.isName(queue) ? queue : Grants.EVERY;
   }

@@ -32,11 +32,10 @@ public final class Crontab {
   private static final Pattern ZONE_PREFIX =
       Pattern.compile("(?:CRON_)?TZ=([^\\s\"']++)\\s++(?=[\\d*?@])");
 
-  /** These configure the daemon. A command gets them only if it mentions them. */
+  /** Variables that configure cron itself. A command gets one only if it mentions the name. */
   private static final Set<String> DAEMON_VARIABLES =
       Set.of("MAILTO", "MAILFROM", "CRON_TZ", "RANDOM_DELAY");
 
-  /** The kind of crontab. */
   public enum Format {
     /** Detected from the content. */
     AUTO,
@@ -51,9 +50,8 @@ public final class Crontab {
 
   /**
    * The machine that the crontab is from.
-   *
-   * @param home of the crontab's owner
-   * @param homes of all users, by name
+   * @param home the home directory of the crontab's owner
+   * @param homes the home directories of all users, by name
    * @param hasProgram whether a name is found on the {@code PATH}
    */
   public record Machine(
@@ -102,7 +100,7 @@ public final class Crontab {
         List.copyOf(crontab.jobs), List.copyOf(crontab.problems), List.copyOf(crontab.warnings));
   }
 
-  /** Decodes each line separately, because cron reads bytes and editors may have mixed them. */
+  /** Decodes each line separately, because one crontab may mix UTF-8 and Latin-1 lines. */
   private SortedMap<Integer, String> activeLines(byte[] content) {
     SortedMap<Integer, String> lines = new TreeMap<>();
     int number = 0;

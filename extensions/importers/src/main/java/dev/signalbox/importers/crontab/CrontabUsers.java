@@ -68,7 +68,7 @@ final class CrontabUsers {
     if (isProgram(word) && !isUser(word)) {
       return Optional.empty();
     }
-    // Many users are also programs, such as backup, mail and sync, so the whole file decides.
+    // Names such as backup and mail are both users and programs, so consult the other lines.
     if (hasHeading || COMMON_USERS.contains(word) || (hasLineWithUser && !hasLineWithoutUser)) {
       return Optional.of(word);
     }

@@ -57,7 +57,7 @@ public final class OptimusFields {
     }
   }
 
-  /** Reports keys that a map has twice. */
+  /** Reports duplicate map keys. */
   static void checkKeys(YamlNode node, Problems problems) {
     if (node instanceof YamlNode.Sequence list) {
       list.items().forEach(item -> checkKeys(item, problems));
@@ -132,7 +132,6 @@ public final class OptimusFields {
     return ms.isPresent() ? Spans.text(ms.getAsLong()) : text;
   }
 
-  /** The keys of this map. */
   List<String> keys() {
     return node instanceof YamlNode.Mapping map
         ? map.entries().stream().map(entry -> entry.key().text()).toList()
@@ -145,7 +144,7 @@ public final class OptimusFields {
     return new OptimusFields(join(path, key), node(key).orElse(none), notes);
   }
 
-  /** The maps of a list. */
+  /** The fields of each item in the list under this key. */
   List<OptimusFields> items(String key) {
     List<OptimusFields> items = new ArrayList<>();
     if (node(key).orElse(null) instanceof YamlNode.Sequence list) {
@@ -192,7 +191,6 @@ public final class OptimusFields {
     }
   }
 
-  /** Adds an import note for the field. */
   void note(String key, String what) {
     notes.put(join(path, key), what);
   }

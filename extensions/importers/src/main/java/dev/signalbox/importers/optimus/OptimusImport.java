@@ -41,7 +41,7 @@ public final class OptimusImport {
    * @param notes the points to review, each with its field
    */
   public record ImportedJob(String name, Map<String, byte[]> files, List<String> notes) {
-    /** The job file among its files. */
+    /** The name of the job file in {@code files}. */
     public String file() {
       return JobFile.fileName(FullName.name(name));
     }
@@ -77,7 +77,7 @@ public final class OptimusImport {
       SortedMap<String, byte[]> files, Map<String, byte[]> plugins, long startMs) {
     OptimusImport project = new OptimusImport(files);
     plugins.forEach(project::plugin);
-    // Without its configuration, all jobs would be in the wrong namespace.
+    // If optimus.yaml is unreadable, import nothing: all jobs would get the wrong namespace.
     if (project.readConfig()) {
       files.forEach(project::file);
     }
@@ -174,7 +174,7 @@ public final class OptimusImport {
     }
   }
 
-  /** The parent files of a specification, nearest first. */
+  /** The {@code this.yaml} files that a job specification inherits from, nearest first. */
   private List<String> parents(String path) {
     List<String> parents = new ArrayList<>();
     String directory = path;

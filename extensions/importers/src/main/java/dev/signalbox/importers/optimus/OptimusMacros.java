@@ -93,12 +93,12 @@ final class OptimusMacros {
     return isTemplate;
   }
 
-  /** Whether job file references can express the whole text. */
+  /** Whether {@code ${...}} references can express the whole text, without a Jinja template. */
   boolean isReferences() {
     return !needsTemplate;
   }
 
-  /** The text with references. */
+  /** The text with its macros translated to {@code ${...}} references. */
   String references() {
     return references.toString();
   }
@@ -113,7 +113,6 @@ final class OptimusMacros {
     return unknown;
   }
 
-  /** The secrets that the text references. */
   Set<String> secrets() {
     return secrets;
   }

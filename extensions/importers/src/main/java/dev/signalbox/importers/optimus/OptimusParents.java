@@ -117,7 +117,7 @@ final class OptimusParents {
     return all;
   }
 
-  /** What an item of a list is called. */
+  /** The name by which a list item is matched: the value of its first key in {@link #NAMES}. */
   static Optional<String> name(YamlNode item) {
     if (item instanceof YamlNode.Mapping map) {
       for (String key : NAMES) {

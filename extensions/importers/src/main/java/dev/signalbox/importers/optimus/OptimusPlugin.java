@@ -65,7 +65,7 @@ record OptimusPlugin(
     return value.isEmpty() ? read.apply(versions.map("default")) : value;
   }
 
-  /** A map, or a list of names with values. */
+  /** Reads default values, written either as a map or as a list of name and value pairs. */
   private static Map<String, String> defaults(OptimusFields file, String key) {
     Map<String, String> defaults = new LinkedHashMap<>(file.map(key).texts());
     for (OptimusFields item : file.items(key)) {

@@ -43,7 +43,7 @@ final class OptimusSchedule {
     return !times(text).isEmpty();
   }
 
-  /** The schedule's keys for an interval; none if Optimus would not accept it. */
+  /** Converts an Optimus interval to job file schedule keys; empty if Optimus would reject it. */
   private static Map<String, String> times(String interval) {
     List<String> fields = CronSyntax.fields(interval);
     try {

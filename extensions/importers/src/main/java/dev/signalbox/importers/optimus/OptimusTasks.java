@@ -97,7 +97,7 @@ final class OptimusTasks {
     return type.equals("pre") || type.equals("fail") ? type : "post";
   }
 
-  /** Hooks of one kind run side by side, unless one depends on another. */
+  /** Adds the dependencies that a hook's plugin declares. Other hooks run in parallel. */
   private void order(String hook, String task, Map<String, String> others) {
     OptimusPlugin plugin = plugins.get(hook);
     if (plugin != null) {

@@ -231,7 +231,7 @@ class CrontabTest {
     assertThat(script(imported.jobs().getFirst())).isEqualTo(command + "\n");
   }
 
-  /** Without the wait, the shell would exit long before the file exists. */
+  /** Without the script's added {@code wait}, the shell would exit before the file exists. */
   @ParameterizedTest
   @CsvSource({"'sh work &', 0", "'sh work &>/dev/null', 0", "'sh work & false', 1"})
   void theScriptOutlastsItsBackgroundProcesses(String command, int code, @TempDir Path directory)

@@ -38,7 +38,6 @@ record RunWorkflow(Workflow resource) {
   /** An annotation that Argo's UI displays. */
   private static final String DESCRIPTION = "workflows.argoproj.io/description";
 
-  /** Creates a workflow without steps. */
   static RunWorkflow empty(String name, Map<String, String> labels, String title) {
     ObjectNode spec = JsonNodeFactory.instance.objectNode().put("entrypoint", DAG);
     spec.putObject("ttlStrategy").put("secondsAfterCompletion", KEPT.toSeconds());
@@ -175,7 +174,7 @@ record RunWorkflow(Workflow resource) {
     return !List.of("", "Pending").contains(status().path("phase").asText());
   }
 
-  /** Whether {@link #overrideDefaults} has something to do. */
+  /** Whether Argo's controller has added a default timeout or retries to the workflow. */
   boolean hasHarmfulDefaults() {
     return !spec().at("/templateDefaults/timeout").asText(NO_TIMEOUT).equals(NO_TIMEOUT)
         || retryStrategies().anyMatch(each -> !each.path("limit").asText().equals("0"));

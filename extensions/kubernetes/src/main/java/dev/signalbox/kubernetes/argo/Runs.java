@@ -18,7 +18,7 @@ public interface Runs {
   /** Returns the finished upstream tasks of the attempt's task. */
   List<String> before(AttemptKey key);
 
-  /** The first statement of each step of a SQL program; nothing for any other task. */
+  /** The number of the first SQL statement of each workflow step; empty for other tasks. */
   List<Integer> steps(AttemptKey key);
 
   /** How many steps the run has if each of its tasks on Argo runs once. */

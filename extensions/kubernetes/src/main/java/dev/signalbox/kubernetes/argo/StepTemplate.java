@@ -52,7 +52,7 @@ record StepTemplate(ObjectNode json) {
     return steps;
   }
 
-  /** Makes the pod meet {@code restricted}, including the containers that Argo adds to it. */
+  /** Applies the Pod Security Standard {@code restricted}, also to Argo's own containers. */
   static Pod restricted(Pod pod, boolean anyUser) {
     PodSpec spec = PodSecurity.restrict(pod, anyUser).getSpec();
     spec.getInitContainers().addFirst(executor("init"));

@@ -77,9 +77,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
         : UnaryOperator.identity();
   }
 
-  /**
-   * Withdraws the steps of earlier attempts, which can remain if a worker was lost during a stop.
-   */
+  /** Disables the steps of earlier attempts, which remain if a worker was lost during a stop. */
   private void withdrawEarlier() {
     workflows.change(
         key.run(),
@@ -215,7 +213,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
   }
 
   /**
-   * Withdraws the steps, because Argo would recreate a pod that was deleted before it saw it run.
+   * Handles a failed step. Disables the attempt's steps, because Argo recreates a pod that is
+   * deleted before Argo has seen it run.
    */
   @Override
   public Outcome failed(int index, Outcome outcome) {

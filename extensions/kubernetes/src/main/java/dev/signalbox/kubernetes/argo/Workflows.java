@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages a Signalbox cluster's Argo workflows. Every server watches the unsettled workflows and
- * periodically reconciles them with their runs, so a crash loses no change.
+ * Manages a Signalbox cluster's Argo workflows. Every server watches a workflow until both it and
+ * its run have ended, and periodically reconciles the two, so a crash loses no change.
  */
 public final class Workflows implements Workload.Kind {
   static final String STOPPED = "the workflow was stopped in Argo";
@@ -190,7 +190,7 @@ public final class Workflows implements Workload.Kind {
     }
   }
 
-  /** A copy of the parts that we change. */
+  /** Copies the workflow's spec and annotations, to detect whether an update changed them. */
   private static List<Object> ours(Workflow workflow) {
     return List.of(
         workflow.getSpec().deepCopy(), Map.copyOf(workflow.getMetadata().getAnnotations()));

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterConnection implements AutoCloseable {
   private static final int CALL_RETRIES = 3;
 
-  /** Keeps a plugin that fails, or whose token is rejected, from running for every request. */
+  /** Keeps a failing credential plugin from running for every request. */
   private static final Duration RELOAD_INTERVAL_MIN = Duration.ofSeconds(1);
 
   /** The kubeconfig gives no credentials. The message is for users. */
@@ -61,7 +61,7 @@ final class ClusterConnection implements AutoCloseable {
     this.connected = connected;
   }
 
-  /** May wait for the library to load, or for a credential plugin. */
+  /** Returns the client. May block while the client library loads or a credential plugin runs. */
   synchronized KubernetesClient client() {
     refresh();
     KubernetesClient current = client;
@@ -80,7 +80,7 @@ final class ClusterConnection implements AutoCloseable {
   private void refresh() {
     boolean stale = rejected || credentials.expires().isBefore(Instant.now());
     if (stale && !closed && !loading && System.nanoTime() - nextLoadNs >= 0) {
-      // A new client asks for the token while it is set up.
+      // Prevents recursion: a new client asks for the token while it is being built.
       loading = true;
       problem = load();
       loading = false;
@@ -159,7 +159,7 @@ final class ClusterConnection implements AutoCloseable {
     }
   }
 
-  /** Does not wait for a plugin that is running. */
+  /** Not synchronized, so that it does not wait for a running credential plugin. */
   @Override
   public void close() {
     closed = true;

@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Decides when to abandon a silent stream that follows a pod. Each stream needs its own. */
+/** Decides when to abandon a pod's output stream that sends no data. One instance per stream. */
 final class FollowTimeout implements Predicate<Duration> {
-  /** The stream is then opened again, in case its connection was dropped. */
+  /** A running pod's stream is reopened after this much silence, in case it was disconnected. */
   private static final Duration WHILE_RUNNING = Duration.ofMinutes(2);
 
-  /** Counted from the pod's end, because the log of a deleted pod cannot be read again. */
+  /**
+   * The silence allowed after the pod's end. Earlier silence does not count, because the log of a
+   * deleted pod cannot be read again.
+   */
   private static final Duration AFTER_END = Duration.ofSeconds(2);
 
   private final BooleanSupplier podHasEnded;
@@ -26,7 +29,7 @@ final class FollowTimeout implements Predicate<Duration> {
       return silence.compareTo(WHILE_RUNNING) > 0;
     }
     if (silence.compareTo(silenceBeforeEnd) < 0) {
-      // Data has arrived since the end.
+      // Data has arrived since the pod ended.
       silenceBeforeEnd = Duration.ZERO;
     }
     return silence.minus(silenceBeforeEnd).compareTo(AFTER_END) > 0;

@@ -33,7 +33,7 @@ final class GuardedStream extends FilterInputStream {
     return guarded(in::read);
   }
 
-  /** A read that was given up may still write to the buffer. */
+  /** After a timeout, the abandoned read may still write to {@code bytes}. */
   @Override
   public int read(byte[] bytes, int from, int count) throws IOException {
     return guarded(() -> in.read(bytes, from, count));
@@ -45,7 +45,7 @@ final class GuardedStream extends FilterInputStream {
     return await(task, giveUp);
   }
 
-  /** Waits for a result, and cancels it when giving up. */
+  /** Waits for the future, and cancels it once {@code giveUp} returns true. */
   static <T> T await(Future<T> result, Predicate<Duration> giveUp) throws IOException {
     long startNs = System.nanoTime();
     try {

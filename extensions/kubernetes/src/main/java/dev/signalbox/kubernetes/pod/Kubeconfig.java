@@ -77,7 +77,7 @@ record Kubeconfig(Config client, Cluster cluster, AuthInfo user, Path directory)
     if (!text(context.getUser()).isEmpty()) {
       NamedAuthInfo named = find("user", context.getUser(), users, NamedAuthInfo::getName);
       user = Objects.requireNonNullElse(named.getUser(), user);
-      // Otherwise the library would run the plugin itself.
+      // Otherwise the client library would run the credential plugin itself.
       named.setUser(user.edit().withExec(null).build());
     }
     Config client = Config.empty();
@@ -96,7 +96,7 @@ record Kubeconfig(Config client, Cluster cluster, AuthInfo user, Path directory)
         .orElseThrow(() -> new IOException("%s \"%s\" is not defined".formatted(kind, name)));
   }
 
-  /** The library would choose by the proxy's scheme, and bypass an HTTP proxy for HTTPS. */
+  /** Uses the proxy for both HTTP and HTTPS. The client library would bypass it for HTTPS. */
   private void applyProxy() throws IOException {
     String proxy = text(cluster.getProxyUrl());
     if (proxy.isEmpty()) {

@@ -151,7 +151,7 @@ public final class KubernetesEngine implements Engine {
     return true;
   }
 
-  /** The name of an attempt's own pod, or of the one that it adopts. */
+  /** The name of the attempt's pod, which it may have taken over from an earlier attempt. */
   private String pod(AttemptKey key) {
     Adoption adoption = adoptions.get(key);
     return owner.pod(key, adoption == null ? key.number() : adoption.number());
@@ -172,7 +172,7 @@ public final class KubernetesEngine implements Engine {
       return;
     }
     String name = pod(order.key());
-    // This worker may have been declared lost, and now be adopting its own earlier attempt's pod.
+    // If this worker was declared lost, the new attempt may take over a pod that it still tracks.
     attempts.forEach(
         (key, earlier) -> {
           if (key.number() < order.key().number() && earlier.name().equals(name)) {
@@ -214,7 +214,8 @@ public final class KubernetesEngine implements Engine {
   }
 
   /**
-   * Pods outlive the lease so that other workers can adopt them, but expired orders create none.
+   * Extends the worker's lease. An attempt whose lease has expired creates no pod, but existing
+   * pods keep running so that other workers can take them over.
    */
   @Override
   public void renew(long endNs) {

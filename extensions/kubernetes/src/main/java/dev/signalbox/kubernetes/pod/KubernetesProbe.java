@@ -41,12 +41,11 @@ public final class KubernetesProbe {
   }
 
   /**
-   * What the API server has said. A permission reads like "create pods/exec".
-   *
+   * The result of the probe. A permission reads like "create pods/exec".
    * @param denied the missing permissions that every pod needs
    * @param deniedForFiles those that only artifacts, large assets, large results and token files
-   *     need
-   * @param deniedForArgo those that only Argo needs; empty if Argo was not asked about
+   * need
+   * @param deniedForArgo those that only Argo needs; empty if Argo was not checked
    */
   public record Facts(
       String version,
@@ -64,8 +63,7 @@ public final class KubernetesProbe {
   }
 
   /**
-   * Uses a new connection.
-   *
+   * Queries the API server's version and permissions, on a new connection.
    * @throws IOException with a message for users
    */
   public static Facts ask(KubernetesConfig place, boolean argo) throws IOException {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class PodAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(PodAttempt.class);
 
-  /** How often a forbidden call is tried, which takes half a minute. */
+  /** The most tries of a call that Kubernetes denies. Together they take half a minute. */
   private static final int REJECTIONS_MAX = 25;
 
   /** The interval between polls for a step's pod, which is far less than a pod's start-up. */
@@ -77,7 +77,7 @@ final class PodAttempt {
   private final PodNote note;
   private final AttemptThread thread;
 
-  /** Empty once the workload exists. */
+  /** The Kubernetes objects to create; empty once they exist. */
   private Optional<PodSpecs> specs = Optional.empty();
 
   private Optional<Adoption> adoption = Optional.empty();
@@ -116,7 +116,7 @@ final class PodAttempt {
     return this;
   }
 
-  /** Continues with a workload that was created before the worker restarted. */
+  /** Resumes watching pods that were created before the worker restarted. */
   PodAttempt resume() {
     note.get().stop().ifPresent(as -> stop(as, TaskSpec.GRACE_MS_DEFAULT));
     thread.start();
@@ -202,7 +202,7 @@ final class PodAttempt {
     throw new InterruptedException();
   }
 
-  /** The end of the attempt if this error persists. */
+  /** The attempt's outcome if this permission or credential error persists; empty otherwise. */
   private Optional<Outcome> rejection(Exception error) {
     if (!(error instanceof KubernetesClientException e)) {
       return Optional.empty();
@@ -214,7 +214,7 @@ final class PodAttempt {
               "the account lacks a permission listed in docs/kubernetes-role.yaml: %s"
                   .formatted(Pods.errorMessage(e))));
     }
-    // A pod that exists keeps running, and is worth waiting for.
+    // Give up only if no pod exists yet. An existing pod keeps running without our credentials.
     return Pods.lacksCredentials(e) && specs.isPresent() && adoption.isEmpty()
         ? Optional.of(Outcome.lost(ErrorCode.CONTAINER_FORBIDDEN, cause(e)))
         : Optional.empty();
@@ -293,7 +293,7 @@ final class PodAttempt {
           ErrorCode.CONTAINER_REJECTED, "Kubernetes rejected the pod: " + said);
     }
     specs = Optional.empty();
-    // A stop during the creation may have found no workload.
+    // Repeat a stop request that arrived before the pods existed.
     stopIfAsked();
   }
 
@@ -368,7 +368,10 @@ final class PodAttempt {
     }
   }
 
-  /** Reports a reason once. The part after its colon has changing numbers, and is not compared. */
+  /**
+   * Reports why the pod is pending, once per reason. Text after the colon has changing numbers, and
+   * is not compared.
+   */
   private void waits(String why, PodOutput output) throws InterruptedException {
     String reason = why.split(":", 2)[0];
     if (!reason.equals(reportedReason) && thread.requestedStop().isEmpty()) {

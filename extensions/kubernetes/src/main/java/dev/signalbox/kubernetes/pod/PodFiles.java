@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies files into a running pod and out of it, through exec, beside the thread that reads its
- * log. A shell wrapper holds the program back until its files are there, and the container until
- * its artifacts are stored. All progress is kept in the pod, so any worker can continue.
+ * Copies files into and out of a running pod through the exec API, on its own thread. A shell
+ * wrapper delays the program until its files have arrived, and keeps the container alive until its
+ * artifacts are stored. All progress is kept in the pod, so any worker can continue.
  */
 final class PodFiles implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodFiles.class);
@@ -66,7 +66,7 @@ final class PodFiles implements AutoCloseable {
       """
           .formatted(ENDED, COLLECTED);
 
-  /** Exec cannot close standard input, so head ends it. */
+  /** The exec API cannot close stdin, so {@code head -c} gives tar its end of file. */
   private static final String UNPACK =
       "mkdir -p \"$1\" && cd \"$1\" && head -c \"$2\" | tar -xof -";
 
@@ -94,7 +94,7 @@ final class PodFiles implements AutoCloseable {
   private volatile boolean closed;
   private volatile String failure = "";
 
-  /** Creates the copier. {@code mayWork} is false while another worker may have adopted the pod. */
+  /** {@code mayWork} returns false while another worker may have taken over the pod. */
   PodFiles(Pods pods, String pod, Workspace workspace, BooleanSupplier mayWork) {
     this.pods = pods;
     this.pod = pod;

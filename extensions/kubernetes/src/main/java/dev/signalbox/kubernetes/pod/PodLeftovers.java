@@ -32,7 +32,8 @@ final class PodLeftovers implements AutoCloseable {
   private final ScheduledExecutorService thread = new Scheduler("pod-leftovers");
 
   /**
-   * This worker's pods that had no attempt at the last scan. They can be adopted until the next.
+   * This worker's pods that had no attempt at the last scan. The next scan deletes them, unless an
+   * attempt has taken them over.
    */
   private Set<String> unwanted = Set.of();
 
@@ -59,7 +60,7 @@ final class PodLeftovers implements AutoCloseable {
     var _ = thread.scheduleWithFixedDelay(this::endOrphans, 0, RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Removes a workload asynchronously, once the API server is available. */
+  /** Removes an attempt's Kubernetes objects in the background, retrying during an outage. */
   void remove(Workload workload) {
     thread.execute(() -> tryRemove(workload));
   }
@@ -75,7 +76,7 @@ final class PodLeftovers implements AutoCloseable {
     }
   }
 
-  /** A run may have been cancelled while its pod had no worker. */
+  /** Deletes the pods of ended runs. A run can be cancelled while no worker watches its pod. */
   private void endOrphans() {
     try {
       for (Pod pod : pods.watched()) {

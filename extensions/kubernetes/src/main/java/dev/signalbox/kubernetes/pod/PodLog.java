@@ -64,7 +64,7 @@ final class PodLog {
   /** The delay between the writing and the reading of the last line. */
   private Duration lag = Duration.ZERO;
 
-  /** The log begins later than it did: its oldest part was dropped. */
+  /** Thrown if log rotation has dropped the first lines since the log was last read. */
   static final class ShortenedException extends IOException {
     private static final long serialVersionUID = 1;
   }

@@ -43,7 +43,10 @@ final class PodOutput implements AutoCloseable {
   private OutputWriter writer;
   private PodLog log;
 
-  /** Whether the SQL program may be waiting with a spool file. After a restart this is unknown. */
+  /**
+   * Whether the pod's SQL program may still wait for its result file to be deleted. Starts as true,
+   * because a restarted worker cannot know.
+   */
   private boolean mayWait = true;
 
   /** Shared by all reads, because a line may be split between two of them. */
@@ -83,7 +86,7 @@ final class PodOutput implements AutoCloseable {
   /** Writes a Signalbox status line to the attempt's stderr. */
   void say(String what) throws InterruptedException {
     if (note.get().progress().offset() >= 0) {
-      // When a SQL log is reread, this line would be counted as the program's output.
+      // Write nothing: when the SQL log is reread, the line would count as the program's output.
       return;
     }
     byte[] line = ("signalbox: " + what + "\n").getBytes(StandardCharsets.UTF_8);
@@ -97,7 +100,7 @@ final class PodOutput implements AutoCloseable {
     tools.listener().output(key, bytes);
   }
 
-  /** Reads all that a pod writes, until it is over. */
+  /** Copies the pod's log until the pod has ended. */
   void read(WatchedPod pod) throws CannotRunException, IOException, InterruptedException {
     boolean followed = false;
     int tries = 0;
@@ -229,7 +232,7 @@ final class PodOutput implements AutoCloseable {
     }
   }
 
-  /** Deletes the spool file, which lets the SQL program exit now that its results are stored. */
+  /** Deletes the result file in the pod, which signals the SQL program that it may exit. */
   private void release(WatchedPod pod, boolean runs) throws IOException, CannotRunException {
     if (runs && mayWait) {
       try (InputStream in = exec(pod, "rm", "-f", FrameLine.SPOOL_FILE)) {

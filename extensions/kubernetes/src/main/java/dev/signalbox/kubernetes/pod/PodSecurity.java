@@ -17,19 +17,18 @@ import java.util.stream.Stream;
  * that need root, so only pods that a namespace has rejected get them.
  */
 public final class PodSecurity {
-  /** The user {@code nonroot} of the SQL image. */
+  /** The user {@code nonroot} of the image that runs SQL tasks. */
   private static final long NON_ROOT_USER = 65_532;
 
   private PodSecurity() {}
 
-  /** Whether the API server has rejected a pod under that standard. */
+  /** Whether the API server has rejected a pod for violating the {@code restricted} standard. */
   public static boolean isViolation(KubernetesClientException e) {
     return Pods.errorMessage(e).contains("violates PodSecurity \"restricted");
   }
 
   /**
-   * Adds what is missing, and keeps what the template or the task has set.
-   *
+   * Adds the missing {@code restricted} settings, and keeps those of the template and the task.
    * @param anyUser whether the image is known to work with any user
    */
   public static Pod restrict(Pod pod, boolean anyUser) {
@@ -51,9 +50,8 @@ public final class PodSecurity {
   }
 
   /**
-   * For a namespace with its own OS user: no setuid programs and no service account token, unless
-   * the template asks for them.
-   *
+   * Disables setuid programs and the service account token, unless the template enables them. Used
+   * for Signalbox namespaces that have their own OS user.
    * @param needsToken whether Argo's executor runs in the pod
    */
   static Pod confine(Pod pod, boolean needsToken) {

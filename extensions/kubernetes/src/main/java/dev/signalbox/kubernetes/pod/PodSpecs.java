@@ -60,7 +60,7 @@ public record PodSpecs(
   public static final String RUN_LABEL = "dev.signalbox/run";
   public static final String TASK_LABEL = "dev.signalbox/task";
 
-  /** Names the workload that an Argo pod belongs to, because Argo chooses the pod's own name. */
+  /** Links an Argo pod to its attempt's {@link Workload}, because Argo chooses the pod's name. */
   public static final String WORKLOAD_ANNOTATION = "dev.signalbox/workload";
 
   /** Keeps autoscalers from removing the node under a running task. */
@@ -121,7 +121,7 @@ public record PodSpecs(
     }
   }
 
-  /** The name of the workload that a pod is, or is a step of. */
+  /** The name of the pod's {@link Workload}: annotated for an Argo step, or else the pod's name. */
   public static String workload(Pod pod) {
     return pod.getMetadata()
         .getAnnotations()
@@ -135,7 +135,6 @@ public record PodSpecs(
         .findFirst();
   }
 
-  /** Returns a copy that uses this image if the task specifies none. */
   public PodSpecs withDefaultImage(String image) {
     return order.task().container().isNone()
         ? new PodSpecs(
@@ -198,7 +197,7 @@ public record PodSpecs(
 
   private void workdir(ContainerBuilder main, List<Volume> volumes) {
     if (workspace.isPresent()) {
-      // The wrapper changes the directory. The runtime would create it for root only.
+      // Leave workingDir to the wrapper script: the container runtime would create it for root.
       main.addToVolumeMounts(
           new VolumeMountBuilder()
               .withName(WORKSPACE)

@@ -98,7 +98,7 @@ public final class Pods implements AutoCloseable {
     var _ = watch.start();
   }
 
-  /** Returns the workload kind that runs each attempt as one pod. */
+  /** Returns a factory for attempts that run as one plain pod, without Argo. */
   public Workload.Kind single() {
     return (key, name) -> new SinglePod(this, name);
   }
@@ -112,7 +112,6 @@ public final class Pods implements AutoCloseable {
     return cluster;
   }
 
-  /** Returns the API server's error message. */
   public static String errorMessage(KubernetesClientException e) {
     return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
   }
@@ -207,7 +206,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Whether the namespace would reject this pod for not meeting {@code restricted}. */
+  /** Whether the namespace rejects this pod under the Pod Security Standard {@code restricted}. */
   public boolean needsRestriction(Pod pod) {
     try {
       pods().resource(pod).dryRun().create();
@@ -234,7 +233,7 @@ public final class Pods implements AutoCloseable {
     }
   }
 
-  /** Changes one value of a workload's Secret. */
+  /** Changes one value in the Secret of an attempt's pods. */
   void updateSecret(AttemptKey attempt, String name, String key, byte[] value) {
     var data = Map.of("data", Map.of(key, Base64.getEncoder().encodeToString(value)));
     // With only a name, the library would first read the Secret, which the account may not do.
@@ -246,8 +245,8 @@ public final class Pods implements AutoCloseable {
         .patch(
             PatchContext.of(PatchType.JSON_MERGE),
             client().getKubernetesSerialization().asJson(data));
-    // A change of the pod makes the kubelet update its files now, instead of within a minute or
-    // two. Argo names the pods of a workflow itself.
+    // Annotating a pod makes the kubelet refresh its Secret files now, not in a minute or two. Find
+    // the pods by label, because Argo chooses their names.
     for (Pod pod : ofTask(attempt)) {
       if (PodSpecs.workload(pod).equals(name)) {
         annotate(

@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** A workload of one pod, named after its attempt. */
+/** Runs an attempt as one plain pod, which is named after the attempt. */
 record SinglePod(Pods pods, String name) implements Workload {
   @Override
   public void create(PodSpecs specs, Optional<Adoption> adoption)
@@ -17,7 +17,7 @@ record SinglePod(Pods pods, String name) implements Workload {
     if (adoption.isPresent()) {
       pods.claim(name, specs.owner().worker());
       if (adoption.get().hasStarted()) {
-        // Do not recreate an adopted pod that is gone, because the task would run twice.
+        // Never recreate a pod that an earlier attempt has started: the task would run twice.
         return;
       }
     }

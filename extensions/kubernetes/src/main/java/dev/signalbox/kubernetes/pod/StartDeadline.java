@@ -13,7 +13,7 @@ final class StartDeadline {
 
   private Duration lastWithoutError = Duration.ZERO;
 
-  /** Remembered, because the back-off between two pulls may not repeat the error. */
+  /** Whether the last image pull error was transient. ImagePullBackOff may not repeat its text. */
   private boolean transientPull;
 
   /**

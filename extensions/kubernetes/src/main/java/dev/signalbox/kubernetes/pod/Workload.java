@@ -15,14 +15,13 @@ import java.util.Optional;
 public interface Workload {
   /** Provides handles to workloads, which need not exist yet. */
   interface Kind extends AutoCloseable {
-    /** Returns the workload with this name, which is the attempt's own or the adopted attempt's. */
+    /** Returns the workload with this name, which may come from an earlier attempt of the task. */
     Workload of(AttemptKey key, String name);
 
     @Override
     default void close() {}
   }
 
-  /** The status of one step. */
   sealed interface Step {
     record InPod(String pod, boolean last) implements Step {}
 

@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The engine contract, with attempts that are workflow steps. */
+/** Runs the tests that every engine must pass, with attempts as Argo workflow steps. */
 @SharesCluster
 abstract class ArgoEngineContract extends ProgramContract implements Runs {
   @RegisterExtension final ArgoNamespace argo;
@@ -73,7 +73,7 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
     return false;
   }
 
-  /** An unclaimed step is stopped only when its run ends, because another server may adopt it. */
+  /** Ends the run first: until then, an orphaned step is left for another server to take over. */
   @Override
   protected boolean isGone(AttemptKey key) {
     runHasEnded = true;
@@ -128,7 +128,7 @@ abstract class ArgoEngineContract extends ProgramContract implements Runs {
   @Test
   void renewsIdentityToken() throws Exception {
     assertThatItsTokenIsRenewed();
-    // Without the annotation, the token arrives in time only if the kubelet happens to sync.
+    // The annotation triggers the kubelet's refresh. Without it, the test would pass by chance.
     assertThat(argo.pods().list().getItems())
         .singleElement()
         .satisfies(

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A test's namespace with its own workflow controller: Argo's, or the stand-in. */
+/** A test's Kubernetes namespace with its own Argo controller, real or fake. */
 public abstract class ArgoNamespace extends KubernetesNamespace {
   /** Does what {@code argo VERB WORKFLOW} does. */
   public abstract void command(String verb, String workflow);

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Argo's own programs, from the PATH. */
+/** Uses the real Argo controller, executor and CLI from the PATH. */
 public final class RealArgo extends ArgoNamespace {
 
   public static void assumeInstalled() {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the contract on a real Argo, if its programs are on the PATH. */
+/** Runs the shared engine tests on a real Argo, if its programs are on the PATH. */
 @Tag("slow")
 @Tag("argo")
 final class RealArgoEngineTest extends ArgoEngineContract {

@@ -30,7 +30,7 @@ final class StandInPods {
             .getItems();
   }
 
-  /** Differs from the name of the attempt, as Argo's pod names do. */
+  /** The pod's name. As with real Argo, it differs from the attempt's name. */
   private String name(String task) {
     return String.join(
         "-", workflow.getMetadata().getName(), task, workflow.getMetadata().getUid());

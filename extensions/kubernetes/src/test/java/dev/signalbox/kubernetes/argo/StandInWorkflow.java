@@ -77,7 +77,7 @@ final class StandInWorkflow {
     save("Running");
   }
 
-  /** Copies the state of a task's pod to its node. */
+  /** Copies the state of a task's pod to the task's node in the workflow status. */
   private void observe(String task) {
     Optional<Pod> pod = pods.find(task);
     if (pod.isPresent()) {

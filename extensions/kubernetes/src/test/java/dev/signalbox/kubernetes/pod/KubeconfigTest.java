@@ -210,7 +210,7 @@ final class KubeconfigTest {
             .formatted(type, Base64.getEncoder().encodeToString(der)));
   }
 
-  /** Has the certificate "first", and requires any certificate of its clients. */
+  /** A server that presents first.crt, and requires a client certificate but accepts any. */
   private HttpsServer httpsServer() throws Exception {
     Config keys = Config.empty();
     keys.setClientCertFile(temp.resolve("first.crt").toString());

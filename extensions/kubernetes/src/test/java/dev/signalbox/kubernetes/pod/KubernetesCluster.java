@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class KubernetesCluster {
   public static final String IMAGE = "docker.io/library/busybox:test";
 
-  /** This machine, as pods reach it. */
+  /** The address at which pods reach this machine. */
   public static final String HOST = "10.249.0.1";
 
   /** The JUnit resource lock that a test takes if it disrupts the cluster. */
@@ -40,7 +40,7 @@ public final class KubernetesCluster {
 
   private KubernetesCluster() throws IOException {
     String file = PROJECT.resolve("extensions/kubernetes/src/test/kubernetes/cluster").toString();
-    // In its own session, so that Ctrl-C does not interrupt its cleanup.
+    // setsid gives the script its own session, so that Ctrl-C does not interrupt its cleanup.
     script = new ProcessBuilder("setsid", file, root.toString()).redirectErrorStream(true).start();
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-kubernetes"));
     awaitReply();
@@ -91,7 +91,7 @@ public final class KubernetesCluster {
     return root.resolve("kubeconfig");
   }
 
-  /** The kubeconfig of an account that has only the role in the docs. */
+  /** The kubeconfig of an account that has only the role in docs/kubernetes-role.yaml. */
   public Path serversKubeconfig() {
     return root.resolve("servers.kubeconfig");
   }
@@ -101,7 +101,6 @@ public final class KubernetesCluster {
     return root.resolve("audit.log");
   }
 
-  /** Imports an image archive. */
   public void load(Path image) {
     importOnce("load " + image);
   }

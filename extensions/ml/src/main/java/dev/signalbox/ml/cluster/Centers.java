@@ -56,7 +56,7 @@ public final class Centers implements Predictor {
     return means.length;
   }
 
-  /** A scaled row. A missing value is the mean. */
+  /** Returns the row's scaled features. A missing value is replaced by its column's mean. */
   double[] point(Matrix features, int row) {
     double[] point = new double[width()];
     for (int column = 0; column < point.length; column++) {

@@ -31,7 +31,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Runs TO EXPLAIN. It returns a picture and then a ranking of the features. */
+/** Runs a SQL {@code TO EXPLAIN} statement, which returns a plot and a ranking of features. */
 public final class Explain {
   private static final String KEYS = "explain.keys";
   private static final List<String> PERMUTATION_ATTRIBUTES =

@@ -5,13 +5,12 @@ import java.util.List;
 
 /**
  * How much each feature matters to a model.
- *
- * @param measure what the importance is, for the axis of a bar chart
- * @param dotMeasure what a dot's position is
+ * @param measure the axis label of a bar chart of the importances
+ * @param dotMeasure the axis label of a dot plot
  * @param features in the order of the model's columns
  */
 record Explanation(String measure, String dotMeasure, List<Explanation.Entry> features) {
-  /** One source column. */
+  /** The importance of one column of the query. */
   record Entry(String name, double importance, List<Dot> dots) {}
 
   /** One observation. The feature's value gives its color, and is NaN if there is none. */

@@ -91,7 +91,9 @@ final class Permutation {
     return new Explanation(measure, measure, entries);
   }
 
-  /** Predicts the sample, with some columns of each row taken from its donor. */
+  /**
+   * Predicts the sample, after replacing these columns of row i with those of {@code donors[i]}.
+   */
   private float[] predict(List<Row> donors, int[] columns) throws SQLException {
     List<Row> rows = sample.rows();
     int width = sources.ofColumn().length;

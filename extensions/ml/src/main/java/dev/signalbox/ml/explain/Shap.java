@@ -31,7 +31,7 @@ final class Shap {
   private final double[] absoluteSums;
   private final Reservoir<Sampled> sample;
 
-  /** For each source, its only matrix column; -1 if it has several. */
+  /** For each query column, the index of its feature matrix column; -1 if it has several. */
   private final int[] onlyColumns;
 
   Shap(Booster booster, Sources sources, Random random) {
@@ -80,7 +80,7 @@ final class Shap {
     }
   }
 
-  /** SHAP values are additive, so a source's value is the sum over its matrix columns. */
+  /** SHAP values are additive, so a query column's value is the sum over its matrix columns. */
   private float[] bySource(float[] contributions, int start) {
     int[] ofColumn = sources.ofColumn();
     float[] values = new float[sources.size() + 1];

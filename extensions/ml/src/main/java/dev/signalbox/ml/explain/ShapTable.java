@@ -18,7 +18,7 @@ final class ShapTable {
   private final List<Column> columns = new ArrayList<>();
   private final List<Integer> keys = new ArrayList<>();
 
-  /** {@code classes} is empty unless the model has a margin for each class. */
+  /** {@code classes} is empty unless the model has a separate raw score for each class. */
   ShapTable(Sources sources, List<String> classes, TypedRows rows) {
     this.classes = classes;
     this.rows = rows;
@@ -38,7 +38,7 @@ final class ShapTable {
     return columns.stream().anyMatch(column -> column.name().equalsIgnoreCase(name));
   }
 
-  /** Copies the selected column at this position. */
+  /** Adds the query's column at this position to the output table, to identify the rows. */
   void keep(Column column, int position) {
     columns.add(column);
     keys.add(position);

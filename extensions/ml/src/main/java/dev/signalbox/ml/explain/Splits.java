@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** XGBoost's own importance: the number of splits on each source, and their mean gain. */
+/** XGBoost's own importance: the number of splits on each query column, and their mean gain. */
 final class Splits {
   private static final Pattern SPLIT = Pattern.compile("\\[f(\\d+)[^\\]]*\\].*,gain=([-+.\\de]+)");
 

@@ -23,7 +23,7 @@ final class SummaryPlot {
   private static final String HIGH = "#e0334c";
   private static final String NO_VALUE = "#808893";
 
-  /** The attributes {@code summary.*}. */
+  /** The plot settings, from the statement's {@code summary.*} attributes. */
   record Options(
       String title, boolean dots, int featuresMax, boolean sorted, double alpha, boolean legend) {}
 
@@ -183,7 +183,7 @@ final class SummaryPlot {
     add("<text x='%.1f' y='%.1f' text-anchor='%s'>%s</text>", x, y, anchor, escape(text));
   }
 
-  // The annotation that this check asks for is not on the class path.
+  // Error Prone's FormatMethod annotation is not on the class path.
   @SuppressWarnings("AnnotateFormatMethod")
   private void add(String format, Object... values) {
     svg.append(String.format(Locale.ROOT, format, values)).append('\n');

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The arguments of a column function. A getter throws if its argument has the wrong form. */
+/** The arguments of a function in a COLUMN clause. Getters throw on a malformed argument. */
 record Arguments(Call call) {
   private static final Map<String, String> DELIMITERS =
       Map.of("comma", ",", "space", " ", "tab", "\t", "colon", ":", "semicolon", ";");
@@ -31,7 +31,7 @@ record Arguments(Call call) {
     return call.arguments().get(index);
   }
 
-  /** False for {@code none}, which skips an optional argument. */
+  /** Whether the argument is given. The word {@code none} counts as omitted. */
   boolean has(int index) {
     return index < call.arguments().size()
         && !(get(index) instanceof Expression.Name(String text, _)

@@ -31,14 +31,13 @@ sealed interface Category {
 
   List<String> sources();
 
-  /** The number of categories. */
   int size();
 
   String name(int index);
 
   Reader reader(Input input);
 
-  /** A token whose index is negative has no category. */
+  /** Maps the items of a cell to categories. Items with a negative {@code indexOf} are skipped. */
   private static Reader tokenReader(Input input, Tokens tokens, ToIntFunction<Value> indexOf) {
     ColumnData data = input.column(tokens.column());
     return row -> {

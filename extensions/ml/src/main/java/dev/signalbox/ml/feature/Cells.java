@@ -170,7 +170,6 @@ final class Cells {
     };
   }
 
-  /** The error for a value that a column must not have. */
   static ExtendedException invalid(String column, Value value, String problem) {
     return new ExtendedException(
         ErrorCode.MODEL_INVALID_ROWS,

@@ -79,7 +79,7 @@ public final class ColumnClauses {
     return expressions;
   }
 
-  /** A pattern repeats the expression around it for each column that it matches. */
+  /** Expands column patterns, by copying the enclosing expression for each matching column. */
   private List<Expression> expand(Expression expression, boolean inCategory) {
     return switch (expression) {
       // The parser returns a Name for a standalone string and for *, so names may be patterns too.
@@ -147,7 +147,7 @@ public final class ColumnClauses {
             .mapToObj(position -> columns.get(position).name())
             .filter(pattern.asMatchPredicate())
             .toList();
-    // Resolving the pattern as a name reports that there is no such column.
+    // If nothing matches, return the pattern as a name, so the caller reports an unknown column.
     return names.isEmpty() ? List.of(text.value()) : names;
   }
 

@@ -158,7 +158,7 @@ sealed interface Feature {
     }
   }
 
-  /** A fixed number of numbers, from an array or delimited text. */
+  /** A fixed-length vector, read from an array or delimited text. */
   record Dense(String column, int size, String delimiter) implements Feature {
     @Override
     public String describe() {

@@ -47,7 +47,7 @@ public final class FeatureDerivation {
     return derive(clauses, normalForm, Set.of(label));
   }
 
-  /** Leaves out the columns at some positions, unless the clauses mention them. */
+  /** Derives the mapping without the {@code excluded} columns, unless the clauses mention them. */
   public FeatureMapping derive(ColumnClauses clauses, String normalForm, Set<Integer> excluded) {
     List<Feature> features = new ArrayList<>();
     clauses.expressions().forEach(expression -> features.add(feature(expression)));

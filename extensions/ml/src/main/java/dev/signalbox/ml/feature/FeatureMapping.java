@@ -29,7 +29,7 @@ public final class FeatureMapping {
   @JsonProperty private final String clause;
   private final int width;
 
-  /** Encodes the batches of one result. */
+  /** Converts the row batches of one query result to feature matrices. */
   public final class Encoder {
     private final Map<String, Integer> positions;
     private final UnseenValues unseen = new UnseenValues();
@@ -79,7 +79,6 @@ public final class FeatureMapping {
     this.width = (int) columns;
   }
 
-  /** The number of columns of the matrix. */
   public int width() {
     return width;
   }
@@ -120,7 +119,7 @@ public final class FeatureMapping {
     return names;
   }
 
-  /** A line for each encoding, for the log. */
+  /** One log line for each feature, which says how it is encoded. */
   public List<String> describe() {
     return features.stream()
         .map(

@@ -53,15 +53,13 @@ public record Label(String column, String typeName, Label.Type type, List<String
     };
   }
 
-  /** A class as users write it. */
+  /** The class's display name. Boolean classes are "true" and "false" instead of 1 and 0. */
   public String className(int number) {
     String text = classes.get(number);
     return type == Type.BOOLEAN ? String.valueOf(text.equals("1")) : text;
   }
 
-  /**
-   * The number of a class that an attribute names. An exact match wins over one in another case.
-   */
+  /** Looks up a class's index by name. An exact match wins over a case-insensitive one. */
   public int classNumber(String name, Attributes attributes, String attribute) {
     if (!classifies()) {
       throw attributes.invalid(attribute, "does not apply to a regression.");

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 public final class LabelDerivation {
   private static final int CLASSES_MAX = 1_000;
 
-  /** Unless the statement says otherwise, integers with more values than this are quantities. */
+  /** By default, an integer label with more distinct values than this means a regression. */
   private static final int INFERRED_CLASSES_MAX = 10;
 
   private final Profile column;

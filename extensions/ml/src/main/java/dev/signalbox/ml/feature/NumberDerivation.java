@@ -62,7 +62,7 @@ final class NumberDerivation {
     return value instanceof Value.Text(_, String text) && pattern.matcher(text).matches();
   }
 
-  /** The unit that accepts the most values, with the declared one first. */
+  /** The kind of quantity: the declared one if any value fits, or else the one that fits most. */
   Unit unit() {
     return column
         .declaredUnit()
@@ -74,16 +74,15 @@ final class NumberDerivation {
                     Comparator.comparingDouble(this::share)));
   }
 
-  /** The share of the distinct values that a unit accepts. */
+  /** The fraction of the sampled values that can be read as this kind of quantity. */
   double share(Unit unit) {
     return sample.stream().mapToInt(value -> unit.accepts(value) ? 1 : 0).average().orElse(1);
   }
 
   /**
-   * Empty if the column has lists or categories.
-   *
+   * The column as a numeric feature; empty if it has lists or categories.
    * @param requested whether the COLUMN clause asks for a number
-   * @param shifted whether the number may be counted from another origin than 0
+   * @param shifted whether an offset may be subtracted, to keep precision
    */
   Optional<Feature> feature(boolean requested, boolean shifted) {
     Unit unit = unit();

@@ -62,7 +62,7 @@ final class Profile {
     return rows.columns().get(position).type().toUpperCase(Locale.ROOT);
   }
 
-  /** The unit of the declared type, if that is a quantity. */
+  /** The kind of quantity (such as a number or date) that the column's SQL type implies, if any. */
   Optional<Feature.Unit> declaredUnit() {
     TypeId type = rows.columns().get(position).logicalType().id();
     // SQLite does not enforce a declared type, but it still says what the column means.
@@ -112,7 +112,7 @@ final class Profile {
     return List.copyOf(found);
   }
 
-  /** The range of the values that the unit accepts. */
+  /** The range of the values that can be read as this kind of quantity. */
   DoubleSummaryStatistics range(Feature.Unit unit) {
     DoubleSummaryStatistics range = new DoubleSummaryStatistics();
     Optional<Value> _ =
@@ -127,7 +127,7 @@ final class Profile {
     return range;
   }
 
-  /** Whether the lists have only integers, and not only 0 and 1. */
+  /** Whether the column's lists may be ids: all items are integers, and not all are 0 or 1. */
   boolean mayHaveIdLists() {
     return all(value -> numbers(value).allMatch(number -> number == Math.rint(number)))
         && !all(value -> numbers(value).allMatch(number -> number == 0 || number == 1));

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts the values that are in no vocabulary of a model. */
+/** Counts the categorical values that did not occur in training. */
 final class UnseenValues {
   private final Map<String, Long> counts = new TreeMap<>();
   private final Map<String, Value> examples = new TreeMap<>();

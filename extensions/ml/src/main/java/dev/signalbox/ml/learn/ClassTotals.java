@@ -12,7 +12,7 @@ final class ClassTotals implements Metrics.Totals {
   private static final int BINS = 1 << 17;
   private static final int MIN_BINS_PER_CLASS = 256;
 
-  /** Keeps the loss of a certain but wrong prediction finite. */
+  /** Keeps the log loss finite if the true class gets a probability of 0. */
   private static final float MIN_PROBABILITY = Math.ulp(1f);
 
   private final int classes;
@@ -21,8 +21,8 @@ final class ClassTotals implements Metrics.Totals {
   private final double[] correct;
 
   /**
-   * A score histogram for each class from {@code firstPositive} on. Empty if no metric ranks the
-   * rows.
+   * A score histogram per class from {@code firstPositive} on; empty unless a ranking metric such
+   * as AUC is requested.
    */
   private final List<Histogram> rankings = new ArrayList<>();
 

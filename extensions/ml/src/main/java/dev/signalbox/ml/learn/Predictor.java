@@ -8,7 +8,6 @@ public interface Predictor extends AutoCloseable {
   /** For each row, the predicted value or the probability of each class, in row-major order. */
   float[] predict(Matrix features);
 
-  /** The model's parameters as plain data. */
   byte[] toBytes();
 
   @Override

@@ -25,7 +25,7 @@ public record Scoring(int positive, double threshold, List<Double> baseline) {
     return new Scoring(positive, threshold, scores);
   }
 
-  /** Mirrors the threshold with the class, so that the decision boundary stays. */
+  /** Changes the positive class, and uses 1 - threshold so that the decision boundary stays. */
   public Scoring withPositive(int number) {
     return number == positive ? this : new Scoring(number, 1 - threshold, baseline);
   }

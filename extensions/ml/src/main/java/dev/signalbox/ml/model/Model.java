@@ -76,7 +76,7 @@ public record Model(
         Scoring.DEFAULT);
   }
 
-  /** The scoring is stored beside the metadata, in which release 0.3 accepts no new fields. */
+  /** The scoring is stored outside the metadata, because release 0.3 rejects new fields there. */
   public Model withScoring(Scoring value) {
     return new Model(
         estimator, objective, statement, features, label, rows, metrics, parameters, value);

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The metrics of a model beside those of its baseline, on the same rows. */
+/** Compares a model's metrics with those of a constant prediction, on the same rows. */
 public final class Scorecard {
   private static final int LOGGED_CLASSES_MAX = 20;
 
