@@ -14,11 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass that deletes the objects which every server has confirmed to be unused. It starts from
- * the bucket's listing, so it also finds what an outage or a crash has left.
- *
- * <p>A pass stops with {@link References.UnprovenException} if a server cannot tell. If the bucket
- * rejects a deletion, the pass fails only after it has tried the others.
+ * One pass that deletes the bucket objects which every server confirms to be unused. It starts from
+ * the bucket's listing, so it also finds leftovers of outages and crashes.
+ * <p>A pass stops with {@link References.UnprovenException} if a server cannot determine what it
+ * uses. If the bucket rejects a deletion, the pass fails only after it has tried the others.
  */
 final class ArchiveRetention {
   private final OwnDirectory directory;
@@ -40,7 +39,7 @@ final class ArchiveRetention {
         keys -> keys);
   }
 
-  /** Only objects from before the time are considered. Jobs may keep their runs for longer. */
+  /** Deletes outputs older than the time, unless a job's longer retention keeps their runs. */
   void expireOutputs(long beforeMs) throws IOException {
     String end = ObjectKeys.outputsFrom(beforeMs);
     List<String> page = directory.page(ObjectKeys.OUTPUTS, "");
@@ -55,7 +54,7 @@ final class ArchiveRetention {
     reportRejection();
   }
 
-  /** Only objects that were uploaded before the time are considered. */
+  /** Deletes unused blobs that were uploaded before the time. */
   void expireBlobs(long beforeMs) throws IOException {
     Map<String, String> latest = new HashMap<>();
     List<String> superseded = new ArrayList<>();
@@ -94,7 +93,7 @@ final class ArchiveRetention {
     try {
       directory.delete(key);
     } catch (BucketException e) {
-      // An outage ends the pass.
+      // This throws if the whole bucket is unreachable, which aborts the remaining deletions.
       directory.requireExists();
       rejection = new BucketException(key + ": " + e.getMessage(), e);
     }

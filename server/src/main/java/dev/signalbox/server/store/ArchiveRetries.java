@@ -18,7 +18,6 @@ import java.util.function.LongSupplier;
 final class ArchiveRetries {
   static final long DELAY_MS_MAX = 3_600_000;
 
-  /** The requests of one step. */
   @FunctionalInterface
   interface Step {
     void run() throws IOException;
@@ -66,7 +65,7 @@ final class ArchiveRetries {
     }
   }
 
-  /** Forgets the failed steps that the round has not come to, such as those of expired files. */
+  /** Forgets failed steps that were not due in this round, such as uploads of expired files. */
   void endRound() {
     failures.keySet().retainAll(stillDue);
     stillDue.clear();

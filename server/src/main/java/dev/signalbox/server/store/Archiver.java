@@ -113,7 +113,7 @@ public final class Archiver {
     postponement = now;
   }
 
-  /** An outage and the failure of single objects are both logged, also if one follows the other. */
+  /** Logs when a problem starts, ends, or changes between an outage and per-object failures. */
   private void report(String now, boolean nowOutage) {
     if (problem.isEmpty() && !now.isEmpty()) {
       failingSinceNs = System.nanoTime();
@@ -125,14 +125,14 @@ public final class Archiver {
     }
     problem = now;
     outage = nowOutage;
-    // As with an unresponsive server, alert only if the failure outlasts the lease.
+    // Alert only if the failure lasts a whole worker lease, as for an unresponsive server.
     boolean lasting = System.nanoTime() - failingSinceNs >= config.cluster().lease().toNanos();
     if ((now.isEmpty() || lasting) && replica.level().has(Feature.OBJECT_STORAGE)) {
       alert.report(!now.isEmpty(), now);
     }
   }
 
-  /** Outputs move even without a leader, because full disks may be why there is none. */
+  /** Runs one round. Uploads even without a leader, as full disks may prevent an election. */
   private boolean work() throws IOException {
     boolean current = objects.catchUp();
     Optional<OwnDirectory> own = objects.own();
@@ -189,7 +189,9 @@ public final class Archiver {
         () -> uploadedBytes.add(move.action().run(to)));
   }
 
-  /** A failed pass is repeated no later than a successful one, so it delays no other deletion. */
+  /**
+   * Deletes expired objects. Backoff is capped at the usual interval, to delay no other deletion.
+   */
   private void expire(OwnDirectory directory) throws IOException {
     long beforeMs = expiredBeforeMs;
     long blobsEveryMs = config.retention().toMillis() / 8;
@@ -216,7 +218,6 @@ public final class Archiver {
     }
   }
 
-  /** Requests to the bucket for one item. */
   @FunctionalInterface
   interface Request<T> {
     void send(T item) throws IOException;
@@ -243,7 +244,7 @@ public final class Archiver {
     }
   }
 
-  /** Asks the bucket now, for {@code signalbox doctor}. Empty without an archive. */
+  /** Probes the bucket for {@code signalbox doctor}. Empty if no bucket is configured. */
   public List<Check> check() {
     String advice =
         "Check the bucket, and the settings archive.url and s3. Meanwhile, output stays on the servers.";

@@ -87,7 +87,7 @@ public final class EarlierRuns {
         LOG.info("event=earlier-runs-missing reason=\"no server that has them all answers\"");
         return false;
       }
-      // The page may name runs that were submitted a moment ago.
+      // Catch up with the leader first, because the page may list runs that were just submitted.
       all &= replica.barrier().await() && fetched(page.get());
       before = page.get().isEmpty() ? 0 : page.get().getLast().value();
       logProgress(before);
@@ -95,7 +95,7 @@ public final class EarlierRuns {
     return all;
   }
 
-  /** A repeated pass is no progress until it gets further than the earlier ones. */
+  /** Logs progress only when copying reaches an older run than any earlier try did. */
   private void logProgress(long run) {
     if (run > 0 && run < oldestReached) {
       oldestReached = run;

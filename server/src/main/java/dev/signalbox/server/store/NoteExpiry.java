@@ -13,9 +13,7 @@ final class NoteExpiry {
 
   private NoteExpiry() {}
 
-  /**
-   * A younger run can only be missing because this server's history is damaged, so its notes stay.
-   */
+  /** Deletes expired runs' notes. A missing unexpired run means damage, so its notes stay. */
   static List<Command> deletions(RunNotes notes, RunHistory history, long expiredBeforeMs) {
     if (!history.isComplete()) {
       return List.of();

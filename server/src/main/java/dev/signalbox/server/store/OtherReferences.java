@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Asks the other servers which objects they use. All must answer: only one may have a run. */
+/** Asks all other servers which bucket objects they use, as a run may exist on only one. */
 record OtherReferences(
     Supplier<List<Member>> servers, BiFunction<Member, FindUnusedRequest, FindUnusedResponse> call)
     implements References {
-  /** About 1 MB. */
+  /** Keeps a request at about 1 MB. */
   static final int KEYS_PER_CALL = 10_000;
 
-  /** A server may read its whole history. A dead connection fails much sooner. */
+  /** Long, because a server may scan its whole history. A dead connection fails much sooner. */
   private static final long TIMEOUT_MINUTES = 15;
 
   static OtherReferences of(OtherServers others) {
@@ -50,7 +50,7 @@ record OtherReferences(
     List<String> unused = new ArrayList<>(keys);
     Set<String> asked = new HashSet<>();
     while (true) {
-      // Listed again each time, because a server may join and copy runs meanwhile.
+      // List the servers on each iteration, because one may join and copy runs meanwhile.
       Optional<Member> next =
           servers.get().stream().filter(server -> !asked.contains(server.id())).findFirst();
       if (next.isEmpty()) {

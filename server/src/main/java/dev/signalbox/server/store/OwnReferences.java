@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the bucket objects that this server uses. Needs a current state and a complete history.
- * @param server its name in messages
- * @param catchUp passes the read barrier
+ * @param server this server's name in messages
+ * @param catchUp waits until this server has caught up with the leader
  * @param damage names a history file that cannot be read
  */
 record OwnReferences(
@@ -100,7 +100,9 @@ record OwnReferences(
     return stems;
   }
 
-  /** Visits the state before the runs above an id, so that a run that ends is in one of the two. */
+  /**
+   * Visits live blobs before finished runs' blobs, so that a run ending meanwhile is not missed.
+   */
   private void forEachBlob(long aboveId, Consumer<Blob> action) throws UnprovenException {
     requireCurrent(live.forEach(action));
     List<RunId> page = history.ids(Long.MAX_VALUE, RUNS_PER_PAGE);
@@ -113,7 +115,7 @@ record OwnReferences(
     }
   }
 
-  /** Finished runs of registered jobs only refer to their assets, and many share them. */
+  /** Loads the run's assets (job files), unless a run visited earlier had the same ones. */
   private Run withNewAssets(Run run, Set<String> seen) {
     int known = seen.size();
     Assets.forEach(run.spec(), assets -> seen.add(assets.id()));

@@ -9,7 +9,7 @@ interface References {
   /** Returns the unreferenced keys. Throws if references are uncertain, even for an empty list. */
   List<String> unused(List<String> keys) throws UnprovenException;
 
-  /** A server cannot tell what it refers to. The message names it and the cause, for operators. */
+  /** A server cannot determine which objects it uses. The message names the server and cause. */
   final class UnprovenException extends IOException {
     private static final long serialVersionUID = 1L;
 

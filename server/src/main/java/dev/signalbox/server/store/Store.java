@@ -134,7 +134,6 @@ public final class Store {
     return outputs;
   }
 
-  /** The outputs that are on this server. */
   public OutputStore ownOutputs() {
     return ownOutputs;
   }
@@ -178,8 +177,8 @@ public final class Store {
   }
 
   private boolean expire(long beforeMs) throws IOException, InterruptedException {
-    // A stale state may lack a job's retention. But with full disks, there may be no leader until
-    // runs are deleted.
+    // Skip expiry on a stale replica, which may lack a job's retention setting. A full disk is the
+    // exception, because there may be no leader until runs are deleted.
     boolean diskFull =
         context.dataDir().root().toFile().getUsableSpace() < context.config().diskFreeMin().value();
     if (!replica.barrier().await() && !diskFull) {

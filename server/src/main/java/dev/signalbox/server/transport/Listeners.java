@@ -74,7 +74,7 @@ public final class Listeners implements AutoCloseable {
             },
             starter);
     metricsPort = http.thenApply(first -> listenForMetrics(served, gate));
-    // Never on this thread: opening the port waits for serve(), which this thread calls later.
+    // Must be async: opening the port waits for serve(), which this thread calls later.
     grpc =
         metricsPort.thenApplyAsync(
             first ->
@@ -95,10 +95,7 @@ public final class Listeners implements AutoCloseable {
     return config.metrics().listen().map(address -> listen(address, "metrics.listen", opening));
   }
 
-  /**
-   * Supplies what the ports serve. The suppliers load many classes, so the ports' thread calls
-   * them.
-   */
+  /** Sets the API to serve. The slow, class-loading suppliers run on the port-opening thread. */
   public void serve(Supplier<Api> api, Supplier<Authenticator> callers) {
     authenticator.complete(callers);
     handlers.complete(api);

@@ -1,4 +1,4 @@
-/** Serves the operation table over gRPC and HTTP. Must not know the log or the cluster. */
+/** Serves the API over gRPC and HTTP. Must not know the Raft log or the cluster. */
 @NullMarked
 package dev.signalbox.server.transport;
 

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The worker of the temporary server of {@code signalbox test}. It ends stubbed attempts without
- * running them. When the command closes the server's standard input, or is killed, it stops all
- * tasks and the server.
+ * running them. When that command closes the server's standard input, or is killed, this worker
+ * stops all tasks and the server.
  */
 final class JobTestWorker implements WorkerPort {
   private static final Logger LOG = LoggerFactory.getLogger(JobTestWorker.class);
@@ -40,7 +40,7 @@ final class JobTestWorker implements WorkerPort {
   private static final long GRACE_MS = 2_000;
   private static final long POLL_MS = 10;
 
-  /** Docker's engine removes a container in the background. */
+  /** Time to wait before exit, because Docker containers are removed in the background. */
   private static final long CONTAINER_REMOVAL_MS = 1_000;
 
   private final ServerPlan plan;
@@ -58,7 +58,7 @@ final class JobTestWorker implements WorkerPort {
     this.closeEngines = closeEngines;
   }
 
-  /** Returns the worker itself, unless the server belongs to a test. */
+  /** Wraps the worker if {@code signalbox test} started this server; else returns it as is. */
   static WorkerPort around(
       Worker worker, ServerConfig config, Executor orders, Runnable closeEngines) {
     return plan(config)
@@ -73,7 +73,7 @@ final class JobTestWorker implements WorkerPort {
         .orElse(own);
   }
 
-  /** A test's tasks never wait for resources. */
+  /** Under {@code signalbox test}, reports enough capacity that no task waits for resources. */
   static Capacity capacity(ServerConfig config, Capacity own) {
     return plan(config)
         .map(plan -> new Capacity(plan.resources(), own.stateBytes(), own.enforcement()))
@@ -160,7 +160,7 @@ final class JobTestWorker implements WorkerPort {
     }
   }
 
-  /** Only the engines can end queries and containers, and delete secret files. */
+  /** Stops gracefully, so that engines end queries and containers, and delete secret files. */
   private synchronized void stopAttempts() {
     stopping = true;
     live.forEach(

@@ -82,19 +82,15 @@ public final class LocalWorker implements AutoCloseable {
   private final WorkerPort port;
   private final DefaultDatabases databases;
 
-  /** Where attempts read and write. */
   public record Stores(OutputStore output, DataSources sources, NamespaceSecrets secrets) {}
 
-  /** Creates a server's own worker. */
   @FunctionalInterface
   public interface Factory {
     LocalWorker create(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
         throws IOException;
   }
 
-  /**
-   * For throwaway servers: a worker that borrows this one's supervisor, see {@link WarmUpEngine}.
-   */
+  /** Creates workers for JIT warm-up servers, which share this worker's task supervisor. */
   public Factory forWarmUp() {
     return (config, dataDir, stores, ticker) ->
         new LocalWorker(supervisors, dataDir, stores, ticker);
@@ -178,7 +174,7 @@ public final class LocalWorker implements AutoCloseable {
         work -> Thread.ofVirtual().name("assets-" + run.id()).start(work));
   }
 
-  /** After {@code systemctl restart}, tasks are expected to get the unit's new settings. */
+  /** Under systemd, replaces an inherited supervisor, so that tasks get new unit settings. */
   static Supervisors supervisors(Path directory) {
     Supervisors supervisors = Supervisors.of(directory, launcher("keeper"));
     return SystemdService.isActive() ? supervisors.replaceInherited() : supervisors;
@@ -239,7 +235,7 @@ public final class LocalWorker implements AutoCloseable {
         JobTestWorker.capacity(config, MachineCapacity.ofServer(config.worker())));
   }
 
-  /** Reports and file transfers wait until this is called. */
+  /** Connects the worker to its server. Reports and file transfers wait until then. */
   public void connect(
       Cluster cluster, Store store, SubmitService submits, SyncReports syncs, Executor blocking) {
     var copies = new OutputReplication(cluster.others(), store.outputs(), blocking);
@@ -295,7 +291,7 @@ public final class LocalWorker implements AutoCloseable {
     }
   }
 
-  /** Closing interrupts work that is waiting for the supervisor, which is not an error. */
+  /** Ignores exceptions during shutdown, which interrupts calls that wait for the supervisor. */
   private void failed(Thread thread, Throwable e) {
     if (e instanceof Error) {
       thread.getThreadGroup().uncaughtException(thread, e);

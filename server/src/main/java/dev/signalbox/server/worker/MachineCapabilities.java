@@ -45,7 +45,7 @@ public final class MachineCapabilities {
     this.supervisors = supervisors;
   }
 
-  /** A separate worker has supervisors only during a session. */
+  /** Creates the checks. {@code supervisors} is empty while a separate worker is disconnected. */
   public static CapabilityChecks checks(
       ServerConfig config, Supplier<Optional<Supervisors>> supervisors) {
     var machine = new MachineCapabilities(config, supervisors);
@@ -56,9 +56,7 @@ public final class MachineCapabilities {
         System::nanoTime);
   }
 
-  /**
-   * Reads the last saved results. Another process lacks the service's privileges to check again.
-   */
+  /** Reads the last saved results, for processes that lack the privileges to run the checks. */
   public static Capabilities saved(Path dataDir) throws IOException {
     Path file = dataDir.resolve(FILE);
     return Files.exists(file)

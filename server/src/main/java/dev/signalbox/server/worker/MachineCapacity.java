@@ -8,11 +8,11 @@ import dev.signalbox.worker.posix.Cgroups;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds what this machine offers to tasks. The configuration overrides each resource. */
+/** Detects this machine's CPUs and memory for tasks. The configuration can override each. */
 public final class MachineCapacity {
   private static final long MEBIBYTE = 1 << 20;
 
-  /** For the supervisor, the JVM's memory beside its heap, and the system. */
+  /** Memory reserved for the task supervisor, the JVM's off-heap use, and the OS. */
   private static final long RESERVED_BYTES = 512 * MEBIBYTE;
 
   private MachineCapacity() {}
@@ -31,8 +31,8 @@ public final class MachineCapacity {
   }
 
   /**
-   * The capacity of a server's own worker. One namespace can use four fifths of the state's budget,
-   * which comes to a third of the heap. Snapshots, entries in flight and responses need the rest.
+   * The capacity of a server's own worker. The replicated state may use 5/12 of the heap, so one
+   * namespace's 4/5 share is a third. Snapshots, log entries and responses need the rest.
    */
   static Capacity ofServer(ServerConfig.WorkerConfig worker) {
     return of(worker).withStateBytes(Runtime.getRuntime().maxMemory() / 12 * 5);

@@ -12,7 +12,7 @@ import dev.signalbox.worker.background.Uncaught;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Keeps the state's record of the capabilities of this server's own worker up to date. */
+/** Reports this server's capabilities (usable OS users and container engines) to the cluster. */
 public final class OwnCapabilities {
   private final Replica replica;
   private final WorkerId id;

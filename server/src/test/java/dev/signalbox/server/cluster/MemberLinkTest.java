@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Both ends of the Link stream, over a real connection. */
+/** Tests both ends of the gRPC stream between two servers, over a real connection. */
 @Timeout(60)
 final class MemberLinkTest {
   private static final byte[] BY_LINK = {1};

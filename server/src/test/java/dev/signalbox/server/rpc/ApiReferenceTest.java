@@ -101,7 +101,7 @@ final class ApiReferenceTest {
     return names.isEmpty() ? "" : " with `" + String.join("`, `", names) + "`";
   }
 
-  /** Also schedules the type, and all that it uses, for the second part of the page. */
+  /** Returns a Markdown link, and queues the type and its field types to be documented. */
   private String link(Descriptors.GenericDescriptor type) {
     if (type.getFullName().startsWith("google.")) {
       return type.getName();

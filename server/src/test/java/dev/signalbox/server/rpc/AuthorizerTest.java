@@ -9,7 +9,7 @@ import dev.signalbox.core.auth.Role;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The callers that the end-to-end role matrix has no token for. */
+/** Covers the kinds of callers that the end-to-end role tests have no token for. */
 final class AuthorizerTest {
   private static boolean passes(Operation operation, Caller caller) {
     try {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Which calls pass the read barrier, and what happens when it fails. */
+/** Tests which calls first catch up with the leader, and what happens when that fails. */
 final class BarrierAdmissionTest {
   private final FakeCalls calls = new FakeCalls();
   private final List<Duration> barriers = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Calls that pass a dispatcher without a transport. */
+/** Sends calls directly to a dispatcher, without gRPC or HTTP. */
 public final class FakeCalls implements Authenticator {
   public final Dispatcher dispatcher =
       new Dispatcher(new Gate(ServiceLimits.DEFAULT).open(), () -> this, _ -> {});
@@ -46,7 +46,7 @@ public final class FakeCalls implements Authenticator {
     return call;
   }
 
-  /** A call that succeeds. */
+  /** Simulates a successful call. */
   public <A, B> void call(MethodDescriptor<A, B> method, A request, B response) {
     Dispatcher.Call call = admit(method);
     call.received(request);

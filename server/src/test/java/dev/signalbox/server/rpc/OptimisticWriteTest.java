@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** A follower admits writes, and learns of changed settings only at the barrier. */
+/** Tests writes on a follower whose auth settings are stale until it catches up. */
 final class OptimisticWriteTest {
   private static final Command SET =
       new ValueCommand.ShareValue(SharedValue.Kind.VARIABLE, "x", "1", "");

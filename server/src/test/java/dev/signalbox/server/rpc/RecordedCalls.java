@@ -14,7 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A dispatcher that records its calls. The key of servers and workers is "right". */
+/** Records a dispatcher's calls. Servers and workers authenticate with the key "right". */
 public final class RecordedCalls implements Authenticator {
   private final BlockingQueue<Dispatcher.Call> ended = new LinkedBlockingQueue<>();
 

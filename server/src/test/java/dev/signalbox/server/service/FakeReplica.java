@@ -126,7 +126,6 @@ public final class FakeReplica
     return find(id).orElseThrow();
   }
 
-  /** Submits, and gives the new run's id. */
   public RunId submitted(Submission submission) {
     submit(submission);
     return runs.lastKey();
@@ -183,7 +182,6 @@ public final class FakeReplica
     put(run(id).ended(state, message, ++clockMs));
   }
 
-  /** Appends a frame to an attempt's output. */
   public void write(RunId id, int task, int attempt, Frame frame) {
     synchronized (outputs) {
       outputs.computeIfAbsent(key(id, task, attempt), k -> new ArrayList<>()).add(frame);
@@ -369,7 +367,7 @@ public final class FakeReplica
         ServerFacts.Web.NONE);
   }
 
-  /** Describes one server, and changes nothing. */
+  /** A read-only stub of a cluster with one server. */
   private static final class OneServer implements ClusterAdmin {
     private static ServiceException unavailable() {
       return ServiceException.of("SB-CLUSTER-503: the log is being opened");
@@ -415,7 +413,7 @@ public final class FakeReplica
 
   // ---- OutputSource --------------------------------------------------------------------------
 
-  /** Offsets are frame numbers here, and each frame counts as a hundred bytes. */
+  /** In this fake, an offset is a list index, and each element counts as 100 bytes. */
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     reads.incrementAndGet();

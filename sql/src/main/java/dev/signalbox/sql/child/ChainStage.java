@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The stage that this process runs of a program that is split at its TO RUN statements. */
+/** This process's part of a SQL script that is split into tasks at its TO RUN statements. */
 final class ChainStage {
   private final RunStage stage;
   private final Map<String, String> env;
 
-  /** Where the files for and from the container are. */
+  /** The directory for files exchanged with the TO RUN container. */
   private final Path files;
 
   private ChainStage(RunStage stage, Map<String, String> env, Path files) {

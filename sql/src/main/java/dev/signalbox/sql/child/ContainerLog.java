@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/** Writes output frames and log text, in order, as lines of a container's log. */
+/** Writes encoded SQL results and log text, in order, as lines of a container's log. */
 final class ContainerLog {
   private OutputStream out;
   private long roomBytes;
@@ -36,7 +36,7 @@ final class ContainerLog {
     };
   }
 
-  /** Passes on whole lines only, so that no frame gets into the middle of one. */
+  /** Writes whole lines only, so that result data never lands in the middle of a log line. */
   OutputStream text() {
     ByteArrayOutputStream begun = new ByteArrayOutputStream();
     return new OutputStream() {

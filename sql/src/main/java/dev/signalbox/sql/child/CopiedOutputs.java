@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a copied statement without its columns {@code values.NAME}, which set task outputs.
- * Such a column must have one value in all rows. Without rows, it sets nothing.
+ * Strips the {@code values.NAME} columns, which set task outputs, from rows being copied. Such a
+ * column must have the same value in all rows. Without rows, it sets nothing.
  */
 final class CopiedOutputs implements Rows {
   private final Rows rows;

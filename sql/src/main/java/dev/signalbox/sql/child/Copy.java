@@ -24,8 +24,7 @@ public interface Copy extends AutoCloseable {
   }
 
   /**
-   * What a copy can use.
-   *
+   * The inputs of a copy.
    * @param target the table's data source; for an artifact, the same as {@code memory}
    * @param targetIsSource whether the table is in the data source of the program
    * @param memory an empty DuckDB database

@@ -8,7 +8,7 @@ import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.sql.SQLException;
 
-/** Runs extended statements. The module {@code ml} implements it, and is loaded on first use. */
+/** Runs SQL extensions such as TO TRAIN. Implemented by module {@code ml}, loaded lazily. */
 public interface ExtendedSql {
   /**
    * What a statement can use.
@@ -34,7 +34,7 @@ public interface ExtendedSql {
     }
   }
 
-  /** Fails if the store does not let the statement create its tables. */
+  /** Fails if the statement cannot create its tables in the database for models and results. */
   void checkStore(Context context) throws SQLException, IOException;
 
   /**

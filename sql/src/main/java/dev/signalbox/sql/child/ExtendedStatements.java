@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The checked extended statements of a program. Plain programs do not load {@code ml}. */
+/** A script's validated SQL extensions, such as TO TRAIN. Plain SQL does not load {@code ml}. */
 final class ExtendedStatements {
   private static final String NOTHING_RAN = "No statement of the program was run.";
 
@@ -58,7 +58,7 @@ final class ExtendedStatements {
     return check(text, statements, dialect, null);
   }
 
-  /** Parses and checks all extended statements. TO RUN is allowed only if a stage is given. */
+  /** Validates extended statements. TO RUN needs {@code stage}, the script's part to run. */
   static ExtendedStatements check(
       String text, List<Statement> statements, Dialect dialect, @Nullable ChainStage stage)
       throws RejectedException {
@@ -97,7 +97,7 @@ final class ExtendedStatements {
     runs.add(statement.number());
   }
 
-  /** The statements that this process runs, of those that were asked for. */
+  /** The requested statement range, or this process's part if the script is split at TO RUN. */
   OrderRunner.Range range(OrderRunner.Range asked) throws RejectedException {
     return stage == null ? asked : stage.range(runs);
   }
@@ -114,7 +114,7 @@ final class ExtendedStatements {
     }
   }
 
-  /** Sets where models and results go, and rejects a store that cannot take them. */
+  /** Sets the database for models and results, and rejects one that cannot store them. */
   void storeIn(
       ModelLocation chosen,
       List<Statement> statements,

@@ -5,7 +5,7 @@ import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.split.Excerpt;
 import dev.signalbox.sql.split.Statement;
 
-/** Shows a failure in the program as the user wrote it. */
+/** Formats a SQL failure with its position in the user's original script. */
 final class FailureReport {
 
   private FailureReport() {}

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes output frames. Rows are batched into large frames for at most {@link #FLUSH_EVERY_MS}. A
- * slow reader blocks the writer, so buffering is bounded.
+ * Writes SQL results as frames (binary records). Rows are batched into large frames for at most
+ * {@link #FLUSH_EVERY_MS}. A slow reader blocks the writer, so buffering is bounded.
  * <p>If column batches are allowed, a result switches to them after a full frame of rows. It
  * switches back at a row that they cannot represent exactly.
  */
@@ -32,7 +32,7 @@ public final class FrameOutput implements AutoCloseable {
   /** A longer row is written in pieces. This leaves room for the frame's own fields. */
   private static final int ROW_BYTES_MAX = 768 * 1024;
 
-  /** One sixteenth of the output limit is reserved for end-of-statement frames and the log. */
+  /** One sixteenth of the output limit is reserved for end-of-statement markers and log text. */
   private static final int PART_FOR_OTHERS = 16;
 
   /** Smaller batches are not worth their header. */
@@ -53,16 +53,13 @@ public final class FrameOutput implements AutoCloseable {
   private boolean batchesAllowed;
   private List<Frame.Column> columns = List.of();
 
-  /** Set while rows go into batches. {@link #rows} is empty then. */
+  /** Non-null while rows go into column batches instead of {@link #rows}. */
   private @Nullable BatchBuilder builder;
 
   /** An upper bound for the extra bytes that column batches take compared with the row layout. */
   private long batchOverhead;
 
-  /**
-   * @param bytesMax the limit for all frames of a program; part of it is reserved for non-row
-   * frames
-   */
+  /** Limits a program's total output to {@code bytesMax}, part of which rows cannot use. */
   FrameOutput(OutputStream out, long bytesMax) {
     this.out = out;
     this.bytesMax = bytesMax;
@@ -94,8 +91,8 @@ public final class FrameOutput implements AutoCloseable {
   }
 
   /**
-   * Writes the first rows of a batch without lists, and returns their number. The rest need {@link
-   * #row}.
+   * Writes a prefix of a batch that has no list columns, and returns its row count. The caller must
+   * write the remaining rows with {@link #row}.
    */
   synchronized int batch(ColumnBatch batch) throws IOException {
     if (batch.rows() < BATCH_ROWS_MIN || !takesBatch()) {
@@ -248,7 +245,7 @@ public final class FrameOutput implements AutoCloseable {
     flush();
   }
 
-  /** Batches go out about a page at a time, because each write wakes the readers. */
+  /** Flushes column batches only when the buffer is nearly full, as each write wakes readers. */
   private void flushBurst() throws IOException {
     if (buffer.size() > FrameCodec.FRAME_BYTES_MAX - BYTES_MAX) {
       flush();
@@ -292,7 +289,7 @@ public final class FrameOutput implements AutoCloseable {
     }
   }
 
-  /** Returns a stream that writes log frames. */
+  /** Returns a stream that adds log text to this output. */
   OutputStream log() {
     return new OutputStream() {
       @Override

@@ -19,13 +19,12 @@ import org.jspecify.annotations.Nullable;
 record ModelLocation(@Nullable Opener other, String run) {
   static final ModelLocation OWN = new ModelLocation(null, "");
 
-  /** Connects to the other data source. */
   @FunctionalInterface
   interface Opener {
     Database open(boolean onlyReads) throws RejectedException, InterruptedException;
   }
 
-  /** The location for a program on {@code source} that stores in {@code target}. */
+  /** The location for a script that queries {@code source} and stores models in {@code target}. */
   ModelLocation in(Source target, Source source, Opener opener) throws RejectedException {
     if (target.isSameAs(source)) {
       return this;

@@ -59,7 +59,7 @@ final class OrderRunner {
     this.cancellation = cancellation;
   }
 
-  /** Runs only one stage of a program with TO RUN. */
+  /** Runs only one part of a script that is split at its TO RUN statements. */
   void restrictTo(ChainStage own) {
     stage = own;
     taskOutputs.putAll(own.earlierOutputs(order.params()));
@@ -135,7 +135,7 @@ final class OrderRunner {
       output.write(end.frame());
       Optional<Failure> failure = end.failure();
       if (failure.isPresent()) {
-        // Flush the frames first, because the error on stderr refers to them.
+        // Flush the results first, because the error on stderr refers to them.
         output.flush();
         boolean last = statement.number() == statements.size();
         String after = last ? "" : "\nThe statements after it did not run.";
@@ -153,7 +153,10 @@ final class OrderRunner {
     return whole;
   }
 
-  /** The source commits first, so a failed copy would lose the rows of DELETE … RETURNING. */
+  /**
+   * Rejects DELETE … RETURNING and the like: the source commits first, so a failed copy would lose
+   * rows.
+   */
   private static void requireFinalQuery(List<Statement> statements, Dialect dialect)
       throws RejectedException {
     if (statements.isEmpty()

@@ -130,7 +130,7 @@ final class OutputColumn {
       if (items.size() > 1) {
         throw LimitExceeded.ofTaskOutput(name, "has several rows; aggregate them, as with list()");
       }
-      // The line becomes NAME:=JSON.
+      // The trailing colon writes the output as NAME:=JSON, which marks it as typed.
       outputs.put(
           name.substring(0, name.length() - JSON.length()) + ":",
           items.isEmpty() ? "null" : items.getFirst());
@@ -179,14 +179,14 @@ final class OutputColumn {
         : ValueType.TEXT;
   }
 
-  /** Whether one row is meant as a list, such as {@code north,south}, and is not prose. */
+  /** Whether a single text value is meant as a list, such as {@code north,south}. */
   private boolean isWrittenAsList(String text) {
     return PLAIN_LIST.matcher(text).matches()
         || JOINS.matcher(expression()).find()
         || !READS_ROWS.matcher(statement).find();
   }
 
-  /** The column's part of the select list. Commas and brackets in strings are ignored. */
+  /** This column's expression in the SELECT list. Ignores commas and brackets in strings. */
   private String expression() {
     String before = statement.substring(0, Math.max(0, statement.lastIndexOf("values." + name)));
     int depth = 0;

@@ -39,7 +39,6 @@ final class SqlOutputs {
     this.file = file;
   }
 
-  /** The columns of a result that are task outputs. */
   List<OutputColumn> columns(List<Column> columns, String statement) {
     List<OutputColumn> gathered = new ArrayList<>(0);
     for (int i = 0; i < columns.size(); i++) {
@@ -67,7 +66,7 @@ final class SqlOutputs {
     }
   }
 
-  /** Records the columns of a complete result. */
+  /** Stores the task outputs from a fully read result. */
   void put(List<OutputColumn> columns) {
     for (OutputColumn column : columns) {
       column.putInto(values);

@@ -100,8 +100,8 @@ public final class SqlProgram {
   }
 
   /**
-   * Opens the stream for frames. Writes to /dev/stdout by a program or library must not corrupt it,
-   * so the launcher moves the real stdout elsewhere and redirects stdout to stderr.
+   * Opens the stream for results. Writes to /dev/stdout by a program or library must not corrupt
+   * it, so the launcher moves the real stdout elsewhere and redirects stdout to stderr.
    */
   private static FileOutputStream frames(StderrLog terminal) throws IOException {
     System.setOut(terminal.stream());
@@ -166,7 +166,7 @@ public final class SqlProgram {
     boolean run() throws RejectedException, SQLException, IOException, InterruptedException;
   }
 
-  /** Runs the work and returns its exit code. Prints exceptions as messages for the user. */
+  /** Runs a program and returns its exit code. Prints exceptions as messages for the user. */
   int code(String orderFile, Work work) {
     try {
       return work.run() ? 0 : 1;
@@ -216,8 +216,7 @@ public final class SqlProgram {
       ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
       ModelLocation own = new ModelLocation(null, settings.getOrDefault("SIGNALBOX_RUN", ""));
       runner.storeIn(own);
-      // Never read this from the environment, where a task could name a target that its policy
-      // forbids.
+      // Never read the copy target from the environment, where a task could bypass its policy.
       String copy = connection.get(CopyOrder.SETTING);
       return copy == null
           ? run(runner, source, input)

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes how the jobs of one plan change, line by line. */
+/** Builds line diffs between registered jobs and their new definitions. */
 final class JobDifferences {
   /** Limits the total size of all diffs, so that the response stays within its limit. */
   private static final int DIFFERENCES_CHARS_MAX = 1024 * 1024;

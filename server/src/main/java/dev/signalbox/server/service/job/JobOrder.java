@@ -11,10 +11,9 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * An order of the job list. A page token is the position of the page's last job, so that adding or
- * deleting jobs does not shift later pages.
- *
- * @param position a text that is unique to a job, and sorts in ascending order
+ * A sort order of the job list. A page token is the sort key of the page's last job, so that adding
+ * or deleting jobs does not shift later pages.
+ * @param position gives a job's unique sort key
  */
 record JobOrder(Function<RegisteredJob, String> position, Comparator<String> direction) {
   static JobOrder parse(String order, UpcomingTimes upcoming) {
@@ -42,7 +41,7 @@ record JobOrder(Function<RegisteredJob, String> position, Comparator<String> dir
     return HexFormat.of().toHexDigits(timeMs);
   }
 
-  /** Hexadecimal digits sort after the separator ".", and before the "z" of a missing owner. */
+  /** Encodes in hex, which sorts after the key separator "." and before "z" (no owner). */
   private static String sortable(String owner) {
     return owner.isEmpty()
         ? "z"

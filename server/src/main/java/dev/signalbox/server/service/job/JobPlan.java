@@ -115,7 +115,7 @@ final class JobPlan {
     return source.isNone() || source.sync().equals(job.latest().source().sync());
   }
 
-  /** See {@link JobReplacements#withRevert} for {@code covered}. */
+  /** Plans the documents. {@code covered} says which other jobs the request may delete. */
   private void add(
       List<JobDocument> documents, Submitter from, Role role, Predicate<RegisteredJob> covered) {
     read(documents, from);
@@ -131,7 +131,7 @@ final class JobPlan {
         .forEach(answer::addWarnings);
   }
 
-  /** A plan only reads the queues and jobs that the documents refer to; applying uses them. */
+  /** Checks roles. Referenced queues and jobs need VIEWER for a dry run, and RUNNER to apply. */
   private void authorize(Role role) {
     if (caller.grants().allowsEverywhere(role)) {
       return;
@@ -163,7 +163,6 @@ final class JobPlan {
         });
   }
 
-  /** The pools that the documents name. */
   List<String> pools() {
     return wanted.values().stream().flatMap(job -> JobPools.of(job.spec()).stream()).toList();
   }
@@ -334,7 +333,7 @@ final class JobPlan {
   private boolean isUnchanged(JobDocument document, Submitter from) {
     return now.get(name(document))
         .filter(job -> Roles.sees(caller, job.name()) && isOwn(job))
-        // A calendar file that has gone missing must be reported.
+        // Parse again if the job's calendar file was not sent, so that the error is reported.
         .filter(job -> job.schedule().calendar().isNone() || document.getAssetsCount() > 0)
         .filter(job -> job.latest().text().equals(document.getText()))
         .filter(job -> job.latest().directory().equals(document.getDirectory()))

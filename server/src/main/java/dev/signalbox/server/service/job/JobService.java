@@ -124,7 +124,7 @@ public record JobService(
           "the request has no documents; to delete a job, delete it by name");
     }
     JobPlan plan = JobPlan.of(documents, request, replica.jobs(), submitter(caller), role);
-    // The state checks the plan's versions again, so no change can come in between.
+    // The state machine checks the versions again, which catches concurrent changes.
     for (JobChange change : plan.changes()) {
       if (request.getExpectedVersionsOrDefault(change.job(), change.version())
           != change.version()) {
@@ -193,7 +193,7 @@ public record JobService(
         : decision;
   }
 
-  /** Earlier feature levels do not record a version's worker. Its tasks are pinned all the same. */
+  /** Drops the worker's name if the feature level cannot store it. Tasks stay pinned to it. */
   private JobChange storable(JobChange change) {
     JobDefinition job = change.definition();
     return job == null || replica.levels().latest().has(Feature.FILES)
@@ -320,7 +320,7 @@ public record JobService(
       RegisteredJob job = next.next();
       if (!listed.test(job.name())) {
         if (job.name().contains("/")) {
-          // The jobs of a namespace are adjacent, so all of them can be skipped.
+          // Jobs are sorted by namespace, so skip the rest of this namespace.
           next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
         }
       } else if (job.name().toLowerCase(Locale.ROOT).contains(search)
@@ -356,7 +356,7 @@ public record JobService(
             state -> new TriggerReasons(state, job, FullName.sameNamespace(job.name())).first());
   }
 
-  /** Also uses the wall clock, because the state's clock advances only with log entries. */
+  /** The schedule's delay. Reads the wall clock, as replicated time advances only with the log. */
   private Delay delay(RegisteredJob job) {
     long nowMs = System.currentTimeMillis();
     return replica.read(

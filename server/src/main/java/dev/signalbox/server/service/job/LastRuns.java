@@ -22,17 +22,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The last run of a job for each scheduled time. If the job sets a window, a run counts for the
- * times that have its window, so it still counts after the schedule has changed. Otherwise, and if
- * the run has no window, it counts for its own time.
+ * The last run of a job for each scheduled time. If both the job and the run have a data window
+ * (the time range to process), runs are matched by window, which survives a schedule change.
+ * Otherwise they are matched by scheduled time.
  */
 final class LastRuns {
   /** A run can be created before its scheduled time, if started manually or if a clock is ahead. */
   private static final long EARLY_MS_MAX = 86_400_000;
 
-  /**
-   * @param tickMs its scheduled time, or -1
-   */
+  /** A run's id, state and scheduled time, which is -1 if it has none. */
   record LastRun(RunId id, RunState state, long tickMs) {
     boolean failed() {
       return state.terminal() && state != RunState.SUCCEEDED;
@@ -49,7 +47,7 @@ final class LastRuns {
   private final Map<Interval, LastRun> byWindow = new HashMap<>();
   private final Map<Long, LastRun> byTime = new HashMap<>();
 
-  /** Reads the runs that may count for these times. */
+  /** Loads the runs that may match the given scheduled times. */
   LastRuns(RunHistory history, String job, Window window, List<Tick> ticks) {
     hasWindow = window.model() != Window.Model.TICKS;
     long firstMs = ticks.stream().mapToLong(tick -> earliestMs(tick, window)).min().orElseThrow();
@@ -63,7 +61,7 @@ final class LastRuns {
     }
   }
 
-  /** The earliest time at which a previous schedule could have run the same window. */
+  /** The earliest time at which a previous schedule could have processed the same time range. */
   private long earliestMs(Tick tick, Window window) {
     int days =
         switch (window.truncate()) {

@@ -38,7 +38,6 @@ final class MissingValues {
         .forEach(variables::add);
   }
 
-  /** One warning for each of the first {@code limit} secrets and {@code limit} variables. */
   List<String> warnings(int limit) {
     return Stream.concat(
             secrets.stream().limit(limit).map(MissingValues::missingSecret),

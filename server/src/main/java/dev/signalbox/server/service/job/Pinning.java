@@ -25,7 +25,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
       Pattern.compile(
           "(?i)\\battach\\s+(database\\s+)?(or\\s+replace\\s+|if\\s+not\\s+exists\\s+)?'(\\w+:)?/(?!/)");
 
-  /** Pins tasks that use a database file, or each server would open its own file of that name. */
+  /** Pins tasks that open a database file to one server, so that they all see the same file. */
   public JobSpec toDatabaseFiles(JobSpec job) {
     return networked ? pin(job, this::opensDatabaseFile, Labels.DEFAULT_DATABASE) : job;
   }
@@ -77,7 +77,6 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
     return job.withTasks(tasks);
   }
 
-  /** The first warning about a database file that a registered job's tasks open. */
   Optional<String> warning(JobSpec job) {
     return job.tasks().stream()
         .filter(task -> networked && opensDatabaseFile(task))

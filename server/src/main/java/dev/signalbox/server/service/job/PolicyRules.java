@@ -18,7 +18,7 @@ import java.util.function.Function;
 public final class PolicyRules {
   private PolicyRules() {}
 
-  /** Checks the tasks with the data sources that they would get now. */
+  /** Checks the namespace's policy against the tasks and their current data sources. */
   public static void requireSources(State state, DefaultEngines engines, JobSpec job) {
     check(
         state.auth(),
@@ -28,7 +28,7 @@ public final class PolicyRules {
         task -> SourceLogin.expectedTarget(task, job, state.values()));
   }
 
-  /** Checks everything but the data sources. */
+  /** Checks the namespace's policy, except for its rules on data sources. */
   public static void require(AuthState auth, DefaultEngines engines, JobSpec job) {
     check(auth, engines, job, _ -> SourceLogin.NONE, _ -> SourceLogin.NONE);
   }
@@ -44,7 +44,7 @@ public final class PolicyRules {
       return;
     }
     for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
-      // The tasks of a nested job may belong to another namespace.
+      // Skip the tasks of nested jobs, which may belong to another namespace.
       Optional<String> problem =
           task.parent().isEmpty()
               ? PolicyCheck.problem(

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Keeps the first items of an order, in memory that does not grow with the number added. */
+/** Keeps only the {@code limit} smallest items, so that memory stays bounded. */
 final class SmallestItems<T> {
   private final Comparator<T> order;
   private final int limit;

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Says where a change of jobs would lose task state or history, or share a state by mistake. */
+/** Warns if job changes would lose run history, or lose or share tasks' stored values. */
 record StateWarnings(
     JobRegistry now, TaskStates states, Function<String, Optional<JobSpec>> afterwards) {
   private static final int WARNINGS_MAX = 10;
@@ -62,7 +62,9 @@ record StateWarnings(
     return warnings.stream().limit(WARNINGS_MAX).toList();
   }
 
-  /** Warns of shared task state in nested jobs. The client checks only the file's own tasks. */
+  /**
+   * Warns if runs would share a nested task's stored values. Clients check only top-level tasks.
+   */
   private Optional<String> sharedInNestedJob(JobSpec job) {
     if (ValueNames.OF_SCHEDULE.containsAll(References.inText(job.limits().key()))) {
       return Optional.empty();
@@ -129,7 +131,7 @@ record StateWarnings(
               .formatted(name));
     }
     List<TaskStates.Stored> stored = states.ofJob(old.name());
-    // A nested job's state belongs to the jobs that run it.
+    // A nested job's values are stored under the jobs that call it, not under its own name.
     boolean isNested =
         now.callers().stream().anyMatch(caller -> now.nestedJobs(caller).contains(name));
     if (stored.isEmpty() && !isNested) {

@@ -25,9 +25,8 @@ public record SubmissionRules(
     BlobPort blobs,
     Pinning pinning) {
   /**
-   * The job with a chain of tasks for each program that has TO RUN.
-   *
-   * @throws ServiceException SB-SPEC-400 if a program cannot run that way
+   * Expands each SQL task with a {@code TO RUN} statement into SQL and container tasks.
+   * @throws ServiceException SB-SPEC-400 if a task cannot be expanded
    */
   public JobSpec withChains(JobSpec job, SharedValues values) {
     List<SpecCheck.Problem> problems = new ArrayList<>();

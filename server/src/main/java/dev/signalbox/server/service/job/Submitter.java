@@ -35,19 +35,18 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
         .toList();
   }
 
-  /** Roles are checked later, so errors before that must not reveal another team's data sources. */
+  /** Empty for a job hidden from the caller, so that validation errors reveal no data sources. */
   public SharedValues valuesFor(String job) {
     return Roles.sees(caller, job) ? state.values() : SharedValues.NONE;
   }
 
-  /** What is wrong with a data source that a job names. */
   public Optional<String> sourceProblem(String job, String given) {
     return (given.isEmpty() || (Bounds.isName(given) && !Roles.sees(caller, job)))
         ? Optional.empty()
         : rules.dataSources().problem(given, FullName.namespace(job), valuesFor(job));
   }
 
-  /** Expands TO RUN, and rejects variables that would not be replaced. */
+  /** Expands SQL {@code TO RUN} statements, and rejects variables that cannot be substituted. */
   public JobSpec prepared(JobSpec job) {
     if (!state.levels().latest().has(Feature.ENVIRONMENTS)
         && !EarlyVariables.names(job, job.params()).isEmpty()) {
@@ -68,7 +67,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
         job.withTasks(
             job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
     JobSpec whole = rules.withChains(storable, valuesFor(job.name()));
-    // Running a registered job's file writes the same tables and state, so use that job's rules.
+    // An ad hoc run shares the registered job's data, so it inherits that job's legacy behavior.
     return state.jobs().get(job.name()).filter(RegisteredJob::predatesLevel5).isPresent()
         ? whole.with(TaskOption.PREDATES_LEVEL_5, true)
         : whole;

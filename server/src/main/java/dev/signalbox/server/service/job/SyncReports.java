@@ -57,10 +57,10 @@ import org.slf4j.LoggerFactory;
 public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, Executor blocking) {
   private static final Logger LOG = LoggerFactory.getLogger(SyncReports.class);
 
-  /** Keeps the outputs within {@link Outcome#VALUES_BYTES_MAX}. */
+  /** Limits the job names in the task's outputs, to fit {@link Outcome#VALUES_BYTES_MAX}. */
   private static final int NAMES_MAX = 12;
 
-  /** Returns the report to send instead. After a failure, the worker repeats its report. */
+  /** Applies a finished sync and returns the updated report. On failure, the worker resends it. */
   public CompletionStage<Command> applied(Command report) {
     if (report instanceof AttemptCommand.ReportEnded end
         && end.outcome().state() == AttemptState.SUCCEEDED
@@ -94,7 +94,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
       Throwable cause =
           e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
       if (Proposals.lostLeader(cause)) {
-        // The change may have been applied, and applying it again changes nothing.
+        // The change may have been applied, but it is idempotent, so a retry is safe.
         throw new CompletionException(cause);
       }
       String why = String.valueOf(cause.getMessage());

@@ -17,7 +17,7 @@ import java.util.Set;
 final class SyncRules {
   private SyncRules() {}
 
-  /** Throws if the job may not be applied from this source. Returns a warning. */
+  /** Throws if the source may not apply the job. Warns if a git sync will undo a manual change. */
   static Optional<String> check(JobSpec job, GitSource source, JobRegistry now) {
     Optional<RegisteredJob> before = now.get(job.name());
     Optional<String> owner =
@@ -67,7 +67,7 @@ final class SyncRules {
   static void requireValid(JobSpec job) {
     TaskSpec task = job.tasks().getFirst();
     Optional<GitSync> sync = GitSync.of(job);
-    // Task state admits one attempt at a time, which keeps the commits in order.
+    // A task with the STATE option never runs concurrently, which keeps commits in order.
     if (sync.isEmpty() || task.get(TaskOption.STATE).isEmpty()) {
       throw invalid(
           job.name() + " does not have the form of a sync; create it with: signalbox job sync");

@@ -37,7 +37,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Reads and changes the state that tasks keep between runs. */
+/** Reads and changes the values that tasks store between runs. */
 public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
@@ -109,7 +109,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     }
   }
 
-  /** The names that are declared or stored. Throws if there are none. */
+  /** The names of the task's declared or stored values. Throws if there are none. */
   private Set<String> editableNames(Caller caller, StateKey key) {
     Roles.require(caller, Role.EDITOR, key.job());
     TaskStates.Stored stored = states(key.job()).getOrDefault(key.task(), unset(key));
@@ -123,9 +123,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
     return names;
   }
 
-  /**
-   * The job's state by task. Loop items, nested tasks and state keys appear once they store any.
-   */
+  /** Stored values by task. Loop items, nested and keyed tasks appear only once they store any. */
   private NavigableMap<String, TaskStates.Stored> states(String job) {
     NavigableMap<String, TaskStates.Stored> all = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {
@@ -182,7 +180,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest, keyed));
         }
       } else if (task.fanOut().items().contains(rest)
-          || // A number is more likely the position in a task name than an item.
+          || // A numeric suffix is more likely a loop index than a loop item's value.
           (!task.fanOut().over().isEmpty()
               && !rest.matches("[0-9]+")
               && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {

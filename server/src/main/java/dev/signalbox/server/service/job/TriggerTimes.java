@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The scheduled times that a job without a schedule gets from the windows of its datasets. */
+/** Derives scheduled times for a dataset-triggered job from its datasets' time windows. */
 public record TriggerTimes(State state, RegisteredJob job) {
   /** The ranges after a given time in which to search for its window, tried in order. */
   private static final List<Duration> SEARCHED = List.of(Duration.ofDays(2), Duration.ofDays(400));
 
-  /** The time zone of the first schedule that leads to the job. */
+  /** The time zone of the first upstream schedule, or UTC if there is none. */
   ZoneId zone() {
     return TriggerWindows.sources(state.lineage(), job).stream()
         .findFirst()
@@ -32,7 +32,7 @@ public record TriggerTimes(State state, RegisteredJob job) {
         .orElse(ZoneOffset.UTC);
   }
 
-  /** More than {@link BackfillOrder#TICKS_MAX} times mean that there are too many to list. */
+  /** The times in the range. A list longer than {@link BackfillOrder#TICKS_MAX} is incomplete. */
   List<Tick> between(BackfillRange range) {
     List<Tick> planned =
         TriggerWindows.sources(state.lineage(), job).stream()

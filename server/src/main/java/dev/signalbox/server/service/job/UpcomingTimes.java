@@ -98,7 +98,7 @@ record UpcomingTimes(ReplicatedState replica, long nowMs) {
     while (!page.isEmpty()) {
       page.stream().filter(plan -> listed.test(plan.job())).forEach(action);
       String last = page.getLast().job();
-      // The jobs of a namespace are adjacent, so all of them can be skipped.
+      // Jobs are sorted by namespace, so skip the rest of an unlisted namespace.
       boolean skip = !listed.test(last) && last.contains("/");
       page = plansAfter(skip ? FullName.namespace(last) + "/" + Character.MAX_VALUE : last);
     }

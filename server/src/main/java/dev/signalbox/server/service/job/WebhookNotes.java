@@ -24,7 +24,7 @@ record WebhookNotes(SubmissionRules rules, SharedValues values) {
         : rules.alerts().uiUrl().replaceFirst("/ui/$", "") + "/v1/webhooks/" + job;
   }
 
-  /** The plan's response, with the notes for the jobs that it changes. */
+  /** The plan's response, plus the changed jobs' webhook URLs and missing-secret warnings. */
   ApplyJobsResponse answer(JobPlan plan) {
     Map<String, String> urls = new TreeMap<>();
     Set<String> missing = new TreeSet<>();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * While this server leads, sends the outbox in order. The next leader repeats what was sent but not
- * yet recorded as sent.
+ * Sends queued lineage events in order while this server is the leader. The next leader resends
+ * those that were not yet recorded as sent.
  */
 public final class LineageSender {
   private static final Logger LOG = LoggerFactory.getLogger(LineageSender.class);
@@ -28,10 +28,10 @@ public final class LineageSender {
   /** The maximum number of deliveries that one log entry records. */
   private static final int BATCH_MAX = 100;
 
-  /** These can mean a broken endpoint, or an event that it will never accept. */
+  /** HTTP statuses that can mean either a broken endpoint or a permanently invalid event. */
   private static final List<Integer> AMBIGUOUS_STATUSES = List.of(403, 409, 500);
 
-  /** About 15 minutes. */
+  /** With backoff, this many tries take about 15 minutes. */
   private static final int AMBIGUOUS_ANSWERS_MAX = 30;
 
   private final OpenLineageConfig config;
@@ -40,7 +40,7 @@ public final class LineageSender {
   private final ReplicatedState replica;
   private final LongSupplier nanos;
 
-  /** While it is set, the fields below belong to the thread that sends. */
+  /** While true, only the sending thread may access the fields below. */
   private volatile boolean busy;
 
   /** The local delivery progress, which may be ahead of the replicated state. */
@@ -69,7 +69,7 @@ public final class LineageSender {
       return;
     }
     LineageOutbox.View outbox = view(0);
-    // A server that has joined without the setting must not discard the others' events.
+    // A server without OpenLineage settings must not disable lineage for the whole cluster.
     boolean decides = config.hasEndpoint() || config.isOff() || leader.alone();
     if (decides && outbox.enabled() != config.hasEndpoint()) {
       busy = true;

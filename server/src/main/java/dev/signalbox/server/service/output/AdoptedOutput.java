@@ -35,9 +35,7 @@ final class AdoptedOutput {
   private final boolean enabled;
   private final TreeMap<Integer, Delivered> tasks = new TreeMap<>();
 
-  /**
-   * @param enabled false for a reader whose token cannot hold the counts
-   */
+  /** Restores a fetch token's counts. {@code enabled} is false if the token cannot store them. */
   AdoptedOutput(Run run, List<Delivered> delivered, boolean enabled) {
     this.run = run;
     this.enabled = enabled;
@@ -52,7 +50,7 @@ final class AdoptedOutput {
     return tasks.size();
   }
 
-  /** The number under which the reader sees an attempt. */
+  /** The attempt number shown to clients, where attempts that share a pod count as one. */
   int number(int task, int attempt) {
     return enabled
         ? attempt - (int) before(task, attempt).stream().filter(Adoption::isHandedOver).count()
@@ -67,7 +65,7 @@ final class AdoptedOutput {
     return run.task(task).attempts().get(number - 1);
   }
 
-  /** Whether reading the attempt's output adds an entry to the token. */
+  /** Whether reading the attempt's output adds a delivery count to the fetch token. */
   boolean needsEntry(int task, int number) {
     Attempt attempt = attempt(task, number);
     return enabled
@@ -119,7 +117,6 @@ final class AdoptedOutput {
     }
   }
 
-  /** Counts an output response as delivered. */
   void count(int task, int attempt, Response response) {
     boolean isLine = isLine(response);
     int results = isLine || !enabled ? 0 : results(response);
@@ -159,7 +156,7 @@ final class AdoptedOutput {
     return (hash ^ (hash >>> 16)) & 0xffff;
   }
 
-  /** Whether results of the task are still to be skipped. */
+  /** Whether the task is still repeating SQL results that were already delivered. */
   boolean isBehind(int task) {
     return tasks.getOrDefault(task, Delivered.nothing(task)).results().repeated() > 0;
   }
@@ -199,7 +196,7 @@ final class AdoptedOutput {
     if (count.repeated() == count.total()
         && !lines.isEmpty()
         && fingerprint(lines.getFirst()) != had.firstLine()) {
-      // The log was rotated, so line numbers mean nothing. A repeated line beats a missing one.
+      // The log was rotated, so line counts are invalid. Prefer duplicates to missing lines.
       tasks.put(had.task(), had.with(had.results(), Count.ZERO));
       return 0;
     }

@@ -3,7 +3,7 @@ package dev.signalbox.server.service.output;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Limits how much CPU-bound work runs concurrently. */
+/** Limits how many CPU-bound operations run concurrently. */
 interface CpuPermits {
   CpuPermits AT_ONCE = Supplier::get;
 

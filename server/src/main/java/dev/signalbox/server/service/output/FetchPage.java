@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * output, so that every attempt that it shows as ended has complete output.
  */
 final class FetchPage {
-  /** How much is read from one output before the next one has its turn. */
+  /** How much is read from one attempt's output before switching to the next attempt. */
   private static final int SLICE_BYTES = 128 * 1024;
 
   private final Run run;
@@ -113,7 +113,7 @@ final class FetchPage {
 
 
   /**
-   * Finds the attempts that were open at the cursor. Derives their number from the currently live
+   * Finds the attempts that were live at the cursor. Derives their count from the currently live
    * attempts, then scans backwards from the cursor to identify them.
    */
   private void open(Cursor cursor) {
@@ -206,12 +206,10 @@ final class FetchPage {
     return run.task(ofAttempt.task()).attempts().get(ofAttempt.attempt() - 1).ordinal();
   }
 
-  /** Whether the change starts an attempt. */
   private static boolean begins(Change change) {
     return change.ofAttempt() && change.state() == AttemptState.ASSIGNED.ordinal();
   }
 
-  /** Whether the change ends an attempt. */
   private static boolean terminal(Change change) {
     return change.ofAttempt() && AttemptState.values()[change.state()].terminal();
   }
@@ -237,7 +235,7 @@ final class FetchPage {
     return true;
   }
 
-  /** Reads the open outputs round-robin until none has new data. */
+  /** Reads the live attempts' outputs round-robin until none has new data. */
   private void readOpen() {
     boolean news = true;
     while (news && !full) {
@@ -253,7 +251,7 @@ final class FetchPage {
     }
   }
 
-  /** Whether the token has room for this output's position. One slot is reserved for draining. */
+  /** Whether the fetch token can track this output too. One slot is reserved for ended attempts. */
   private boolean mayRead(Reading reading) {
     int needed =
         (reading.position.atStart() ? 1 : 0)
@@ -357,7 +355,6 @@ final class FetchPage {
       adopted.count(reading.task, reading.attempt, response);
       reading.follow(response);
     }
-    // A part that does not reach the end of its frame was cut because the page is full.
     full |= !part.end();
     if (part.end()) {
       reading.passed(frame.next());
@@ -390,7 +387,7 @@ final class FetchPage {
     return true;
   }
 
-  /** The reader's position in one open attempt's output. */
+  /** The reader's position in one attempt's output. */
   private static final class Reading {
     private final int task;
     private final int attempt;
@@ -420,7 +417,7 @@ final class FetchPage {
       move(next, 0, position.stdoutOpen(), position.stderrOpen());
     }
 
-    /** Remembers whether the response leaves a line open. */
+    /** Records whether the response ends in a partial log line. */
     void follow(Response response) {
       if (response.hasLog()) {
         LogLine log = response.getLog();

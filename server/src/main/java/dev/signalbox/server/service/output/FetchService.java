@@ -31,9 +31,9 @@ import dev.signalbox.server.store.output.OutputSource;
 import java.util.List;
 import java.util.Optional;
 
-/** Streams a run's status changes, logs and rows to clients, and their input to its task. */
+/** Streams a run's status changes, logs and rows to clients, and forwards client input. */
 public final class FetchService {
-  /** Only a page with a row that is longer than a frame is larger. */
+  /** A page exceeds this size only if it contains an oversized row. */
   private static final int LARGE_PAGE_BYTES = 2 * 1024 * 1024;
 
   private final ReplicatedState replica;
@@ -85,7 +85,7 @@ public final class FetchService {
         boolean news = page.getEnd() || page.getResponsesCount() > 0;
         more = (!news || out.put(page)) && !page.getEnd();
         if (page.getSerializedSize() > LARGE_PAGE_BYTES) {
-          // The next page may be as large, and this one stays in memory until it is sent.
+          // Wait until this large page is sent, so that two are not in memory at once.
           out.awaitReady();
         }
       }
@@ -142,7 +142,7 @@ public final class FetchService {
     return fetching.read(token, client);
   }
 
-  /** Renews the run's fetch lease for a client that is connected but not currently fetching. */
+  /** Records that a client is still attached to the run, although it is not fetching now. */
   public void present(Caller caller, RunId run) {
     replica.fetched(run);
   }
@@ -182,7 +182,7 @@ public final class FetchService {
     Run run = runs.found(caller, Role.RUNNER, request.getRun());
     String owner = run.submission().origin().startedBy();
     if (run.taskSpec(0).input() && !owner.isEmpty() && !owner.equals(Roles.author(caller, ""))) {
-      // A SQL session may be connected with its owner's own password.
+      // Only an admin may type into another user's SQL session, which may use their password.
       Roles.require(caller, Role.ADMIN, run.spec().name(), run.id() + " was started by " + owner);
     }
     observer.input(caller, run, request);

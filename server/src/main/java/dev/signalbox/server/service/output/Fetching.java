@@ -49,7 +49,6 @@ public final class Fetching {
     this.waiting = new RunWatch.Limit(limits.waitingMax());
   }
 
-  /** Starts a reading that the caller drives step by step. */
   public Reading read(String text, Presence client) {
     Token token = tokens.decode(text).orElseThrow(ApiErrors::badToken);
     return new Reading(runs, output, token, new RunWatch(replica, token.run(), client, waiting));
@@ -64,7 +63,7 @@ public final class Fetching {
     return replica.wakeups().closed();
   }
 
-  /** See {@link ReadBarrier#cutOff}. */
+  /** Whether this server has had no leader for longer than an election takes. */
   public boolean cutOff() {
     return replica.barrier().cutOff();
   }
@@ -118,10 +117,9 @@ public final class Fetching {
 
   /**
    * How the pages of one call are filled.
-   *
-   * @param room returns the page's limits, given the size allowed for a multi-frame row
-   * @param longRowDeadlineNs how long such a row waits for memory; after that the page is empty,
-   *     and the client asks again
+   * @param room returns the page's limits, given the size allowed for an oversized row
+   * @param longRowDeadlineNs until when such a row waits for memory; after that the page is empty,
+   * and the client asks again
    */
   private record Filling(
       IntFunction<FetchPage.Room> room, CpuPermits turn, Presence client, long longRowDeadlineNs) {}

@@ -45,10 +45,10 @@ public final class LogReading {
   private final OutputSource output;
   private final PageShare pages;
 
-  /** The attempts that may have output that was not read, by their ordinals. */
+  /** The attempts that may have unread output, keyed by their sequence number in the run. */
   private final NavigableMap<Integer, Place> open = new TreeMap<>();
 
-  /** By task: how many of its attempts were added to {@link #open}. */
+  /** For each task index, the number of attempts already added to {@link #open}. */
   private final Map<Integer, Integer> added = new HashMap<>();
 
   /** Set if the request names a child task, whose log is a subset of its parent's lines. */
@@ -59,7 +59,7 @@ public final class LogReading {
   private Run run;
   private boolean ended;
 
-  /** The ordinal at which the current pass over {@link #open} continues. */
+  /** The key in {@link #open} at which reading continues. */
   private int position;
 
   private LogReading(
@@ -131,7 +131,7 @@ public final class LogReading {
         System.nanoTime() + (heartbeatS > 0 ? Duration.ofSeconds(heartbeatS) : WAIT_MAX).toNanos();
     try (RunWatch watch = new RunWatch(runs.replica(), run.id(), client, null)) {
       do {
-        // The run is read before its output, so an attempt that has ended has all of its output.
+        // Refresh the run first, so that any attempt that it shows as ended has complete output.
         beginPass();
         chunks = read();
         if (chunks.isEmpty()) {
@@ -187,7 +187,7 @@ public final class LogReading {
         : output.lostWithServer(run.id(), place.task(), place.attempt());
   }
 
-  /** Reads the run again, and starts from its first open attempt. */
+  /** Refreshes the run, and restarts at the first attempt that may have unread output. */
   private void beginPass() {
     position = 0;
     if (run.state().terminal()) {
@@ -208,7 +208,7 @@ public final class LogReading {
     added.put(task, run.task(task).attempts().size());
   }
 
-  /** One slice of the next attempt that has something new; empty at the end of a pass. */
+  /** Reads from the next attempt that has new log output; empty after the last attempt. */
   private List<LogChunk> read() {
     for (var next = open.ceilingEntry(position); next != null; next = open.ceilingEntry(position)) {
       Place place = next.getValue();
@@ -221,7 +221,7 @@ public final class LogReading {
         continue;
       }
       open.put(place.ordinal(), place.at(frames.getLast().next()));
-      // A slice without log frames yields no chunks, so the loop continues.
+      // Output without log text yields no chunks, so keep reading.
       List<LogChunk> chunks =
           frames.stream().flatMap(frame -> chunk(frame.frame(), place).stream()).toList();
       if (!chunks.isEmpty()) {
@@ -239,7 +239,7 @@ public final class LogReading {
         .framesOrNotice(run, place.task(), place.attempt(), place.offset(), frames);
   }
 
-  /** More of a lost attempt may arrive when its server is back. */
+  /** A lost attempt is never complete, because more output may arrive when its server returns. */
   private boolean isComplete(Place place) {
     AttemptState state = run.task(place.task()).attempts().get(place.attempt() - 1).state();
     return state.terminal() && state != AttemptState.LOST;

@@ -3,11 +3,11 @@ package dev.signalbox.server.service.output;
 import dev.signalbox.server.rpc.Presence;
 
 /**
- * Limits the memory for rows that span several frames. Each is held whole until it has been sent.
- * One row is always allowed, whatever its size.
+ * Limits the memory for oversized result rows. Each is buffered whole until it has been sent. One
+ * row is always allowed, whatever its size.
  */
 final class LongRows {
-  /** The heap divisor. It allows for two copies of each row: as read, and as encoded. */
+  /** Rows may use a quarter of the heap, which leaves room for an encoded copy of each. */
   private static final int PART_OF_HEAP = 4;
 
   private static final long POLL_MS = 250;

@@ -11,16 +11,13 @@ import java.util.List;
 /** Reports output that an attempt wrote but that is missing from its file. */
 public record MissingOutput(OutputSource output) {
 
-  /**
-   * Returns the frames, or a notice if the attempt's output is lost.
-   * @param frames the frames read at the offset
-   */
+  /** Returns the output that was read at the offset, or a notice if the output is lost. */
   List<Located> framesOrNotice(Run run, int task, int attempt, long offset, List<Located> frames) {
     String text = offset > 0 || !frames.isEmpty() ? "" : notice(run, task, attempt);
     return text.isEmpty() ? frames : List.of(new Located(new Frame.Notice(text, 0), 1));
   }
 
-  /** The notice for an attempt whose file has no frames; empty if it may have written none. */
+  /** The "output lost" text for an empty file, or "" if the attempt may have written nothing. */
   public String notice(Run run, int task, int attempt) {
     if (!wrote(run, task, attempt) || !output.recordsSilence(run.id())) {
       return "";

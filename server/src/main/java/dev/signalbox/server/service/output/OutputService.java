@@ -34,7 +34,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-/** Serves windows of an attempt's log, and its SQL results. */
+/** Serves line ranges of an attempt's log, and its SQL results. */
 final class OutputService {
   private static final int LINES_MAX = 5_000;
   private static final int WAIT_SECONDS_MAX = 60;
@@ -104,7 +104,7 @@ final class OutputService {
     return Target.of(runs.found(caller, Role.VIEWER, run), task, attempt);
   }
 
-  /** The run was read before its output, so the output of an attempt that has ended is whole. */
+  /** Builds the query. The run was read first, so an ended attempt's output is complete. */
   private QueryOutputRequest.Builder query(Target target) {
     Attempt attempt = target.attempt();
     return QueryOutputRequest.newBuilder()
@@ -149,7 +149,7 @@ final class OutputService {
       do {
         target = refreshed(target, request);
         window = window(target, rest);
-        // A search does not scan the same lines again.
+        // Advance the position, so that a search does not rescan the same lines.
         rest = request.toBuilder().setFrom(window.getNext()).build();
       } while (!hasNews(window, request) && watch.awaitUntil(deadlineNs));
       return window;
@@ -164,7 +164,7 @@ final class OutputService {
         : Target.of(runs.refresh(target.run()), request.getTask(), attempt);
   }
 
-  /** Whether the window has new content. A position's detail is a hash of its pending lines. */
+  /** Whether the log has new content. {@code Positions.detail} is a hash of unfinished lines. */
   private static boolean hasNews(LogWindow window, ReadLogRequest request) {
     return window.getLinesCount() > 0
         || window.getComplete()
@@ -178,7 +178,7 @@ final class OutputService {
             ? LogWindow.newBuilder().setNext(Positions.START).setAtEnd(true)
             : output
                 .queries()
-                // The run may be named by a token, which other servers do not need.
+                // Clear the run field: it may be a client's token, which other servers do not need.
                 .query(
                     query(target)
                         .setLog(
@@ -241,7 +241,7 @@ final class OutputService {
     return page.toBuilder().setAttempt(target.number()).setComplete(target.ended()).build();
   }
 
-  /** The index finds the result, so that log text that looks like a frame is never read as one. */
+  /** Looks the id up in the index, so that an arbitrary offset is never parsed as a result. */
   private Result result(Target target, String id) throws IOException {
     if (id.isEmpty()) {
       throw ApiErrors.badRequest("result is empty; pass an id from the attempt's list of results");

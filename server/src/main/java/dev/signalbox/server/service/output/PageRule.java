@@ -9,7 +9,7 @@ public interface PageRule {
   /** Whether to add the response. If not, the page ends before it. */
   boolean takes(Response response);
 
-  /** Whether the page must include the rows' column header if the token does not locate it. */
+  /** Whether to repeat the column header when it cannot be found from the fetch token. */
   default boolean needsHeads() {
     return false;
   }

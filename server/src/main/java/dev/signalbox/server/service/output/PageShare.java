@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PageShare {
   static final int BYTES_MIN = 16 * 1024;
 
-  /** The heap divisor. It is large because a page is held as messages and in several encodings. */
+  /** Pages get only 1/32 of the heap, because each exists as messages and in several encodings. */
   private static final int PART_OF_HEAP = 32;
 
   private final long bytes;
@@ -34,7 +34,7 @@ public final class PageShare {
     return open::decrementAndGet;
   }
 
-  /** @param most the page size when no other calls compete for memory */
+  /** One call's share of the budget, at most {@code most} bytes. */
   int bytesMax(int most) {
     long share = bytes / Math.max(1, open.get());
     return (int) Math.min(most, Math.max(BYTES_MIN, share));

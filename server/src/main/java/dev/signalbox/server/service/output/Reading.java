@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads one run from a token on, and renews its fetch lease. Used by one thread. */
+/** Reads a run from a token's position, and records that it has a reader. Not thread-safe. */
 public final class Reading implements AutoCloseable {
-  /** Its callers send messages of at most 4 MiB, gRPC's default limit. */
+  /** Clients get messages of at most 4 MiB, gRPC's default limit. */
   private static final int LONG_ROW_BYTES_MAX = 4 * 1024 * 1024;
 
   private final RunFinder runs;
@@ -50,7 +50,7 @@ public final class Reading implements AutoCloseable {
     }
   }
 
-  /** How many heads, rows and ends of statements of the first task have been read. */
+  /** How many column headers, rows and statement ends of the first task have been read. */
   public Cursor.Count results() {
     return token.cursor().delivered().stream()
         .map(Cursor.Delivered::results)
@@ -66,8 +66,7 @@ public final class Reading implements AutoCloseable {
   /**
    * Passes new responses to the rule, rows one by one, until it rejects one. May read a disk, or
    * wait for this server to catch up.
-   *
-   * @return whether nothing can follow
+   * @return true if there will be no more responses
    */
   public boolean read(PageRule taker) {
     run = runs.find(token);
@@ -102,7 +101,6 @@ public final class Reading implements AutoCloseable {
     return watch.isOver();
   }
 
-  /** See {@link RunWatch#await}. */
   public void await(Duration timeout) throws InterruptedException {
     watch.await(timeout);
   }

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Hides the lines in which a dbt task reports to its worker. The task writes each in one piece, and
- * frames end with a line, so no state is needed between frames.
+ * Hides the log lines in which a dbt task reports to its worker. Such a line is never split across
+ * output chunks, so the filter is stateless.
  */
 final class ReportLines {
   private static final Pattern AFTER_LINE = Pattern.compile("(?<=\n)");

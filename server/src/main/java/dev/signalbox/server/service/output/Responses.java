@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Converts output frames to API responses: one for each line, column header, row, statement end and
- * notice. The result depends only on the frame, so a reader's position is the frame's offset and
- * the number of its responses already sent.
+ * Converts frames (the records of an output file) to API responses: one for each line, column
+ * header, row, statement end and notice. The result depends only on the frame, so a reader's
+ * position is the frame's offset and the number of its responses already sent.
  * <p>Bytes after a log frame's last line feed are a partial line, which continues in the stream's
  * next frame. If the attempt ends first, the line is unterminated.
  */
@@ -39,7 +39,6 @@ public final class Responses {
    */
   public record Part(List<Response> responses, int next, boolean end, int bytes) {}
 
-  /** All responses of the frame. */
   public static List<Response> all(Frame frame, Source source) {
     return part(frame, source, 0, Integer.MAX_VALUE, RowForm.MESSAGES).responses();
   }
@@ -119,7 +118,6 @@ public final class Responses {
     return line.setText(raw.toStringUtf8());
   }
 
-  /** Converts a value to its API message. */
   static dev.signalbox.api.v1.Value value(Value value) {
     dev.signalbox.api.v1.Value.Builder out = dev.signalbox.api.v1.Value.newBuilder();
     switch (value) {
@@ -139,7 +137,7 @@ public final class Responses {
     return out.build();
   }
 
-  /** Takes the responses that are wanted, as long as they fit. */
+  /** Skips the first {@code from} responses, then collects up to {@code bytesMax} bytes. */
   private static final class Collector implements RowMessages.Taker {
     private final Response blank;
     private final int from;

@@ -31,14 +31,12 @@ public final class ResultRows {
   private final long size;
   private FrameCursor cursor;
 
-  /** Where the last rows start, or where reading continues if there were none. */
+  /** The file offset of the rows last read, or of the next read if there were none. */
   private long offset;
 
   private boolean ended;
 
-  /**
-   * @param output names the attempt, and has no query
-   */
+  /** Creates a reader. {@code output} only identifies the attempt; its query must be unset. */
   public ResultRows(
       OutputQueries outputs, QueryOutputRequest output, Presence client, Fetching fetching)
       throws IOException {
@@ -64,7 +62,7 @@ public final class ResultRows {
     range(from, into.remaining()).getData().copyTo(into);
   }
 
-  /** Continues at a frame of the result: its head, or one that a page token names. */
+  /** Moves to a file offset: that of the result's column header, or one from a page token. */
   public void seek(long frame) {
     cursor = new FrameCursor(this::fill, frame, size, READ_AHEAD_BYTES);
     offset = frame;
@@ -76,15 +74,13 @@ public final class ResultRows {
     return cursor.next() && cursor.kind() == FrameCodec.KIND_HEAD;
   }
 
-  /** Whether the end of the result was read. */
   public boolean ended() {
     return ended;
   }
 
   /**
    * Reads a page.
-   *
-   * @param skip how many rows of the first frame were on earlier pages
+   * @param skip how many rows at the current offset were on earlier pages
    */
   public RowWindow page(int skip, int rowsMax) throws IOException, InterruptedException {
     Page page = new Page(rowsMax);
@@ -139,10 +135,10 @@ public final class ResultRows {
     }
   }
 
-  /** Joins the pieces of a row that is longer than a frame; empty if some are not written yet. */
+  /** Joins the pieces of an oversized row; empty if some are not written yet. */
   private Optional<Frame.Rows> join() throws IOException, InterruptedException {
     int total = ((Frame.RowPiece) cursor.frame()).total();
-    // This client's previous row has been sent.
+    // Release the memory of this client's previous row, which has been sent.
     client.served();
     if (!longRows.take(total, client, System.nanoTime() + MEMORY_WAIT_MAX.toNanos())) {
       throw new ServiceException(
@@ -173,7 +169,7 @@ public final class ResultRows {
     private int seen;
     private long bytes;
 
-    /** The index in the current frame of the first row that does not fit, or -1. */
+    /** The index in the current batch of the first row that does not fit the page, or -1. */
     private int firstLeft = -1;
 
     Page(int rowsMax) {

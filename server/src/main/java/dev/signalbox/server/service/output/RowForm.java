@@ -2,7 +2,7 @@ package dev.signalbox.server.service.output;
 
 import dev.signalbox.api.v1.FetchRequest;
 
-/** The forms in which a client accepts rows. Each includes those before it. */
+/** The row encodings that a client accepts. Each constant implies the earlier ones. */
 public enum RowForm {
   MESSAGES,
   PACKED,

@@ -18,7 +18,6 @@ final class RowMessages implements RowVisitor {
     this.taker = taker;
   }
 
-  /** Receives the converted rows. */
   interface RowSink {
     /** Whether to build the next row, or skip it. */
     boolean wants();
@@ -87,7 +86,6 @@ final class RowMessages implements RowVisitor {
     }
   }
 
-  /** Sets the protobuf field for a text value of this kind. */
   static void text(Kind kind, ByteString text, Value.Builder out) {
     switch (kind) {
       case STRING -> out.setStringBytes(text);

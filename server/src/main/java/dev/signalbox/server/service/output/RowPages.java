@@ -39,7 +39,7 @@ public final class RowPages {
     this.dataSources = dataSources;
   }
 
-  /** The request for the page that {@link #encode} takes. */
+  /** If the client wants Arrow, requests the packed rows that {@link #encode} converts. */
   public static FetchRequest source(FetchRequest request) {
     return request.getArrowRows()
         ? request.toBuilder().setPackedRows(true).setColumnBatches(true).build()
@@ -81,7 +81,7 @@ public final class RowPages {
     return runs.find(from).orElseThrow(() -> ApiErrors.noSuchRun(from.run().toString()));
   }
 
-  /** A page that has the rows of at most one result, with that result's head. */
+  /** Fetches the rows of at most one result, with its column header. */
   public RowPage fetch(FetchRequest request, Presence client) throws InterruptedException {
     FetchRequest packed =
         request.toBuilder().setPackedRows(true).setColumnBatches(true).clearRepeatHeads().build();
@@ -115,7 +115,7 @@ public final class RowPages {
   }
 
   private Head headBefore(Run run, int task, Response row, Token from) {
-    // Attempts that share a pod have one number, and only one of them has a position.
+    // Attempts that share a pod appear under one number. Find the one that the cursor tracks.
     AdoptedOutput adopted = new AdoptedOutput(run, List.of(), from.holdsDelivered());
     int attempt = row.getAttempt();
     long offset = 0;

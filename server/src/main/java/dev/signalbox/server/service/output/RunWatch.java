@@ -54,8 +54,8 @@ final class RunWatch implements AutoCloseable {
   }
 
   /**
-   * Returns early enough for the next read to renew the run's fetch lease.
-   *
+   * Waits for a change. Returns early enough for the next read to renew the run's fetch lease,
+   * which shows that a client is attached.
    * @throws ServiceException if too many readers are waiting
    */
   void await(Duration timeout) throws InterruptedException {

@@ -31,7 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Takes the answers to approvals, and decides who may give them. */
+/** Handles the approve and reject calls for approval tasks, and authorizes their callers. */
 public record ApprovalService(RunFinder runs, Proposals proposals) {
   public void register(OperationTable table) {
     table.blocking(
@@ -45,7 +45,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
   private Run answer(Caller caller, ApprovalAnswer request, boolean approved) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     int task = run.spec().indexOf(request.getTask());
-    // Reject this here: a task added before the command is applied would escape the role check.
+    // Reject an unknown task now: if it were added later, it would escape the role check.
     if (task < 0) {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,
@@ -77,7 +77,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     return now;
   }
 
-  /** Clients repeat an answer whose response was lost. */
+  /** Whether this answer is already recorded, as when a client retries after a lost response. */
   private static boolean isRecorded(AnswerApproval answer, Run run, int task) {
     if (!(run.taskSpec(task).action() instanceof Action.Approval approval)) {
       return false;
@@ -99,7 +99,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
   }
 
   private void requireApprover(Caller caller, Run run, TaskSpec task) {
-    // Nesting a job must not hand its approvals to the roles of another namespace.
+    // For a nested job's approval, check roles in that job's namespace, not the outer job's.
     int parent = run.spec().indexOf(task.parent());
     String job =
         parent >= 0 && run.taskSpec(parent).action() instanceof Action.NestedJob nested

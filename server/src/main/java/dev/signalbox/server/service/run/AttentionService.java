@@ -30,7 +30,7 @@ public record AttentionService(RunService reads) {
   private static final int LIMIT_MAX = 100;
   private static final int JOBS_SEARCHED_MAX = 200;
 
-  /** Index rows per read. The first few usually name enough jobs. */
+  /** Sizes of successive reads of failed runs. The first usually finds enough distinct jobs. */
   private static final List<Integer> BATCHES = List.of(20, 480, 19_500);
 
   public void register(OperationTable table) {
@@ -38,7 +38,7 @@ public record AttentionService(RunService reads) {
     table.blocking(AttentionServiceGrpc.getListApprovalsMethod(), this::approvals);
   }
 
-  /** Jobs are found in the index, so one that fails every minute does not hide the others. */
+  /** Groups failures by job, so that a job that fails every minute does not hide the others. */
   ListFailuresResponse failures(Caller caller, ListFailuresRequest request) {
     int limit = limit("limit", request.getLimit());
     ListRequest.Builder unresolved =

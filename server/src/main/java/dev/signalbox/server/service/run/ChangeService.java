@@ -68,9 +68,9 @@ public record ChangeService(ReplicatedState replica) {
     }
   }
 
-  /** The changes after an index. The index goes back only with a reset. */
+  /** The changes after a log index. The returned index decreases only if {@code reset} is set. */
   private Changes next(Caller caller, ChangeLog.Reader reader, long after) {
-    // A stream is long-lived, so pass the read barrier again for each message.
+    // A stream is long-lived, so catch up with the leader again for each message.
     boolean fresh = replica.barrier().await();
     // An index that the cluster has not reached comes from before a restore.
     boolean otherLog = fresh && after > replica.changes().index();

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Reads a dbt node's details from the task's log, because they are too large for the state. */
+/** Reads a dbt node's details from the task's log. They are too large for the Raft state. */
 record ChildDetails(OutputSource output, Run run, ChildTasks.Found found) {
   private static final int SLICE_BYTES = 1024 * 1024;
 

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects the tasks of a {@link PartialRetry}, and rejects one that would keep a stale decision.
+ * Selects the tasks of a {@link PartialRetry}. Rejects the retry if it would keep tasks that were
+ * generated or skipped based on outdated values.
  */
 record ExpandedTasks(RunRequest request, Run before) {
   JobSpec job() {

@@ -14,12 +14,10 @@ import java.util.function.Function;
 
 /** Reads the runs that match a filter one by one, newest first. May read a disk. */
 final class MatchingRuns {
-  /** Bounds the work of one call whose filter no index can answer. */
+  /** Limits how many non-matching runs one call scans when no index covers its filter. */
   private static final int REJECTED_MAX = 2_000;
 
-  /**
-   * Large runs are slower to read, so each group of this many tasks counts as another rejection.
-   */
+  /** Large runs read slowly, so every 100 tasks count as one more run toward the scan limit. */
   private static final int TASKS_PER_REJECTION = 100;
 
   private final ListedRuns runs;
@@ -40,7 +38,7 @@ final class MatchingRuns {
     this.batchSize = Math.min(expected + 1, ListQueries.PAGE_MAX);
   }
 
-  /** The ids of a page, for a request that filters only by name and state. Includes sessions. */
+  /** Lists run ids, including SQL sessions, for a request that filters only by name and state. */
   static List<RunId> ids(RunHistory history, Caller caller, ListRequest request) {
     RunFilter filter = ListQueries.filter(caller, request.toBuilder().setSessions(true).build());
     long beforeId = ListQueries.before(request.getPageToken());
@@ -69,7 +67,7 @@ final class MatchingRuns {
     return Optional.empty();
   }
 
-  /** Continues after the last run that was read. Empty if nothing follows it. */
+  /** The token for the page after the last run read; empty if there are no more runs. */
   String pageToken() {
     return hasCandidates() ? new RunId(position).toString() : "";
   }

@@ -71,7 +71,7 @@ public record NoteService(RunFinder runs, Proposals proposals) {
     return message(notes().find(run.id(), id).orElse(note));
   }
 
-  /** A repeated request gets the same id, so the state ignores it. */
+  /** Derives the note's id from the request, so that a retry adds no duplicate note. */
   private static String id(AddNoteRequest request, String author) {
     String unique =
         request.getRequestId().isEmpty() ? UUID.randomUUID().toString() : request.getRequestId();

@@ -53,7 +53,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads a request to retry a run. Lives for one request. */
+/** Converts one retry request into a submission. */
 final class Retries {
   private final RunRequest request;
   private final RetryOptions options;
@@ -217,7 +217,7 @@ final class Retries {
             options.getDoneList());
   }
 
-  /** A repeated request must get the plan that it got before its own run existed. */
+  /** Finds related retries, stopping at this request's own run so that a resend plans the same. */
   private RetryFamily family(List<Run> chain) {
     String id = request.getRequestId();
     return new RetryFamily(
@@ -295,9 +295,7 @@ final class Retries {
     return !request.getUnfinished() && options.getTasksCount() == 0;
   }
 
-  /**
-   * Whether the retry runs the whole job with reused results, instead of the run's expanded tasks.
-   */
+  /** Whether to resubmit the whole job and reuse earlier results, not just the selected tasks. */
   private boolean reusesResults() {
     return options.getLatest()
         || (runs.replica().levels().latest().has(Feature.REUSED_RESULTS)
@@ -352,7 +350,7 @@ final class Retries {
     Map<String, String> params =
         new TreeMap<>(ValueNames.withoutVariables(before.submission().values()).encoded());
     if (options.getLatest()) {
-      // The reused results were computed with the old defaults.
+      // Keep the old parameter defaults, because the reused results were computed with them.
       before
           .spec()
           .params()
@@ -392,7 +390,8 @@ final class Retries {
         options.getLatest()
             ? registered.orElseThrow().latest().number()
             : before.submission().origin().version();
-    // A renamed run must not inherit the registered job's identity, state or successes.
+    // A renamed run must not use the registered job's identity or stored values, or count as its
+    // success.
     String name = registered.map(RegisteredJob::name).orElse(before.spec().name());
     int version = request.getName().isEmpty() || request.getName().equals(name) ? own : 0;
     boolean ownAssets =
@@ -411,7 +410,7 @@ final class Retries {
     Scope scope =
         completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;
     List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
-    // Only a retry of the unfinished tasks keeps generated tasks. The others generate them again.
+    // Retrying unfinished tasks keeps generated tasks. Other kinds of retry regenerate them.
     Set<String> again =
         request.getUnfinished() ? Set.copyOf(names) : PartialRetry.named(before.spec(), names);
     Stream<TaskSpec> known =

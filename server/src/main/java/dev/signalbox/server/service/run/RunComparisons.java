@@ -38,7 +38,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
     return base.map(before -> compare(before, run)).orElseGet(RunComparison::getDefaultInstance);
   }
 
-  /** The success of a retry that left tasks undone is not a success of the job. */
+  /** Finds the previous successful run, skipping retries that left some tasks undone. */
   private Optional<Run> lastSuccess(Run run) {
     ListRequest earlier =
         ListRequest.newBuilder()
@@ -77,7 +77,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
     }
     Submission old = whole(runs.history().withAssets(base));
     Submission now = whole(runs.history().withAssets(run));
-    // Priorities are left out, because backfills have their own.
+    // Compare specs but not priorities, because a backfill overrides its runs' priority.
     if (!old.spec().equals(now.spec())) {
       comparison.addAllDefinition(Diffs.of(definition(old.spec()), definition(now.spec())));
     }

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** The API calls that control live runs: cancel, suspend, resume, and mark a task's outcome. */
+/** The API calls that control live runs: cancel, suspend, resume, and set a task's outcome. */
 public record RunControl(
     RunFinder runs, Proposals proposals, Suspensions suspensions, Executor blocking) {
   public void register(OperationTable table) {
@@ -63,7 +63,7 @@ public record RunControl(
             .isPresent();
   }
 
-  /** Commands carry only an id, so the token and the caller must be checked first. May block. */
+  /** Checks the run token and the caller here, as Raft commands carry only a run id. May block. */
   private RunReference checked(Caller caller, String text) {
     RunReference reference = runs.reference(caller, text);
     if (!mayChangeNow(caller, reference)) {
@@ -113,7 +113,7 @@ public record RunControl(
                   "state: " + Quoting.quote(request.getState()) + " is not SKIPPED or SUCCEEDED");
         };
     RunReference reference = checked(caller, request.getRun());
-    // A mark changes which of a nested job's tasks run.
+    // Setting an outcome affects which nested tasks run, so check roles on nested jobs too.
     runs.live(caller, reference)
         .ifPresent(
             run ->

@@ -41,7 +41,7 @@ import java.util.Locale;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
-/** Reads runs in parts. All calls may read a disk. */
+/** Serves a run's summary, tasks and other details separately. All calls may read a disk. */
 public record RunDetailService(RunFinder runs, RunService service, OutputSource output) {
   private static final int SUMMARY_TASKS_MAX = 5;
   private static final int SUMMARY_ATTEMPTS_MAX = 10;
@@ -155,7 +155,7 @@ public record RunDetailService(RunFinder runs, RunService service, OutputSource 
     return pageToken.isEmpty() ? 0 : Integer.parseInt(pageToken);
   }
 
-  /** Child tasks are numbered after the largest index that a task can have. */
+  /** The indexes of matching tasks. Child tasks are numbered above all possible task indexes. */
   private static int[] matching(Run run, List<Task> children, ListTasksRequest request) {
     List<TaskState> states = request.getStatesList().stream().map(RunDetailService::state).toList();
     String search = request.getSearch().toLowerCase(Locale.ROOT);

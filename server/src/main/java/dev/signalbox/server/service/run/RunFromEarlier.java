@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Reads a request to run some tasks of a job with the results of an earlier run. */
+/** Handles a request to run some tasks of a job with the results of an earlier run. */
 record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
   /**
    * Plans the run.
@@ -81,7 +81,7 @@ record RunFromEarlier(RunRequest request, RunFinder runs, Caller caller) {
     return request.toBuilder().putAllParams(params).build();
   }
 
-  /** A job that declares parameters rejects those that it no longer has. */
+  /** Whether the job may still accept the parameter. For a job file, guesses from its text. */
   private boolean mayAccept(String param) {
     String text = request.getDocument().getText();
     return runs.replica()

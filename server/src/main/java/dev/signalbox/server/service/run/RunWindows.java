@@ -30,7 +30,7 @@ record RunWindows(
     this(clock, level, _ -> Optional.empty());
   }
 
-  /** The window of the time in {@code tick}, or else of the latest scheduled time. */
+  /** Adds the time window for the {@code tick} parameter, or else for the latest scheduled time. */
   Submission addTo(Submission asked, Schedule schedule) {
     return schedule.isNone()
         ? ofTrigger
@@ -60,8 +60,7 @@ record RunWindows(
   }
 
   /**
-   * The parameters with the window of their {@code tick}.
-   *
+   * Adds the time window parameters for the scheduled time in the {@code tick} parameter.
    * @throws ServiceException SB-SPEC-400 if that is not a time, and no window is given either
    */
   static Map<String, String> ofNamedTick(Map<String, String> given, Schedule schedule) {

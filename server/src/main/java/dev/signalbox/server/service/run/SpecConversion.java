@@ -282,7 +282,7 @@ final class SpecConversion {
         : spec.getQueue();
   }
 
-  /** Rounded up, so that a very short timeout does not become none. */
+  /** Rounds up, so that a very short timeout does not become 0, which means no timeout. */
   private long ms(String path, boolean set, Duration duration) {
     if (!set) {
       return 0;

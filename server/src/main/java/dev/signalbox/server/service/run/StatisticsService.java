@@ -109,7 +109,7 @@ record StatisticsService(RunHistory history) {
     return response.build();
   }
 
-  /** For a server that is still copying the history. */
+  /** Loads the runs one by one, as a fallback while this server is still copying the history. */
   private List<RunRow> load(String job, int limit) {
     MatchingRuns runs =
         new MatchingRuns(new ListedRuns(history), RunFilter.ofJob(job), Long.MAX_VALUE, limit);

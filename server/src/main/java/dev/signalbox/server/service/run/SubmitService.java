@@ -101,7 +101,7 @@ public final class SubmitService {
     table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
   }
 
-  /** May block unless the request has only a spec. */
+  /** Submits a run. May block, unless the request contains just an inline job spec. */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
     return run(caller, request, Guard.NONE);
   }
@@ -122,7 +122,6 @@ public final class SubmitService {
     return runAll(caller, request, run -> run);
   }
 
-  /** Submits the runs that an event starts. */
   CompletionStage<RunManyResponse> runForEvent(Caller caller, RunManyRequest request) {
     return runAll(
         caller,
@@ -178,8 +177,8 @@ public final class SubmitService {
   }
 
   /**
-   * Passes the read barrier if a request reads the state. The dispatcher skips it for submissions,
-   * because most contain their whole job.
+   * Catches up with the leader if a request depends on the replicated state. The dispatcher skips
+   * this for submissions, because most contain their whole job.
    */
   private void awaitState(List<RunRequest> requests) {
     if (requests.stream().anyMatch(this::readsState)
@@ -233,8 +232,8 @@ public final class SubmitService {
 
   /**
    * Checks the submission after all overrides, and records its caller.
-   * @param approvedQueue a queue that needs no role check, because the job's author passed one. If
-   * it is not empty, the pools need no check either.
+   * @param approvedQueue a queue that was already authorized for the job's author. If it is not
+   * empty, the pools need no check either.
    */
   private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
     JobSpec job = submission.spec();
@@ -261,7 +260,7 @@ public final class SubmitService {
     return started;
   }
 
-  /** Blocks only if a pool seems to be missing. A typed spec cannot name one. */
+  /** Checks that the pools exist. Blocks only if one seems missing; inline specs have none. */
   private void requirePools(Submission submission, List<String> pools) {
     if (pools.isEmpty() || JobPools.missing(replica.state(), pools).isEmpty()) {
       return;
@@ -341,9 +340,7 @@ public final class SubmitService {
         .orElseGet(() -> current ? rejection : ApiErrors.notAppliedYet());
   }
 
-  /**
-   * @param repeated false if only this server can have sent the submission twice
-   */
+  /** Responds with an existing run. {@code repeated} is false if only this server resent it. */
   private CompletionStage<Job> existing(RunId id, boolean repeated) {
     Optional<Run> live = replica.live(id);
     if (live.isPresent()) {

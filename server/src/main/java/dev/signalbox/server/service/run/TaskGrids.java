@@ -44,7 +44,7 @@ final class TaskGrids {
 
   private final TaskGrid.Builder grid = TaskGrid.newBuilder();
 
-  /** The position of each row on all pages. */
+  /** For each row name, its index across all pages. */
   private final Map<String, Integer> rows = new LinkedHashMap<>();
 
   /** For each run, its cells on this page by row. */
@@ -53,7 +53,7 @@ final class TaskGrids {
   private final long nowMs = System.currentTimeMillis();
   private final int firstRow;
 
-  /** Gives the name that a task has now. */
+  /** Maps a task's former name to its current one. */
   private final UnaryOperator<String> currentName;
 
   private TaskGrids(int firstRow, UnaryOperator<String> currentName) {
@@ -134,7 +134,7 @@ final class TaskGrids {
     return position >= firstRow && position < firstRow + ROWS_MAX;
   }
 
-  /** A model's cell describes the model, or else a test of it that has failed. */
+  /** Adds a cell for each dbt model, which shows a failed test of the model if there is one. */
   private void addModels(Run run, TaskGroups groups, Map<String, TaskGrid.Cell> column) {
     for (ChildTasks.Found found : ChildTasks.all(run)) {
       TaskSpec task = run.taskSpec(found.task());
@@ -156,7 +156,7 @@ final class TaskGrids {
   }
 
   private TaskGrid.Cell cell(Run run, String row, List<Integer> tasks, BitSet upstreamFailed) {
-    // Among equal states, a task that did the work has the log that explains the state.
+    // On a tie, prefer a real task to a loop or nested job, which has no log of its own.
     int worst =
         Collections.max(
             tasks,

@@ -63,7 +63,7 @@ final class TaskPages {
     return page;
   }
 
-  /** A multiple of the page size, unless large tasks end that page before the position. */
+  /** The start of the position's page: a multiple of the size, unless the byte limit splits it. */
   private int pageStart(int position) {
     int start = position - position % size;
     for (int next = start; next <= position; next += tasks(next).size()) {

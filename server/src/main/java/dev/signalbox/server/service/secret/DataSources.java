@@ -40,9 +40,6 @@ public final class DataSources {
   private final SecretSeal seal;
   private final UnaryOperator<@Nullable String> environment;
 
-  /**
-   * @param environment gives a variable's value, null if it is not set
-   */
   public DataSources(
       SortedMap<String, DataSourceConfig> named,
       SecretSeal seal,
@@ -73,7 +70,7 @@ public final class DataSources {
       return Optional.of(
           "a URL that may contain a password cannot have variables; use: signalbox datasource set");
     }
-    // A variable may change before a run begins.
+    // Accept a name with variables, because their values may change before a run starts.
     boolean known =
         EarlyVariables.areIn(given)
             || isKnown(given)
@@ -127,7 +124,7 @@ public final class DataSources {
     return Datasource.isUrl(url) ? Datasource.kind(url) : "";
   }
 
-  /** Whether a data source in its stored form is a file other than the default one. */
+  /** Whether the data source is a database file other than the default database. */
   public boolean isFile(String kept) {
     // A variable could later resolve to any configured data source.
     return (EarlyVariables.areIn(kept) && !Datasource.isUrl(kept))
@@ -135,7 +132,7 @@ public final class DataSources {
         : Datasource.isFile(url(kept));
   }
 
-  /** The URL of a data source in its stored form. It may contain a password. */
+  /** Resolves a data source's name or encrypted URL to a plain URL, which may have a password. */
   public String url(String kept) {
     DataSourceConfig config = named.get(kept);
     String url = SecretSeal.isSealed(kept) ? seal.open(kept).orElse("") : kept;

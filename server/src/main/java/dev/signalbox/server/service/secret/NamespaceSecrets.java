@@ -22,7 +22,7 @@ public final class NamespaceSecrets {
     seal = ofCluster.forUse("signalbox secrets of namespaces");
   }
 
-  /** The same secret under the newest key. One that cannot be decrypted stays as it is. */
+  /** Re-encrypts with the newest key. Returns the input if it cannot be decrypted. */
   public String reencrypt(String sealed) {
     String fullName = SecretSeal.label(sealed);
     Optional<String> value = seal.open(sealed);

@@ -7,11 +7,10 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ServiceException;
 import java.util.List;
 
-/** Looks up the external stores of secrets. */
 public final class SecretStores {
   private SecretStores() {}
 
-  /** Throws an error that names the stores that exist. */
+  /** Returns the store, or throws an error that lists the existing stores. */
   public static SecretStore require(AuthState settings, String name) {
     return settings.get(SecretStore.KIND, name).orElseThrow(() -> notFound(settings, name));
   }

@@ -25,10 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Makes the container tasks of one SQL task.
- *
- * @param url of the task's data source; it may contain a password
- * @param defaultEngine of the job's queue
+ * Builds the container tasks for a SQL task's {@code TO RUN} statements.
+ * @param url the URL of the task's data source; it may contain a password
+ * @param defaultEngine the default engine of the job's queue
  */
 record ImageTasks(TaskSpec task, String url, String defaultEngine) {
   private static final Pattern LOOPBACK =
@@ -55,7 +54,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         : Optional.of("the image opens its own connection, on which the task's setup cannot run");
   }
 
-  /** A container that connects to the data source, which only servers know. */
+  /** A container task that connects to the database. Runs on a server, which has the login. */
   TaskSpec connecting(ExtendedStatement.Run run, Dialect dialect) {
     List<SqlToken> tokens = SqlToken.of(run.select(), dialect);
     boolean mysql = dialect == Dialect.MYSQL || dialect == Dialect.MARIADB;
@@ -92,7 +91,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .withFiles(new FileSpec("", outputs, List.of(export), "", List.of()));
   }
 
-  /** The task's labels and engine, without those that only lead to a database file. */
+  /** The task's worker labels and engine, without the labels that pin it to a database file. */
   private List<String> labels() {
     List<String> labels = new ArrayList<>(task.runsOn());
     labels.removeAll(List.of(Labels.SERVER, Labels.DEFAULT_DATABASE));

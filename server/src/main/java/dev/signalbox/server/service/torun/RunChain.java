@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds the tasks of one program. The first has the task's trigger, and the last has its name, so
- * that other tasks wait for the whole chain.
+ * Builds the chain of tasks that replaces one SQL task. The first inherits the original's trigger
+ * rule, and the last its name, so that dependents wait for the whole chain.
  */
 final class RunChain {
   /** Leaves room for the suffixes of task and file names. */
@@ -55,7 +55,7 @@ final class RunChain {
     }
     int count = program.runs().size();
     for (int i = 0; i < count; i++) {
-      // An export runs elsewhere, so this stage puts upstream artifacts in the working directory.
+      // Exports use a private directory, so a SQL task must first receive upstream artifacts.
       boolean receives =
           i == 0 && images.usesFiles() && !task.needs().isEmpty() && !task.workdir().isEmpty();
       if (receives || !program.gaps().get(i).isEmpty()) {
@@ -67,7 +67,7 @@ final class RunChain {
         add("run", images.connecting(program.runs().get(i), program.dialect()));
       }
     }
-    // Without files, the last task also holds the data source for the containers.
+    // Containers that connect to the database take their data source from this last SQL task.
     if (!images.usesFiles()
         || !program.gaps().getLast().isEmpty()
         || !task.files().artifacts().isEmpty()) {
@@ -124,7 +124,7 @@ final class RunChain {
     if (!task.workdir().isEmpty()) {
       env.put(RunStage.WORKDIR_VARIABLE, task.workdir());
     }
-    // A private directory: concurrent runs share the task's own, and it may be read-only.
+    // Export in a private directory, as the task's workdir is shared by runs and may be read-only.
     String workspace = task.files().workspace();
     List<String> upstream = task.workdir().isEmpty() ? task.files().sources() : List.of();
     add(

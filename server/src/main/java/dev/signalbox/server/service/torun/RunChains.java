@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Replaces each SQL task that has TO RUN with its chain of tasks. */
+/** Expands each SQL task with a {@code TO RUN} statement into SQL and container tasks. */
 public record RunChains(DataSources sources, DefaultEngines engines, SharedValues values) {
   /** A cheap filter that avoids parsing nearly all programs without TO RUN. */
   private static final Pattern MAY_HAVE_RUN = Pattern.compile("(?i)[\\s/]run\\b");
 
-  /** Returns the expanded job, unless it adds problems. A job is expanded only once. */
+  /** Returns the expanded job, or adds to {@code problems}. A job is expanded only once. */
   public JobSpec expand(JobSpec job, List<Problem> problems) {
     if (job.tasks().stream().noneMatch(RunChains::mayHaveRun)) {
       return job;

@@ -24,9 +24,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program, cut at its TO RUN statements.
- *
- * @param gaps the statements before each of them, and after the last
+ * A SQL script, split at its {@code TO RUN} statements, which run container images.
+ * @param gaps the other statements before each {@code TO RUN}, and after the last
  */
 record RunProgram(
     String text, Dialect dialect, List<ExtendedStatement.Run> runs, List<List<Statement>> gaps) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads an authentic delivery. Values are cut from the JSON text, so numbers keep every digit. */
+/** Parses an authenticated webhook body. Values stay as JSON text, so numbers lose no digits. */
 record Payload(Webhook webhook, DeliverWebhookRequest request) {
   private static final Logger LOG = LoggerFactory.getLogger(Payload.class);
   private static final String FORM = "payload=";
@@ -105,7 +105,7 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
           .map(id -> position + " " + id)
           .orElse(json);
     }
-    // A missing id is reported later, because a delivery that fails the condition needs none.
+    // Report a missing id later, because a delivery that the job filters out needs none.
     return value(json, source)
         .map(TypedValue::text)
         .filter(id -> !id.isEmpty())

@@ -52,7 +52,7 @@ record SenderCheck(DeliverWebhookRequest request, Instant now) {
         || Math.abs(Long.parseLong(seconds) - now.getEpochSecond()) > SKEW_SECONDS_MAX) {
       return false;
     }
-    // The body is hashed even without a key, so that the time does not show the kind of secret.
+    // Hash the body even without a key, so that timing does not reveal the kind of secret.
     Optional<byte[]> key = standardKey(secret);
     byte[] mac = sign(key.orElseGet(() -> new byte[1]), header("webhook-id") + "." + seconds + ".");
     String expected = "v1," + Base64.getEncoder().encodeToString(mac);
@@ -83,7 +83,7 @@ record SenderCheck(DeliverWebhookRequest request, Instant now) {
     return request.getHeadersOrDefault(name, "");
   }
 
-  /** The time depends only on the length of the given text. */
+  /** Resists timing attacks: the duration depends only on the length of {@code given}. */
   private static boolean same(String given, String expected) {
     return MessageDigest.isEqual(given.getBytes(UTF_8), expected.getBytes(UTF_8));
   }

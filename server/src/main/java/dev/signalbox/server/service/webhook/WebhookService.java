@@ -116,9 +116,7 @@ public final class WebhookService {
     }
   }
 
-  /**
-   * A missing job, webhook or secret causes the same work and the same error as a wrong signature.
-   */
+  /** A missing job, webhook or secret looks like a wrong signature, in both error and timing. */
   private RegisteredJob authenticated(DeliverWebhookRequest request) {
     if (!FullName.is(request.getJob())) {
       throw ApiErrors.badRequest(Quoting.quote(request.getJob()) + " is not a valid job name");
@@ -186,10 +184,7 @@ public final class WebhookService {
         job, (_, bucket) -> bucket.take(Math.max(0, tokens), nanos.getAsLong()));
   }
 
-  /**
-   * An invalid item fails the delivery only after the others have started, because a repeat would
-   * not help them.
-   */
+  /** Starts the valid items before failing for an invalid one, as redelivery would fail again. */
   private SendEventResponse start(RegisteredJob job, Webhook webhook, List<Payload.Item> items) {
     SendEventResponse.Builder response = SendEventResponse.newBuilder();
     if (items.isEmpty()) {

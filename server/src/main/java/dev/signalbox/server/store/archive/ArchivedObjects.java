@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and reads the objects of this cluster, and of those that it was restored from. A server
- * uploads a file before it deletes it, so a reader that asks the servers first and the bucket last
- * misses nothing. Safe from any thread.
+ * Finds and reads the bucket objects of this cluster, and of clusters that it was restored from. A
+ * server uploads a file before it deletes it, so a reader that asks the servers first and the
+ * bucket last misses nothing. Thread-safe.
  */
 public final class ArchivedObjects {
   /** Long enough for one client to page through an object. */
@@ -55,7 +55,6 @@ public final class ArchivedObjects {
   private final ReadBarrier barrier;
   private volatile boolean caughtUp;
 
-  /** The bucket is null if this server has none. */
   public ArchivedObjects(@Nullable Bucket bucket, Supplier<Settings> state, ReadBarrier barrier) {
     this.connection = bucket == null ? null : Connection.to(bucket);
     this.state = state;
@@ -72,7 +71,7 @@ public final class ArchivedObjects {
     return connection != null || state.get().count(ArchiveOwner.KIND) > 0;
   }
 
-  /** Passes the read barrier. */
+  /** Waits until this server has caught up with the leader. Returns false if it cannot. */
   public boolean catchUp() {
     boolean passed = barrier.await();
     if (passed) {
@@ -81,7 +80,7 @@ public final class ArchivedObjects {
     return passed;
   }
 
-  /** Whether the state may be older than when this server last moved a file, before its restart. */
+  /** Whether a restarted server may still be replaying runs whose files it already uploaded. */
   public boolean mayBeReplaying() {
     return connection != null && !caughtUp;
   }
@@ -106,7 +105,7 @@ public final class ArchivedObjects {
     return connection;
   }
 
-  /** An object that was read a moment ago, which saves asking the other servers. */
+  /** Returns a recently read object from the cache, which avoids asking the other servers. */
   public Optional<Bucket.Item> recent(String stem) {
     return connection == null
         ? Optional.empty()
@@ -172,7 +171,7 @@ public final class ArchivedObjects {
       return connection().blocks().getIfPresent(new Block(key, blockEnd));
     }
 
-    /** Also fetches the following blocks if the reader comes from the previous one. */
+    /** Fetches a block, and reads ahead if access is sequential. */
     private byte[] fetch(long blockEnd) throws IOException {
       long from = Math.max(start, blockEnd - blockBytes);
       boolean sequential = from > start && cached(from) != null;
@@ -195,7 +194,7 @@ public final class ArchivedObjects {
       try {
         return bucket().read(key, from, count);
       } catch (IOException e) {
-        // The next try asks the servers again, and finds out whether the object was deleted.
+        // Evict the key, so that a retry asks the servers again and detects a deleted object.
         connection().found().asMap().values().removeIf(item -> item.key().equals(key));
         throw e instanceof BucketException
             ? e

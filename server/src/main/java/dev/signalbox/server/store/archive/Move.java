@@ -8,7 +8,7 @@ import java.io.IOException;
  * @param bytes its size
  */
 public record Move(String stem, long bytes, Action action) {
-  /** Uploads the file unless the bucket has it, deletes it, and returns the uploaded bytes. */
+  /** Uploads the file if needed, deletes the local copy, and returns the bytes uploaded. */
   @FunctionalInterface
   public interface Action {
     long run(OwnDirectory to) throws IOException;

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys in a cluster's directory. A key is a stem followed by a version, and its content never
- * changes. Readers take the highest version. An output's version is the size of its frames, and a
- * blob's the time of its upload.
+ * The object keys in a cluster's bucket directory. A key is a prefix ("stem") and a version, and
+ * its content never changes. Readers take the highest version. The version is the file size for an
+ * output, and the upload time for a blob.
  */
 public final class ObjectKeys {
   public static final String OUTPUTS = "output/";

@@ -30,7 +30,7 @@ public record OwnDirectory(Bucket bucket, String id) {
     }
   }
 
-  /** The highest version with the stem; -1 if there is none. */
+  /** The highest version among the keys with this prefix; -1 if there is none. */
   public long version(String stem) throws IOException {
     return bucket.list(id + "/" + stem).stream()
         .mapToLong(item -> ObjectKeys.version(item.key()))
@@ -38,13 +38,11 @@ public record OwnDirectory(Bucket bucket, String id) {
         .orElse(-1);
   }
 
-  /** See {@link Bucket#put(String, long, Bucket.Content)}. */
   public long put(String stem, long version, long bytesMax, Bucket.Content content)
       throws IOException {
     return bucket.put(id + "/" + stem + version, bytesMax, content);
   }
 
-  /** See {@link Bucket#page}. */
   public List<String> page(String prefix, String afterKey) throws IOException {
     return bucket.page(id + "/" + prefix, afterKey.isEmpty() ? "" : id + "/" + afterKey).stream()
         .map(item -> item.key().substring(id.length() + 1))

@@ -100,7 +100,7 @@ public final class BlobStore {
     }
   }
 
-  /** Verifies a blob whose bytes are all here, and makes it durable. */
+  /** Verifies a fully uploaded blob, and makes it durable. */
   public void complete(Blob blob) throws IOException {
     if (touch(blob)) {
       return;
@@ -130,7 +130,6 @@ public final class BlobStore {
     Disk.sync(directory);
   }
 
-  /** Empty if the blob is not here. */
   public Optional<byte[]> read(Blob blob, long offset, int bytesMax) throws IOException {
     try (FileChannel in = FileChannel.open(file(blob))) {
       if (in.size() != blob.bytes()) {

@@ -48,13 +48,13 @@ public final class BlobUpkeep {
     this.store = store;
   }
 
-  /** Called while the log is applied, so it touches no disk. */
+  /** Runs on the Raft apply thread, so it must do no disk I/O. */
   public void ended(Run run) {
     Artifacts.forEachBlob(run, released::add);
   }
 
   /** Returns the milliseconds until the next call. */
-  @SuppressWarnings("ReferenceEquality") // Every change creates a new registry.
+  @SuppressWarnings("ReferenceEquality") // Identity comparison is enough, because every change creates a new registry.
   public long fetchForJobs() {
     JobRegistry jobs = replica.jobs();
     if (jobs == fetchedFor || replica.alone()) {
@@ -73,7 +73,7 @@ public final class BlobUpkeep {
     return all ? ROUND_MS : backoff.nextMs();
   }
 
-  /** Returns false if a blob of the run may still be fetched later. */
+  /** Copies the run's blobs to this server. Returns false if the caller should retry later. */
   public boolean fetchFor(Run run) {
     Set<Blob> wanted = new HashSet<>();
     Artifacts.forEachBlob(run, wanted::add);
@@ -102,10 +102,9 @@ public final class BlobUpkeep {
   }
 
   /**
-   * The moves for the blobs that were last used before the time.
-   *
+   * Plans the uploads to the bucket for blobs that were last used before the time.
    * @param freshMs an object from before this time is uploaded again, because retention may be
-   *     about to delete it
+   * about to delete it
    */
   public List<Move> due(long beforeMs, long freshMs) throws IOException {
     List<Move> moves = new ArrayList<>();
@@ -137,10 +136,10 @@ public final class BlobUpkeep {
     return moves;
   }
 
-  /** Returns the files that are older than the time, and then renews those that are in use. */
+  /** Lists files older than the time, then touches those still in use so that they survive. */
   private synchronized List<Path> unused(long beforeMs, Set<Blob> retained) throws IOException {
     List<Path> candidates = store.unusedSince(beforeMs);
-    // An old state may lack the job that refers to a blob.
+    // Catch up first, because a stale replica may lack a job that refers to a blob.
     boolean deletes = !candidates.isEmpty() && replica.barrier().await();
     Set<Blob> used = new HashSet<>();
     if (deletes) {
@@ -149,7 +148,7 @@ public final class BlobUpkeep {
       retained.stream().filter(blob -> old.contains(store.file(blob))).forEach(used::add);
       replica.copyState().forEachBlob(used::add);
     }
-    // Read these after the state, so that a run that ends in between is not missed.
+    // Read ended runs' blobs after the live ones, so that a run ending in between is not missed.
     for (Blob blob : List.copyOf(released)) {
       released.remove(blob);
       used.add(blob);

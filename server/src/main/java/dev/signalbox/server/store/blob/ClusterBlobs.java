@@ -88,14 +88,14 @@ public final class ClusterBlobs implements BlobPort {
     return store.hasRoom(blob) ? writeHere(blob, at, data, true) : writeElsewhere(blob, at, data);
   }
 
-  /** A server with a full disk still passes uploads on. */
+  /** Forwards the upload to another server, because this server's disk is full. */
   private Progress writeElsewhere(Blob blob, Progress at, byte[] data) throws IOException {
     Optional<Progress> passedOn =
         others.ask(server -> Optional.of(remote(server, false).write(blob, at, data))).result();
     return passedOn.isPresent() ? passedOn.get() : writeHere(blob, at, data, true);
   }
 
-  /** Whether a server has the blob. This only saves an upload, so skips unresponsive servers. */
+  /** Whether a server has the blob. Skips unresponsive servers, as a miss only costs an upload. */
   private boolean holds(Member member, Blob blob) {
     try {
       return !others.channels().isSilent(member)
@@ -157,7 +157,7 @@ public final class ClusterBlobs implements BlobPort {
               return Optional.of(server);
             });
     var failures = replies.failures().sequencedValues();
-    // With one voter, the log has no second copy either.
+    // A cluster with one voter needs no second copy, because its Raft log has none either.
     if (replies.result().isEmpty()
         && others.group().members().voters().size() > 1
         && !failures.isEmpty()) {

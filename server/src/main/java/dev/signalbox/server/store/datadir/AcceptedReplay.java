@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves a replay that contradicts the history, if the operator has asked for that. The history
- * wins: its runs stay, their ids are not used again, and no unfinished run starts.
+ * Recovers from a Raft log replay that contradicts the run history, at the operator's request. The
+ * history wins: its runs stay, their ids are not reused, and no unfinished run starts.
  */
 public final class AcceptedReplay {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptedReplay.class);

@@ -59,7 +59,7 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
     }
   }
 
-  /** The setting promises a secured cluster, so a directory of any other cluster is an error. */
+  /** With a bootstrap directory, existing data must belong to a secured cluster with its CA. */
   private void check(BootstrapDirectory bootstrap) throws IOException, GeneralSecurityException {
     bootstrap.checkSecrets();
     String wanted = bootstrap.authority().id();
@@ -141,7 +141,7 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
       return Optional.empty();
     }
     ServerTls server = new ServerTls();
-    // This certificate is not renewed, and the other servers may start much later.
+    // Use a long lifetime: this certificate is not renewed, and peers may start much later.
     Duration lifetime = Duration.ofDays(365);
     CertificateAuthority ca = bootstrap.get().authority();
     server.useIssued(ca.certify(new NodeName(id, true), tls().keys(), List.of(), lifetime), ca);

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 public final class DataFormat {
   private static final Logger LOG = LoggerFactory.getLogger(DataFormat.class);
 
-  /** Exists if the log starts at level 1. Every other log starts at level 2. */
+  /** A marker file for a Raft log that starts at feature level 1 instead of 2. */
   private static final String STARTS_AT_LEVEL_1 = "log-starts-at-level-1";
 
-  /** Written by an operator, with 1 or 2, if the other files do not tell the level. */
+  /** A file in which an operator sets the feature level (1 or 2) if it cannot be detected. */
   private static final String REPLAY_LEVEL = "replay-level";
 
   /** Releases 0.1.0 and 0.2.0 write the same entry version, but only 0.2.0 creates these files. */
@@ -44,7 +44,7 @@ public final class DataFormat {
     }
   }
 
-  /** Call before the log opens, which creates files of level 2. */
+  /** Call before opening the Raft log, which creates files that would suggest feature level 2. */
   public Replay replay() throws IOException {
     return new Replay(has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(), this::stop);
   }
@@ -64,7 +64,7 @@ public final class DataFormat {
   private FeatureLevel detectedLevel() throws IOException {
     boolean neverRaised = hadLog && read("raft/VERSION").equals("1");
     if (has(STARTS_AT_LEVEL_1)) {
-      // This release would have raised the level before serving, so 0.2.0 may have served since.
+      // Ambiguous: a server ran here without raising the feature level, so it may have been 0.2.0.
       if (neverRaised && dataDir.founded() && has(ConfigLoader.LAST_ADDRESSES)) {
         throw unknownLevel();
       }
@@ -99,7 +99,7 @@ public final class DataFormat {
                 .formatted(difference, dataDir.root().resolve(AcceptedReplay.FILE))));
   }
 
-  /** Called regularly after the replay. Locks older releases out once the level has risen. */
+  /** Called regularly after log replay. Locks older releases out once the feature level rises. */
   public synchronized void follow(FeatureLevel level, RatisLog log) throws IOException {
 
     if (log.requireLevel(level) && hadLog) {

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A small file that lists the sealed (read-only) segments, so that start-up need not open them.
+ * A small file that lists the history's sealed segments (read-only SQLite files), so that start-up
+ * need not open them.
  * @param sealed in ascending order of number
  * @param hiddenBeforeMs runs that ended before this time are expired, and hidden from reads
  */

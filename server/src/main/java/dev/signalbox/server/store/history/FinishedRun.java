@@ -29,7 +29,6 @@ public record FinishedRun(
     return 200L + name.length() + queue.length() + summary.length + body.length;
   }
 
-  /** Returns this run with its end time raised to at least {@code ms}. */
   FinishedRun endedFrom(long ms) {
     return endedMs >= ms
         ? this

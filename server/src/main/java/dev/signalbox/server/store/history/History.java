@@ -149,7 +149,7 @@ public final class History implements AutoCloseable {
     return writer.problem().or(() -> damages.values().stream().findFirst());
   }
 
-  /** Names a segment that cannot be read, until it has expired. */
+  /** Describes an unreadable segment file, if one exists and has not expired. */
   Optional<String> damage() {
     return damages.entrySet().stream()
         .filter(each -> segments.view().has(each.getKey()))
@@ -157,12 +157,12 @@ public final class History implements AutoCloseable {
         .findFirst();
   }
 
-  /** Whether opening moved a damaged segment aside, leaving no record. Call right after opening. */
+  /** Whether a damaged segment was moved aside and its runs dropped. Call right after opening. */
   boolean hasLostSegment() {
     return !damages.keySet().stream().allMatch(segments.view()::has);
   }
 
-  /** How many runs there are. Expired ones count until {@link #expire} has gone over them. */
+  /** The number of runs, including expired ones that {@link #expire} has not processed yet. */
   public long count() {
     long sealed = 0;
     for (Sealed segment : segments.view().catalog().sealed()) {
@@ -176,7 +176,6 @@ public final class History implements AutoCloseable {
     return segments.view().catalog().hiddenBeforeMs();
   }
 
-  /** The run with its body. */
   public Optional<FinishedRun> find(long id) {
     Catalog catalog = segments.view().catalog();
     // Check memory before the files, because a run leaves memory only after it is written.
@@ -233,14 +232,13 @@ public final class History implements AutoCloseable {
     return List.copyOf(found);
   }
 
-  /** The runs as they are now, for any filter. Builds the indexes that a query needs. */
+  /** A queryable snapshot of the runs. Builds indexes on demand. */
   public RunSet snapshot() {
     return writer.snapshot(number -> rows(new Readers.Key(number, false)), indexes);
   }
 
   /**
-   * Loads or builds the index of one sealed segment, so that no query has to.
-   *
+   * Loads or builds the index of one read-only segment, so that no query has to.
    * @return false if all were loaded already
    */
   public boolean indexNext() throws IOException {
@@ -255,7 +253,6 @@ public final class History implements AutoCloseable {
     return next.isPresent();
   }
 
-  /** Whether a query would find the indexes of all sealed segments loaded. */
   boolean isIndexed() {
     return indexes.missing().isEmpty();
   }
@@ -369,7 +366,7 @@ public final class History implements AutoCloseable {
     if (ids.length > 0) {
       dropping.expired(ids);
     }
-    // The newest file stays while there is no open one: its number must not be used again.
+    // Keep the newest file until another is open, so that its number is not reused.
     if (segment.info().ended().max() < beforeMs && view.open() >= 0) {
       segments.drop(segment.number());
       readers.retire();

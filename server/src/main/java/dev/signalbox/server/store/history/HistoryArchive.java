@@ -43,10 +43,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private final History history;
   private final RetainedRuns retained;
 
-  /**
-   * Keeps restored runs from arriving between the selection of retained runs and the expiry of the
-   * rest.
-   */
+  /** Blocks restores between selecting the runs to retain and expiring the rest. */
   private final Object expiring = new Object();
 
   private volatile RetainedSet selected = RetainedSet.NONE;
@@ -67,7 +64,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     if (!retained.load() || history.hasLostSegment()) {
       Files.writeString(gap, "");
     }
-    // Update the marker after writing the gap file, so that a crash cannot hide a loss.
+    // Record missing runs in the gap file before this update, so that a crash cannot hide a loss.
     retained.updateMarker();
     this.lacksRuns = Files.exists(gap);
   }
@@ -119,7 +116,6 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     return retained.snapshot();
   }
 
-  /** See {@link History#indexNext}. */
   public boolean indexNext() throws IOException {
     return history.indexNext();
   }
@@ -171,18 +167,17 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     return history.damage();
   }
 
-  /** The number of times that a gap of missing runs has been recorded. */
+  /** How many times this server has detected that it lacks runs. */
   public synchronized int gaps() {
     return gaps;
   }
 
-  /** Adds runs that were missing. */
   public void restore(List<Run> ended) throws IOException {
     try {
       synchronized (expiring) {
         ended.forEach(assets::add);
         assets.flush();
-        // Old runs go to the retained file, because the history would hide them as expired.
+        // Store old runs with the retained ones, because the history would hide them as expired.
         long beforeMs = history.hiddenBeforeMs();
         List<FinishedRun> rows = ended.stream().map(HistoryArchive::row).toList();
         retained.add(rows.stream().filter(row -> row.endedMs() < beforeMs).toList());
@@ -194,7 +189,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     }
   }
 
-  /** Clears the gap marker, unless another gap was recorded during the restore. */
+  /** Marks the history as complete, unless more runs went missing during the restore. */
   public synchronized void restored(int gapsBefore) throws IOException {
     if (gaps == gapsBefore) {
       Files.deleteIfExists(gap);

@@ -8,8 +8,8 @@ import dev.signalbox.server.store.history.Catalog.Sealed;
 import java.util.List;
 
 /**
- * A snapshot of the unexpired finished runs. Each run is in exactly one part.
- * @param unsealed the runs that are in the open segment or queued for it
+ * A snapshot of the unexpired finished runs, without duplicates.
+ * @param unsealed the runs that are in the writable segment file or queued for it
  */
 record HistorySnapshot(List<RunSet> unsealed, Catalog catalog, SealedIndexes indexes)
     implements RunSet {

@@ -54,7 +54,7 @@ final class HistoryWriter implements AutoCloseable {
   private volatile long openRuns;
   private volatile @Nullable String problem;
 
-  /** Owned by the writer's thread once it runs. */
+  /** The segment being written. Only the writer thread uses it after start-up. */
   private @Nullable OpenSegment open;
 
   /** Held while the open segment changes, and taken before {@link #lock}. */
@@ -266,7 +266,7 @@ final class HistoryWriter implements AutoCloseable {
       writing.lock();
       try {
         written = write();
-        // Run tasks last, even after a failure, so that the write is over when a task completes.
+        // Run queued calls last, even after a failure, so that they complete after the write.
         runTasks();
       } finally {
         writing.unlock();

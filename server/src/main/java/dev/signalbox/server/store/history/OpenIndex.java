@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The index of the open segment, in memory. New runs are scanned until there are enough for another
- * {@link RunIndex}. Not thread-safe: the writer's lock guards it.
+ * The in-memory index of the segment being written. New runs are scanned until there are enough for
+ * another {@link RunIndex}. Not thread-safe: the writer's lock guards it.
  */
 final class OpenIndex {
   private static final int CHUNK_RUNS = 1_024;

@@ -111,7 +111,7 @@ final class Readers implements AutoCloseable {
         : view.open() == key.number;
   }
 
-  /** Closes idle connections to segments that have since been sealed or deleted. */
+  /** Closes idle connections to segments that have become read-only or were deleted. */
   void retire() {
     Deque<Idle> old = new ArrayDeque<>();
     synchronized (this) {

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of the runs that outlive the cluster's retention, so that their segments can be deleted
- * whole. They are in one more segment file, which is created on first use and never sealed.
+ * Copies of the runs that outlive the cluster's retention, so that the history's segment files can
+ * be deleted whole. The copies are in an extra file, which is created on first use and stays
+ * writable.
  */
 final class RetainedRuns implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RetainedRuns.class);
@@ -145,7 +146,6 @@ final class RetainedRuns implements AutoCloseable {
     hidden = null;
   }
 
-  /** The runs that ended before the time. */
   LongStream endedBefore(long ms) {
     return rows.values().stream().filter(row -> row.endedMs() < ms).mapToLong(RunRow::id);
   }
@@ -190,7 +190,7 @@ final class RetainedRuns implements AutoCloseable {
 
   private SegmentReader reader() throws SQLException, IOException {
     if (reader == null) {
-      // Creates the tables if a crash has left the file empty.
+      // Opening the writer creates the tables, in case a crash left the file empty.
       writer();
       reader = new SegmentReader(Sqlite.liveReader(file));
     }

@@ -26,9 +26,7 @@ final class RetainedSet {
 
   private final Map<Long, Needs> runs;
 
-  /**
-   * @param sources the runs that have the logs and results of reused tasks
-   */
+  /** What a retained run depends on. {@code sources} are the runs whose task results it reused. */
   private record Needs(long endedMs, Set<Long> sources, Set<String> assets, Set<Blob> blobs) {
     static Needs of(Run run) {
       Set<Long> sources = new HashSet<>();
@@ -48,9 +46,8 @@ final class RetainedSet {
   }
 
   /**
-   * Selects the runs again. Reads only those that are not in this set.
-   *
-   * @param jobs by full name, the jobs that have a retention
+   * Recomputes the set, loading only runs that are not in it yet.
+   * @param jobs the retention settings by full job name
    */
   RetainedSet next(Archive archive, Map<String, JobRetention> jobs, long nowMs) {
     if (jobs.isEmpty()) {
@@ -66,7 +63,7 @@ final class RetainedSet {
               .filter(row -> retention.ageMs() == 0 || row.endedMs() >= nowMs - retention.ageMs())
               .forEach(row -> select(archive, row.id(), selected));
         });
-    // One level is enough, because a reused result refers directly to the run that produced it.
+    // No recursion is needed: a reused result refers directly to the run that produced it.
     for (Needs needs : List.copyOf(selected.values())) {
       needs.sources().forEach(id -> select(archive, id, selected));
     }

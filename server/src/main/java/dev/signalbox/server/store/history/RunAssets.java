@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * The assets of finished runs of registered jobs, which the history only refers to. There is one
- * file for each set of assets, and its modification time is that of its last use.
+ * Stores the assets (bundled files) of registered jobs' finished runs; the history has only their
+ * ids. Each set of assets is one file, whose modification time is that of its last use.
  */
 final class RunAssets {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
@@ -33,7 +33,7 @@ final class RunAssets {
     this.directory = directory;
   }
 
-  /** Called while the log is applied, so it touches no disk. */
+  /** Runs on the Raft apply thread, so it must do no disk I/O. */
   void add(Run run) {
     if (run.submission().origin().version() > 0) {
       Assets.forEach(
@@ -46,7 +46,6 @@ final class RunAssets {
     }
   }
 
-  /** Writes all added assets durably. */
   synchronized void flush() throws IOException {
     for (Assets assets : List.copyOf(unwritten.values())) {
       Path file = directory.resolve(assets.id());

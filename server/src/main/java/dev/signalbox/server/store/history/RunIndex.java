@@ -50,7 +50,7 @@ final class RunIndex implements RunSet {
    * One grouping of the rows.
    * @param rows row numbers, ordered by group
    * @param starts where each group starts in {@code rows}, and where the last one ends
-   * @param traits the traits of each group
+   * @param traits the index of each group's {@code RunTraits}
    * @param firstOfKey the first group of each name, followed by the number of groups
    */
   private record Groups(Column rows, Column starts, Column traits, Column firstOfKey) {

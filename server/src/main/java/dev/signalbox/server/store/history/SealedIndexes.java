@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The indexes of sealed segments. Each is a memory-mapped file beside its segment, and is rebuilt
- * if it is missing, damaged, or describes other data. Earlier releases ignore these files.
+ * The indexes of read-only history segments. Each is a memory-mapped file beside its segment, and
+ * is rebuilt if it is missing, damaged or stale. Earlier releases ignore these files.
  */
 final class SealedIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(SealedIndexes.class);
@@ -109,7 +109,7 @@ final class SealedIndexes {
   private RunIndex build(Sealed segment) {
     List<RunRow> rows = rowsOfSegment.apply(segment.number());
     byte[] index = RunIndexEncoder.encode(rows);
-    // A damaged segment yields fewer rows. It may be repaired, so that result is not stored.
+    // Do not save the incomplete index of a damaged segment, which may be repaired later.
     if (rows.size() == segment.info().runs()) {
       byte[] header = header(segment);
       ByteBuffer out = ByteBuffer.allocate(header.length + index.length + Integer.BYTES);

@@ -44,7 +44,7 @@ final class Segments {
   }
 
   /**
-   * Finds the sealed segments.
+   * Finds the read-only segment files.
    * @param damages receives a message for each missing or damaged segment, by number
    */
   static Segments load(Path dir, Map<Long, String> damages) throws IOException {
@@ -125,14 +125,14 @@ final class Segments {
     return numbers;
   }
 
-  /** The number of the segment to write: an existing unsealed file, or else a new one. */
+  /** The number of the segment to write: an existing writable file, or else a new one. */
   long nextNumber() throws IOException {
     long last = lastSealed() == null ? 0 : view.catalog.sealed().getLast().number();
     List<Long> numbers = numbers(dir);
     return numbers.isEmpty() ? last + 1 : Math.max(last + 1, numbers.getLast());
   }
 
-  /** The log index at the end of the last sealed segment; 0 if there is none. */
+  /** The Raft log index at the end of the last read-only segment; 0 if there is none. */
   long sealedIndex() {
     Sealed last = lastSealed();
     return last == null ? 0 : last.info().index();
@@ -190,7 +190,6 @@ final class Segments {
     replace(new Catalog(sealed, view.catalog.hiddenBeforeMs()), view.open);
   }
 
-  /** Drops a segment and its file. */
   synchronized void drop(long number) throws IOException {
     List<Sealed> sealed =
         view.catalog.sealed().stream().filter(each -> each.number() != number).toList();

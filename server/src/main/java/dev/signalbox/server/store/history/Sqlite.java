@@ -67,7 +67,6 @@ final class Sqlite {
             || (sqlite.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_NOTADB.code);
   }
 
-  /** Whether there was no space on the disk. */
   static boolean full(Exception e) {
     return e instanceof SQLiteException sqlite
         && (sqlite.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_FULL.code;

@@ -15,10 +15,10 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * An attempt's output in the archive bucket. The object starts with the output file's frames. For a
- * large output, the texts and records of its {@link Checkpoints} follow, and then the size of the
- * records as eight bytes. From 16 MiB, the object ends with copies of the tails of the texts and
- * frames, so that one request reads the end of any log.
+ * An attempt's output in the archive bucket. The object starts with the output file's content
+ * ("frames"). For a large output, the two files of its {@link Checkpoints} index follow (texts,
+ * then records), and then the size of the records as eight bytes. From 16 MiB, the object ends with
+ * copies of the tails of the texts and frames, so that one request reads the end of any log.
  */
 record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
   /** A larger output stays on the servers, because its index would take too much memory. */
@@ -29,7 +29,7 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
   private static final int FRAME_TAIL_BYTES = 256 * 1024;
   private static final int TEXT_TAIL_BYTES = 8 * 1024;
 
-  /** Large enough to read the frame tail, the text tail and the last index records at once. */
+  /** Large enough to read the ends of the output and of both index files in one request. */
   private static final int BLOCK_BYTES = FRAME_TAIL_BYTES + 2 * TEXT_TAIL_BYTES;
 
   /** A lost attempt's output stays on its server, because no copy is known to be complete. */
@@ -37,7 +37,9 @@ record ArchivedOutput(ArchivedObjects objects, Bucket.Item item) {
     return attempt.state().terminal() && attempt.state() != AttemptState.LOST && !attempt.silent();
   }
 
-  /** Writes the object with a new index: the saved one may be incomplete, and the disk full. */
+  /**
+   * Writes the output and a rebuilt index, as the saved one may be incomplete and the disk full.
+   */
   static void write(ReadableFile frames, OutputStream out) throws IOException {
     if (frames.copyTo(out) < LocalOutputs.INDEXED_BYTES_MIN) {
       return;

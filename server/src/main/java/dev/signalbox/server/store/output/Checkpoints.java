@@ -52,9 +52,8 @@ final class Checkpoints implements AutoCloseable {
     }
   }
 
-  /** Where new checkpoints are saved. */
   interface Sink {
-    /** Returns the text's offset. */
+    /** Saves a checkpoint's unfinished lines, and returns their offset in the text file. */
     long addText(byte[] text) throws IOException;
 
     void addRecord(ByteBuffer record) throws IOException;
@@ -69,7 +68,7 @@ final class Checkpoints implements AutoCloseable {
   private int saved;
   private @Nullable Sink sink;
 
-  /** An index in memory. */
+  /** Creates an empty in-memory index for an output file. */
   Checkpoints(ReadableFile frames) {
     this.frames = frames;
   }
@@ -111,7 +110,6 @@ final class Checkpoints implements AutoCloseable {
         });
   }
 
-  /** Uses a saved index. */
   void use(ReadableFile index, ReadableFile texts) throws IOException {
     this.index = index;
     this.texts = texts;
@@ -139,12 +137,12 @@ final class Checkpoints implements AutoCloseable {
     return 1 + saved + unsaved.size();
   }
 
-  /** The state at a checkpoint without its unfinished lines. Enough to compare positions. */
+  /** A checkpoint's counters without its unfinished lines, which is enough to compare positions. */
   LineSplitter counters(int number) throws IOException {
     return number == 0 ? new LineSplitter() : new LineSplitter(record(number));
   }
 
-  /** The whole state at a checkpoint. */
+  /** Restores the splitter at a checkpoint, including its unfinished lines. */
   LineSplitter resume(int number) throws IOException {
     if (number == 0) {
       return new LineSplitter();

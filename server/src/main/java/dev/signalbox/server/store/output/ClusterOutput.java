@@ -96,7 +96,7 @@ public final class ClusterOutput implements OutputSource {
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     Optional<List<Located>> frames = reader.read(new Output(run, task, attempt), offset, bytesMax);
-    // At offset 0 the loss is reported as a notice, and offset 1 is the end of that notice.
+    // Fail only in mid-output. A loss at offset 0 becomes a notice, which ends at offset 1.
     if (frames.isEmpty() && offset > 1 && attempts.archive().isUsed()) {
       throw new ServiceException(
           ErrorCode.OUTPUT_LOST,
@@ -124,7 +124,6 @@ public final class ClusterOutput implements OutputSource {
     return new OutputMover(copies, finished);
   }
 
-  /** Called when the output of an attempt on this server's own worker has grown. */
   void grown(AttemptKey key, long bytes) {
     if (bytes >= LocalOutputs.INDEXED_BYTES_MIN) {
       replica
@@ -152,11 +151,10 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Writes the frames of an attempt that has ended, wherever they are. Those of a lost attempt may
-   * be incomplete.
-   *
-   * @return their size; 0 if they are lost
-   * @throws ServiceException if they are on a server or in a bucket that does not respond
+   * Copies an ended attempt's output to the stream, wherever it is stored. A lost attempt's output
+   * may be incomplete.
+   * @return the size in bytes; 0 if the output is lost
+   * @throws ServiceException if the output is on a server or in a bucket that does not respond
    */
   public long copyEnded(Run run, int task, Attempt attempt, OutputStream to) throws IOException {
     Output output = new Output(run.id(), task, attempt.number());
@@ -265,7 +263,7 @@ public final class ClusterOutput implements OutputSource {
     long size = copies.append(new Output(key.run(), task, key.number()), offset, data, last);
     replica.wakeups().wake(key.run());
     if (last && size == offset + data.length && !tryToCopy(key, size)) {
-      // The worker sends the last piece again.
+      // The error makes the worker resend its last chunk.
       throw new IOException("no other server could store a copy of the output");
     }
     return OptionalLong.of(size);
@@ -295,8 +293,8 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Reads output to send inline. Empty on failure; the other server then requests it and gets the
-   * error.
+   * Reads output to embed in a copy request. Empty on failure: the other server then requests it
+   * and gets the error.
    */
   private ByteString inline(AttemptKey key, int task) {
     try {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends a query about an output to the server that has the file, or answers it from the bucket. */
 final class ClusterQueries implements OutputQueries {
 
-  /** A large output without an index takes a while if its frames are small. */
+  /** Allows time to scan a large output that has no index yet. */
   private static final long QUERY_MS_MAX = 10_000;
 
   /** Copies an output to this server. */
@@ -104,7 +104,7 @@ final class ClusterQueries implements OutputQueries {
     return request.getEnded() && !request.getLost();
   }
 
-  /** Answers from the whole output, or from the file that is being written. */
+  /** Answers from a complete copy or from the file being written, never from a partial copy. */
   private Optional<QueryOutputResponse> fromWhole(QueryOutputRequest request, Search search)
       throws IOException {
     Optional<QueryOutputResponse> answer =

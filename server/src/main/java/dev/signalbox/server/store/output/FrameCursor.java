@@ -8,7 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Walks forwards over frames, and reads a frame's body only on request. Used by one thread. */
+/** Iterates over an output file's frames (records), reading bodies lazily. Not thread-safe. */
 public final class FrameCursor {
   /** The bytes of an output. */
   @FunctionalInterface
@@ -19,7 +19,7 @@ public final class FrameCursor {
 
   private static final int LENGTH_BYTES = 4;
 
-  /** Enough to read the row count of a rows frame, or the offset of a piece within its row. */
+  /** Enough of a record's body to read its row count, or its offset within an oversized row. */
   private static final int PEEK_BYTES = 10;
 
   /** A small read-ahead after a skipped body, because the next is probably skipped too. */
@@ -37,10 +37,7 @@ public final class FrameCursor {
   private int timeBytes;
   private String damage = "";
 
-  /**
-   * @param start the offset of a frame
-   * @param size frames that end after it are not read
-   */
+  /** Reads from the record at offset {@code start}, ignoring any that end after {@code size}. */
   public FrameCursor(Source source, long start, long size, int readAheadBytes) {
     this.source = source;
     this.size = size;
@@ -49,7 +46,7 @@ public final class FrameCursor {
     this.end = start;
   }
 
-  /** Moves to the next frame. Returns false after the last whole frame, and at damage. */
+  /** Moves to the next frame. Returns false after the last complete one, or at corrupt data. */
   public boolean next() throws IOException {
     offset = end;
     if (size - offset < FrameCodec.HEADER_BYTES) {
@@ -74,29 +71,27 @@ public final class FrameCursor {
     return true;
   }
 
-  /** Stops the cursor before the current frame. Always returns false. */
+  /** Records corruption at the current offset, and stops there. Always returns false. */
   public boolean damaged(String reason) {
     end = offset;
     damage = OutputStore.damage(offset, reason);
     return false;
   }
 
-  /** The error message if the cursor has stopped at damage; otherwise empty. */
+  /** The error message if the cursor has stopped at corrupt data; otherwise empty. */
   public String damage() {
     return damage;
   }
 
-  /** Where the current frame starts. */
   public long offset() {
     return offset;
   }
 
-  /** Where the current frame ends. */
   public long end() {
     return end;
   }
 
-  /** The time of the current frame; 0 if it has none. */
+  /** The current record's timestamp; 0 if it has none. */
   long timeMs() throws IOException {
     if (timeBytes == 0) {
       return 0;
@@ -105,7 +100,7 @@ public final class FrameCursor {
     return FrameCodec.readTimeMs(new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, timeBytes));
   }
 
-  /** Log frames have the same kind with and without a time. */
+  /** The current record's {@code FrameCodec.KIND_*}, the same with or without a timestamp. */
   public int kind() {
     return kind;
   }
@@ -121,27 +116,25 @@ public final class FrameCursor {
     return FrameCodec.read(new ByteReader(buffer, at + LENGTH_BYTES, length - LENGTH_BYTES));
   }
 
-  /** The body of the current frame after its time, valid until the cursor is used again. */
+  /** The current record's body without its timestamp, valid until the cursor is used again. */
   Slice body() throws IOException {
     int length = (int) (end - offset);
     int at = load(offset, length);
     return new Slice(buffer, at + FrameCodec.HEADER_BYTES + timeBytes, at + length);
   }
 
-  /** The first bytes of the current frame's body. */
   ByteReader bodyStart() throws IOException {
     int count = (int) Math.min(end - offset - FrameCodec.HEADER_BYTES, PEEK_BYTES);
     int at = load(offset, FrameCodec.HEADER_BYTES + count);
     return new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, count);
   }
 
-  /** The last byte of the current frame. */
   byte lastByte() throws IOException {
     int at = load(end - 1, 1);
     return buffer[at];
   }
 
-  /** Buffers a range of the output, and returns its index. */
+  /** Loads a range of the output into the buffer, and returns its start index there. */
   private int load(long from, int count) throws IOException {
     long available = from < bufferOffset ? 0 : bufferOffset + buffered - from;
     if (available >= count) {

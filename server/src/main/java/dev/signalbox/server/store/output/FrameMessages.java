@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.StatementEnd;
 import dev.signalbox.rows.output.Frame;
 
-/** Converts the frames that describe a statement to API messages. */
+/** Converts stored SQL result headers and statement ends to API messages. */
 public final class FrameMessages {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 

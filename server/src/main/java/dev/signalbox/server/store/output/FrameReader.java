@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads frames in order, wherever their file is. {@link OutputSource} describes the methods. */
+/** Reads an output sequentially, wherever it is stored. See {@link OutputSource} for details. */
 final class FrameReader {
   /** Opens an output at least up to an offset. Empty if it does not exist. */
   @FunctionalInterface

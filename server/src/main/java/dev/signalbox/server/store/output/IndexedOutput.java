@@ -22,7 +22,7 @@ final class IndexedOutput {
   private final long size;
   private final long unindexedBytes;
 
-  /** The state after the last whole frame. */
+  /** The line splitter's state at the end of the output. */
   private final LineSplitter end;
 
   private String finalNotice;
@@ -57,7 +57,7 @@ final class IndexedOutput {
     }
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // File reads never unmount a virtual thread.
+  @SuppressWarnings("ThreadPriorityCheck") // Yield explicitly, because file reads never unmount a virtual thread.
   static void letOthersRun() {
     Thread.yield();
   }
@@ -71,7 +71,7 @@ final class IndexedOutput {
     }
   }
 
-  /** Why the output ends early; otherwise empty. */
+  /** The reason why the output is truncated, or "" if it is not. */
   String finalNotice() {
     return finalNotice;
   }
@@ -90,7 +90,7 @@ final class IndexedOutput {
     return end;
   }
 
-  /** All positions are less than this. */
+  /** An exclusive upper bound for all line positions. */
   long limit() {
     return end.offset() + (finished ? FrameCodec.HEADER_BYTES : 0);
   }
@@ -118,7 +118,7 @@ final class IndexedOutput {
     return new FrameCursor(source, state.offset(), size, READ_AHEAD_BYTES);
   }
 
-  /** Advances a position past ranges that have no items on the given tracks. */
+  /** Advances a position past ranges that have no items of the given kinds, such as stderr. */
   long skipForwards(long position, Set<Track> tracks) throws IOException {
     if (end.last(tracks) < position) {
       return Math.max(position, limit());
@@ -127,18 +127,18 @@ final class IndexedOutput {
     return Math.max(position, checkpoints.counters(number - 1).offset());
   }
 
-  /** Moves an exclusive end position back past ranges that have no items on the given tracks. */
+  /** Moves an exclusive end position back past ranges that have no items of the given kinds. */
   long skipBackwards(long position, Set<Track> tracks) throws IOException {
     int number = first(state -> state.offset() >= position);
     LineSplitter after = number < checkpoints.count() ? checkpoints.counters(number) : end;
     return Math.min(position, after.last(tracks) + 1);
   }
 
-  /** The first checkpoint after number 0 that passes a monotonic test, or else their count. */
+  /** Binary search from checkpoint 1 for the first match; returns the checkpoint count if none. */
   private int first(Predicate<LineSplitter> test) throws IOException {
     int low = 1;
     int high = checkpoints.count();
-    // Most readers want the end, and in a bucket each part of the index costs a request.
+    // Probe near the end first: most readers want it, and each probe may cost a bucket request.
     int nearEnd = high - NEAR_END_CHECKPOINTS;
     if (nearEnd > low && !test.test(checkpoints.counters(nearEnd))) {
       low = nearEnd + 1;

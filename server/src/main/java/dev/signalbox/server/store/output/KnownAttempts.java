@@ -57,12 +57,10 @@ public final class KnownAttempts {
         : Optional.empty();
   }
 
-  /** See {@link ArchivedObjects#recent}. */
   Optional<ArchivedOutput> recentlyArchived(Output output) {
     return stem(output).flatMap(archive::recent).map(item -> new ArchivedOutput(archive, item));
   }
 
-  /** See {@link ArchivedObjects#find}. */
   Optional<ArchivedOutput> archived(Output output) throws IOException {
     Optional<String> stem = stem(output);
     return stem.isEmpty()
@@ -82,7 +80,7 @@ public final class KnownAttempts {
                     && attempt.startedMs() > 0
                     && !Adoption.isHandedOver(attempt))
         .map(attempt -> attempt.worker().value())
-        // The ids of separate workers start with "w". They send their output as it is written.
+        // Only servers (id prefix "n") lose output. Separate workers ("w") stream theirs.
         .filter(
             id ->
                 id.startsWith("n")

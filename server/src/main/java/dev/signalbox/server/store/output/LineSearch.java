@@ -20,7 +20,7 @@ public final class LineSearch {
   private static final Pattern REPEAT = Pattern.compile("^\\{0*(\\d{1,4})(?:,0*(\\d{0,4}))?\\}");
   private static final String OPERATORS = "\\.+*?()|[]{}^$";
 
-  /** The UTF-8 bytes as Latin-1 characters, which lets the JDK's vectorised search find them. */
+  /** The search text's UTF-8 bytes as Latin-1 characters, for the JDK's vectorised search. */
   private final String literal;
 
   private final byte[] prefix;
@@ -154,7 +154,7 @@ public final class LineSearch {
     }
     byte[] bytes = text.copy();
     for (int i = 0; i < bytes.length; i++) {
-      // Without a branch: the sign bit is set for A to Z, and adds 32.
+      // Branch-free lowercasing: the sign bit is set only for A to Z, which then get 32 added.
       bytes[i] = (byte) (bytes[i] | ((('A' - 1 - bytes[i]) & (bytes[i] - 'Z' - 1)) >> 31 & 32));
     }
     return new String(bytes, StandardCharsets.ISO_8859_1);

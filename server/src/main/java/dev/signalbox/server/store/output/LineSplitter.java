@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Splits frames into lines, and counts lines and rows. Long lines are split into pieces. The state
- * can be saved and resumed at any frame boundary.
+ * Splits an output file's frames (records) into lines, and counts lines and rows. Long lines are
+ * split into pieces. The state can be saved and resumed at any frame boundary.
  * <p>Lines are ordered by position: the file offset of the line feed, or of the first byte that
  * does not fit into a piece. So interleaved stdout and stderr do not break lines, and new lines
  * always sort after existing ones. A notice or the end of the output completes unfinished lines,
@@ -28,7 +28,6 @@ final class LineSplitter {
   private static final List<Track> STREAMS = List.of(Track.STDOUT, Track.STDERR);
   private static final int CONTINUATION_BYTES_MAX = 3;
 
-  /** How a piece ends. */
   enum Ending {
     LINE_FEED,
     CONTINUES,
@@ -38,9 +37,7 @@ final class LineSplitter {
   /** A line, a piece of a long line, or a notice. The text is valid only during the callback. */
   record Piece(long position, Track track, Slice text, long number, Ending ending, long timeMs) {}
 
-  /** Receives lines. */
   interface Sink {
-    /** Ignores all lines. */
     Sink NONE =
         new Sink() {
           @Override
@@ -76,19 +73,18 @@ final class LineSplitter {
 
   private long rows;
 
-  /** By track: the position of its last item, or -1. */
+  /** The position of the last item of each {@link Track}, or -1. */
   private final long[] last = {-1, -1, -1, -1};
 
-  /** By stream: the number of the long line that is in progress, or 0. */
+  /** For stdout and stderr, the line number of the long line in progress, or 0. */
   private final long[] openNumber = new long[2];
 
-  /** By stream: the bytes that are not part of a piece yet. */
+  /** For stdout and stderr, the bytes of the unfinished line that were not emitted yet. */
   private final ByteWriter[] open = {new ByteWriter(0), new ByteWriter(0)};
 
-  /** By stream: the time of its last frame, or 0. Checkpoints do not store it. */
+  /** For stdout and stderr, the last write's timestamp, or 0. Not saved in checkpoints. */
   private final long[] timeMs = new long[2];
 
-  /** Creates a splitter at the start of an output. */
   LineSplitter() {}
 
   /** Restores the counters written by {@link #writeCounters}, without unfinished lines. */
@@ -108,7 +104,7 @@ final class LineSplitter {
     out.putLong(openNumber[0]).putLong(openNumber[1]);
   }
 
-  /** The end of the last frame that was applied. */
+  /** The file offset up to which the output has been processed. */
   long offset() {
     return offset;
   }
@@ -117,7 +113,7 @@ final class LineSplitter {
     return rows;
   }
 
-  /** The position of the last item on any of the tracks, or -1. */
+  /** The position of the last item of any of the given kinds, or -1. */
   long last(Set<Track> tracks) {
     long position = -1;
     for (Track track : tracks) {
@@ -141,7 +137,7 @@ final class LineSplitter {
     open[stream.ordinal()].raw(text.bytes(), text.from(), text.length());
   }
 
-  /** Applies the cursor's frame. Returns false if it is damaged, or the sink stops the scan. */
+  /** Processes the cursor's record. Returns false if it is corrupt, or the sink stops the scan. */
   boolean apply(FrameCursor frame, Sink sink) throws IOException {
     boolean more = true;
     try {
@@ -179,9 +175,8 @@ final class LineSplitter {
   }
 
   /**
-   * Emits the unfinished lines. They and the notice get positions within a frame header at {@link
-   * #offset}.
-   * @param notice emitted after the lines, unless it is empty
+   * Emits the unfinished lines, then the notice unless it is empty. They get positions in the
+   * header bytes at {@link #offset}, where no other line can end.
    */
   boolean finish(String notice, Sink sink) {
     for (Track stream : STREAMS) {
@@ -216,7 +211,7 @@ final class LineSplitter {
       if (!line(stream, body.range(at, lineFeed), base, lineFeed < body.to(), sink)) {
         return false;
       }
-      // The first line may have started in an earlier frame, so only later ones can be skipped.
+      // The first line may have started in an earlier write, so only later ones can be skipped.
       boolean skip = at == body.from() && lineFeed < firstWanted;
       at = skip ? count(stream, body.range(lineFeed + 1, firstWanted), base) : lineFeed + 1;
     }
@@ -234,6 +229,7 @@ final class LineSplitter {
   }
 
   /**
+   * Appends text to the stream's current line, and emits what is complete.
    * @param text has no line feed
    * @param base the file offset of index 0 of the text's array
    * @param ends whether a line feed follows the text

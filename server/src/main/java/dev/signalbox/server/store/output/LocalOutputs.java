@@ -34,7 +34,6 @@ public final class LocalOutputs {
   /** A query omits line numbers if more bytes than this are unindexed, to save time. */
   private static final long COUNTED_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** Opens the saved index for the checkpoints. */
   @FunctionalInterface
   interface Index {
     void open(Checkpoints checkpoints) throws IOException;

@@ -64,9 +64,7 @@ final class LogWindows {
 
   private record Found(Piece piece, int bytes) {}
 
-  /**
-   * @param pendingNotice is added to the pending lines unless it is empty
-   */
+  /** Reads the requested lines. A non-empty {@code pendingNotice} follows the unfinished ones. */
   LogWindow.Builder read(String pendingNotice) throws IOException {
     boolean forwards = !request.getFrom().isEmpty();
     long before =
@@ -90,14 +88,14 @@ final class LogWindows {
         .setProgress(output.limit() == 0 ? (forwards ? 1 : 0) : Math.min(1, stop / output.limit()));
   }
 
-  /** Whether a window that was read from a position starts with the log's first line. */
+  /** Whether lines that were read forwards start with the log's first line. */
   private boolean isFirst(Window window) throws IOException {
     return search.isEmpty()
         && window.lines().stream().limit(1).anyMatch(found -> found.piece().number() <= 1)
         && backwards(window.start(), 1).lines().isEmpty();
   }
 
-  /** Returns a hash of the pending lines, by which a waiting call detects a change; 0 for none. */
+  /** Adds unfinished lines. Returns their hash (0 for none), so that pollers detect changes. */
   private int addPending(LogWindow.Builder response, String notice) {
     for (Track stream : List.of(Track.STDOUT, Track.STDERR)) {
       Slice text = output.end().openText(stream);
@@ -184,7 +182,7 @@ final class LogWindows {
         : line.setStream(piece.track() == Track.STDOUT ? Stream.STDOUT : Stream.STDERR);
   }
 
-  /** Collects the first or the last wanted lines of ranges. */
+  /** Collects the first or the last matching lines, up to a count and a byte limit. */
   private final class Collector implements LineSplitter.Sink {
     private final Deque<Found> found = new ArrayDeque<>();
     private final boolean first;
@@ -244,11 +242,11 @@ final class LogWindows {
     }
 
     private static Found copy(Piece piece) {
-      // Only a notice can be longer than a piece.
+      // Truncate long notices. Log lines are already split at this limit.
       Slice whole = piece.text();
       int end = whole.from() + Math.min(whole.length(), LineSplitter.PIECE_BYTES_MAX);
       byte[] text = whole.range(whole.from(), end).copy();
-      // An invalid byte is sent raw, and as a replacement character of three bytes.
+      // Invalid UTF-8 costs up to 4x: each byte is sent raw and as a 3-byte replacement.
       int bytes = text.length * (UnsafeByteOperations.unsafeWrap(text).isValidUtf8() ? 1 : 4);
       return new Found(
           new Piece(

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Joins the pieces of a row that is longer than a frame, straight from the file. */
+/** Reassembles an oversized row that is stored in several pieces in an output file. */
 final class LongRow {
   /** The size of a frame header plus two varints: the piece's offset and the row's size. */
   private static final int BEGINNING_BYTES = FrameCodec.HEADER_BYTES + 2 * 5;
@@ -47,7 +47,7 @@ final class LongRow {
       if (isPiece && !take(beginning, at, end)) {
         return Optional.empty();
       }
-      // Do not advance past other frames between the pieces: the caller must still read them.
+      // Do not advance past other output between the row's pieces: the caller must still read it.
       next = isPiece && next == at ? end : next;
       at = end;
     } while (got < packed.length);

@@ -43,7 +43,6 @@ final class OutputCopies {
     return parts;
   }
 
-  /** The output of one attempt. */
   record Output(RunId run, int task, int attempt) {
     static Output of(QueryOutputRequest request) {
       return new Output(new RunId(request.getRun()), request.getTask(), request.getAttempt());
@@ -63,7 +62,7 @@ final class OutputCopies {
    */
   record Piece(byte[] data, boolean whole) {}
 
-  /** Reads from another member. */
+  /** Reads output from another server. */
   @FunctionalInterface
   interface Source {
     Piece read(long offset, int bytesMax) throws IOException;
@@ -102,7 +101,7 @@ final class OutputCopies {
     }
   }
 
-  /** Fetches, and opens the copy before it can be moved. */
+  /** Fetches and opens a copy under one lock, so that it cannot be moved in between. */
   Optional<ReadableFile> open(Output output, long until, Source source) throws IOException {
     synchronized (lock(output)) {
       return fetch(output, until, source).open(output);

@@ -107,7 +107,7 @@ final class OutputFinder {
       }
       return archived.map(ArchivedOutput::frames);
     } catch (IOException e) {
-      // Usually the disk is full.
+      // The local copy failed, usually on a full disk, so read remotely instead.
       LOG.debug("event=output-not-stored run={} reason=\"{}\"", output.run(), e.toString());
       return queries.open(output, attempt);
     }
@@ -140,8 +140,8 @@ final class OutputFinder {
   }
 
   /**
-   * See {@link OutputSource#isAway}. False for output that may be archived, because reading that
-   * either reaches the end or fails.
+   * Whether more output may be on an unreachable server. False for output that may be archived,
+   * because reading that either reaches the end or fails.
    */
   boolean isAway(Output output) {
     return own.size(output.run(), output.task(), output.attempt()) < 0
@@ -211,7 +211,7 @@ final class OutputFinder {
     if (here.isEmpty() && (!ranHere || known.filter(attempts::mayHaveMoved).isPresent())) {
       return part(request);
     }
-    // An attempt that the replay has not reached yet may still have more output.
+    // An attempt that this replica does not know yet may still have more output.
     boolean ended = known.filter(a -> !ranHere || a.state().terminal()).isPresent();
     try (ReadableFile file = here.orElseGet(ReadableFile::empty)) {
       byte[] data = file.readAtMost(request.getOffset(), request.getBytesMax());

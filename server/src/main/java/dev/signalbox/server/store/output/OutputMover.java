@@ -58,17 +58,14 @@ public final class OutputMover {
     return moves;
   }
 
-  /**
-   * A power loss may have shortened the copy that another server has uploaded, so the sizes are
-   * compared.
-   */
+  /** Uploads unless the bucket's copy is at least as long; a power loss may have truncated it. */
   private long move(Output output, String stem, OwnDirectory to) throws IOException {
     long archivedBytes = to.version(stem);
     long uploaded = 0;
     try (ReadableFile whole = own.open(output).orElse(null)) {
       if (whole != null && whole.size() > archivedBytes) {
         archivedBytes = whole.size();
-        // Leave room for the index, which is stored after the frames.
+        // Leave room for the index, which is stored after the output.
         long bytesMax = 2 * archivedBytes;
         uploaded = to.put(stem, archivedBytes, bytesMax, out -> ArchivedOutput.write(whole, out));
       }

@@ -6,7 +6,7 @@ import dev.signalbox.rows.output.Frame;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the frames that attempts have written, finished or still growing. May read a disk. */
+/** Reads attempts' finished or growing output as frames (records). May read a disk. */
 public interface OutputSource {
   /** The notice that ends a log whose rest may be unreachable. */
   String MORE_ELSEWHERE =
@@ -30,10 +30,7 @@ public interface OutputSource {
    */
   Optional<Located> joinedRow(RunId run, int task, int attempt, long offset);
 
-  /**
-   * The header frame of the SQL result that contains an offset.
-   * @param offset the offset of a frame
-   */
+  /** The column header of the SQL result that contains the record at the offset. */
   Optional<Frame.Head> head(RunId run, int task, int attempt, long offset);
 
   /** Random access to lines and results. The default is for sources that are only read in order. */
@@ -56,9 +53,6 @@ public interface OutputSource {
     return Optional.empty();
   }
 
-  /**
-   * A frame and the offset of the next one.
-   * @param next greater than the frame's own offset
-   */
+  /** An output record, and the file offset of the next one, which is always greater. */
   record Located(Frame frame, long next) {}
 }

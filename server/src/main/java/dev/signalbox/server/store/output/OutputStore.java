@@ -63,7 +63,7 @@ public final class OutputStore implements OutputSource {
   }
 
   /**
-   * Returns the path for an attempt's frames, and creates its directory.
+   * Returns the path of an attempt's output file, and creates its directory.
    * @param task the task's index
    */
   public Path file(RunId run, int task, int attempt) throws IOException {
@@ -196,7 +196,6 @@ public final class OutputStore implements OutputSource {
     return frames;
   }
 
-  /** The directories of outputs, which {@link #writtenBefore} takes. */
   List<Path> directories() throws IOException {
     return Files.exists(dir) ? Disk.list(dir) : List.of();
   }

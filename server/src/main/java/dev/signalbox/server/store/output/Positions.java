@@ -34,7 +34,7 @@ public final class Positions {
         : Long.parseLong(dash < 0 ? text : text.substring(0, dash), RADIX);
   }
 
-  /** The second number of a valid position, or 0. */
+  /** The optional number after the dash in a valid position, or 0. */
   public static int detail(String text) {
     int dash = text.indexOf('-');
     return dash < 0 ? 0 : Integer.parseUnsignedInt(text.substring(dash + 1), RADIX);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Finds the header frame of the SQL result that contains a file offset. It skips frame bodies and
+ * Finds the column header of the SQL result that contains a file offset. It skips row data and
  * caches its position, so paging through a file scans each part once.
  */
 final class ResultHeads {

@@ -22,7 +22,7 @@ final class ResultList {
   /** The results whose statement has not ended. A procedure call can have several. */
   private final List<Result.Builder> running = new ArrayList<>();
 
-  /** The result that rows belong to, and the number of rows before it. */
+  /** The result being read. {@link #rowsBefore} counts the rows of all earlier results. */
   private Result.@Nullable Builder current;
 
   private long rowsBefore;
@@ -97,7 +97,7 @@ final class ResultList {
     }
   }
 
-  /** If the page is full, the next page starts with the cursor's frame. */
+  /** Whether another result fits. If not, sets the next page token to the cursor's offset. */
   private boolean hasRoom(FrameCursor cursor) {
     bytes += cursor.end() - cursor.offset();
     boolean room = page.getResultsCount() < RESULTS_MAX && bytes <= PAGE_BYTES_MAX;

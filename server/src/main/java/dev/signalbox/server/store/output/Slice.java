@@ -63,8 +63,7 @@ record Slice(byte[] bytes, int from, int to) {
     int count = 0;
     int at = from;
     for (; at + Long.BYTES <= to; at += Long.BYTES) {
-      // Adds the eight flags. Long.bitCount is slow with the C1 compiler, which a local server
-      // uses.
+      // Sums the per-byte match bits. Long.bitCount is slow under C1, which a local server uses.
       count += (int) (((lineFeeds(at) >>> 7) * LOWEST_BITS) >>> 56);
     }
     for (; at < to; at++) {

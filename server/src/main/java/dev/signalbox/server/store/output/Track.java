@@ -7,6 +7,6 @@ enum Track {
   STDOUT,
   STDERR,
   NOTICE,
-  /** Result headers and end-of-statement frames. */
+  /** SQL result headers and end-of-statement markers. */
   STATEMENT
 }

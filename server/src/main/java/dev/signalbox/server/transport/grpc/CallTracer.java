@@ -31,7 +31,7 @@ final class CallTracer extends ServerStreamTracer {
     };
   }
 
-  /** In a stream, only the message that is arriving counts. */
+  /** For a streaming call, count only the current message against the inbound byte limit. */
   @Override
   public void inboundMessage(int number) {
     if (number > 0) {

@@ -23,7 +23,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   private static final Metadata.Key<String> RETRY_PUSHBACK =
       Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Otherwise gRPC reports a malformed request as a bug, and logs a stack trace for each. */
+  /** Parses a malformed request as null, or gRPC would treat it as a bug and log a stack trace. */
   record NullIfMalformed<A>(MethodDescriptor.Marshaller<A> strict)
       implements MethodDescriptor.Marshaller<A> {
     @Override
@@ -111,7 +111,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     super.close(status, trailers);
   }
 
-  /** Waits for an interruption that is in progress. */
+  /** Synchronized, so that it waits for a concurrent {@link #interrupt}. */
   private synchronized boolean wasInterrupted() {
     return interrupted;
   }

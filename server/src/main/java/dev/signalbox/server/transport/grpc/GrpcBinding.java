@@ -35,8 +35,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the operation table over gRPC. Every call passes through the dispatcher.
- * @param blocking the executor for blocking work
+ * Serves all registered RPCs over gRPC. Every call passes through the dispatcher.
+ * @param blocking the executor for blocking calls
  */
 record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
   /** The table's entries, grouped by service as reflection needs them. */

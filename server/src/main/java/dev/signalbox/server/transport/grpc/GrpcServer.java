@@ -92,7 +92,7 @@ public final class GrpcServer implements AutoCloseable {
             .workerEventLoopGroup(loops.workers())
             .directExecutor()
             .maxInboundMessageSize(gate.limits().requestBytesMax() + MEMBER_BYTES_MORE)
-            // A fixed window, because its automatic tuning sends a ping after every request.
+            // Use a fixed window, because gRPC's automatic tuning sends a ping after every request.
             .flowControlWindow(FLOW_CONTROL_BYTES)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
@@ -113,7 +113,7 @@ public final class GrpcServer implements AutoCloseable {
     return started;
   }
 
-  @SuppressWarnings("deprecation") // Older clients, such as Python's, ask for the old reflection.
+  @SuppressWarnings("deprecation") // Older clients, such as Python's, use the deprecated reflection service.
   private static OperationTable standardServices(HealthStatusManager health) {
     OperationTable table = new OperationTable();
     for (BindableService service :
@@ -128,7 +128,6 @@ public final class GrpcServer implements AutoCloseable {
     return table;
   }
 
-  /** Makes the health service report SERVING. */
   public void serving() {
     health(ServingStatus.SERVING);
   }

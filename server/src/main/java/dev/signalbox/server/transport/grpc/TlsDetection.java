@@ -42,7 +42,7 @@ record TlsDetection(ServerTls tls) implements InternalProtocolNegotiator.Protoco
     // There are no resources to release.
   }
 
-  /** Adds gRPC's own negotiator, which starts when it gets the event. */
+  /** Adds gRPC's own negotiator to the pipeline, and fires the event that starts it. */
   private static void negotiate(
       ChannelHandlerContext context, ChannelHandler negotiator, Object start) {
     context.pipeline().addAfter(context.name(), null, negotiator);

@@ -15,7 +15,6 @@ import org.eclipse.jetty.util.Callback;
 final class Answers {
   static final String JSON = "application/json";
 
-  /** The message in one line of JSON. */
   String json(MessageOrBuilder message) {
     return JsonForm.print(message);
   }
@@ -50,7 +49,6 @@ final class Answers {
     send(response, Error.newBuilder().setCode(e.code().id()).setMessage(e.text()).build());
   }
 
-  /** Sends status 204. */
   void sendNothing(Exchange response) {
     response.setStatus(204);
     response.send(new byte[0]);

@@ -12,7 +12,7 @@ import java.util.Map;
 final class ArrowPages {
   static final String MEDIA_TYPE = ArrowStream.MEDIA_TYPE;
 
-  /** The API description of a response without a body. */
+  /** The OpenAPI description of a response without a body. */
   static final String EMPTY = "With Arrow: there are no rows yet. Fetch again with the new token.";
 
   private static final String TOKEN = "Signalbox-Token";
@@ -47,7 +47,6 @@ final class ArrowPages {
     this.answers = answers;
   }
 
-  /** Whether the client asks for Arrow. */
   static boolean wanted(Exchange request) {
     return request.header("Accept").orElse("").contains(MEDIA_TYPE);
   }

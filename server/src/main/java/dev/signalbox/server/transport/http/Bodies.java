@@ -50,7 +50,6 @@ final class Bodies {
     this.strict = new StrictJson(bytesMax);
   }
 
-  /** Reads the body into the builder. */
   <B extends Message.Builder> B read(Exchange request, B into) throws IOException {
     String type = request.header("Content-Type").orElse("");
     if (!isJson(type)) {
@@ -117,7 +116,6 @@ final class Bodies {
     }
   }
 
-  /** Counts a body's bytes as they arrive. */
   private static final class Counted extends FilterInputStream {
     private final InboundBytes.Request coming;
 

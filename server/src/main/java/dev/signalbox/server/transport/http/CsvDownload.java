@@ -20,7 +20,7 @@ final class CsvDownload implements Handler.Sink<ExportChunk> {
     this.exchange = exchange;
   }
 
-  @SuppressWarnings("unchecked") // The route belongs to ExportRows.
+  @SuppressWarnings("unchecked") // The cast is safe, because only ExportRows has this route.
   static Route.Work of(OperationTable.Entry<?, ?> entry) {
     var handler = (Handler.Streaming<ExportRowsRequest, ExportChunk>) entry.handler();
     return (exchange, call, request) -> {

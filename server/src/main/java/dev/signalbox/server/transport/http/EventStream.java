@@ -21,7 +21,7 @@ final class EventStream {
 
   private static final byte[] STILL_HERE = utf8(": still here\n\n");
 
-  /** Longer than an intercontinental round trip. */
+  /** The delay before probing a client; longer than an intercontinental round trip. */
   private static final long PROBE_MS = 500;
 
   private final Answers answers;

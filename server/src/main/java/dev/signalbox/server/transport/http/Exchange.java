@@ -60,7 +60,7 @@ final class Exchange {
     return request.getMethod();
   }
 
-  /** Still percent-encoded. */
+  /** The request's path, still percent-encoded. */
   String path() {
     return Optional.ofNullable(request.getHttpURI().getPath()).orElse("");
   }
@@ -101,7 +101,7 @@ final class Exchange {
     return contentLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }
 
-  /** Jetty accepts codings before "chunked", and does not decode them. */
+  /** Rejects any coding but "chunked". Jetty would accept others without decoding them. */
   void checkTransferEncoding() {
     List<String> codings = request.getHeaders().getValuesList(HttpHeader.TRANSFER_ENCODING);
     String all = String.join(", ", codings);
@@ -176,7 +176,6 @@ final class Exchange {
     return response.isCommitted();
   }
 
-  /** Sends the whole response. */
   void send(byte[] body) {
     response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);
     write(body, 0, body.length, true);

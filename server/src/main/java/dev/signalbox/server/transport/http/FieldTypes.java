@@ -62,7 +62,7 @@ final class FieldTypes {
       case FIELD_NAME -> name = text;
       case END_OBJECT, END_ARRAY -> {
         open.pop();
-        // Another value of an array may follow.
+        // Restore the enclosing array's name for its next element.
         name = open.isEmpty() ? "" : open.element().name();
       }
       default -> {

@@ -25,7 +25,7 @@ final class HttpsDetection extends SslContextFactory.Server {
         new SslConnectionFactory(new HttpsDetection(tls), HttpVersion.HTTP_1_1.asString()) {
           @Override
           protected void doStart() {
-            // Jetty would create an engine here, which slows the start of a server without TLS.
+            // Skip Jetty's creation of an SSLEngine, which slows startup without TLS.
           }
         };
     // Jetty's host check would reject a proxy's Host header. OriginCheck validates that header.

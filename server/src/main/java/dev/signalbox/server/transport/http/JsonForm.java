@@ -47,7 +47,7 @@ final class JsonForm {
 
   private JsonForm() {}
 
-  /** The message in one line. */
+  /** Prints the message as one line of JSON. */
   static String print(MessageOrBuilder message) {
     try {
       return PRINTER.print(message);

@@ -13,8 +13,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Streams the JSON of a row that is longer than a frame. Building one string would take several
- * times the row's size in memory.
+ * Streams the JSON of an oversized row. Building one string would take several times the row's size
+ * in memory.
  */
 final class LongRowJson {
   private static final int LONG_BYTES = 1024 * 1024;

@@ -45,10 +45,6 @@ public final class MetricsServer implements AutoCloseable {
     connector = new ServerConnector(jetty, 1, 1, new HttpConnectionFactory(http));
   }
 
-  /**
-   * Starts the server.
-   * @throws IOException if the address cannot be bound
-   */
   public static MetricsServer start(InetSocketAddress address, HttpServer.Served served, Gate gate)
       throws IOException {
     MetricsServer server = new MetricsServer(served, gate);

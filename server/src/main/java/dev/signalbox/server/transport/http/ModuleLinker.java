@@ -45,7 +45,7 @@ final class ModuleLinker {
   /** When linking a lazily loaded script: the modules that the entry script already contains. */
   private final Set<String> provided;
 
-  /** The variables of the provided modules that this script uses. */
+  /** The JavaScript variables of the entry script's modules that this script uses. */
   private final Set<String> shared = new TreeSet<>();
 
   private ModuleLinker(Function<String, String> sources, Set<String> provided) {
@@ -54,11 +54,9 @@ final class ModuleLinker {
   }
 
   /**
-   * Links a module with all that it imports by a relative path. Other imports remain.
-   *
-   * <p>A module that these load with {@code await import('./path.js')} becomes a further script,
-   * whose default export has the module's exports. It shares modules with the entry's script only.
-   *
+   * Bundles a module with all that it imports by a relative path. Other imports remain.
+   * <p>A module loaded with {@code await import('./path.js')} becomes a separate script, whose
+   * default export has the module's exports. It shares modules only with the entry script.
    * @param entry the only module that may use await at its top level
    * @param sources returns the text of a module, by its path
    * @return the scripts by their file names

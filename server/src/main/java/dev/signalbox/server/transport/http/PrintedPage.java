@@ -25,7 +25,7 @@ final class PrintedPage implements Sizing {
     this.answers = answers;
   }
 
-  /** The part's size, including its comma. A row longer than a frame is printed only when sent. */
+  /** The item's JSON size with its comma. An oversized row is estimated, and printed when sent. */
   @Override
   public int bytes(Message part) {
     if (part instanceof Response response && LongRowJson.isLong(response)) {
@@ -63,7 +63,6 @@ final class PrintedPage implements Sizing {
     }
   }
 
-  /** Returns the whole page as JSON. */
   byte[] take(FetchResponse page) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     write(page, bytes);

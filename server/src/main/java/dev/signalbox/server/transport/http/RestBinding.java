@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Derives the REST routes from the operation table. Only responses that are not plain JSON have
+ * Derives the REST routes from the registered RPCs. Only responses that are not plain JSON have
  * code here.
  */
 final class RestBinding {
@@ -128,7 +128,7 @@ final class RestBinding {
     }
   }
 
-  /** Over HTTP, the parts of a page are sized by printing them. */
+  /** For HTTP calls the sizing is a {@link PrintedPage}, which measures items as JSON. */
   private static PrintedPage page(CallContext call) {
     return (PrintedPage) call.sizing();
   }

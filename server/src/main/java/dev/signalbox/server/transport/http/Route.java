@@ -43,12 +43,12 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     Message call(Exchange exchange, CallContext call, Message request) throws Exception;
   }
 
-  /** Whether it is a step of a login in a browser, which responds with a redirect. */
+  /** Whether this route is a step of a browser login, which responds with a redirect. */
   boolean isBrowserLogin() {
     return rule.getId().equals(BrowserLogins.START) || rule.getId().equals(BrowserLogins.FINISH);
   }
 
-  /** Whether it serves the web UI, which reads the path and the query itself. */
+  /** Whether this route serves the web UI, which reads the path and the query itself. */
   boolean isWebPage() {
     return operation.name().equals(Operation.WEB_UI);
   }
@@ -72,7 +72,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     return field(rule.getField().isEmpty() ? variable() : rule.getField());
   }
 
-  /** The request field that the route sets itself. */
+  /** The request field that this route sets to a constant, declared as {@code name=value}. */
   Optional<FieldDescriptor> fixedField() {
     return field(rule.getFixed().split("=", 2)[0]);
   }
@@ -91,12 +91,11 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     return free;
   }
 
-  /** Whether the body is a job file. */
   boolean takesJobFile() {
     return rule.getId().equals("keepJob");
   }
 
-  /** Whether the body and headers are another system's, and are passed on as they are. */
+  /** Whether this route receives webhooks, whose body and headers are passed on unparsed. */
   boolean isWebhook() {
     return rule.getId().equals("deliverWebhook");
   }
@@ -123,7 +122,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     return freeFields().stream().filter(field -> field.getJsonName().equals(name)).findFirst();
   }
 
-  /** The value of the variable if the path matches; empty text if there is no variable. */
+  /** Matches a path, and returns its variable's value, or "" if the route has no variable. */
   Optional<String> match(String actual) {
     String path = path();
     int at = path.indexOf('{');
@@ -138,7 +137,7 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
       return Optional.empty();
     }
     String value = actual.substring(before.length(), actual.length() - after.length());
-    // A proxy that strips a prefix may decode the %2F of a full name.
+    // Allow one slash, because a proxy may decode the %2F in "namespace%2Fname".
     long slashesMax = FULL_NAMES.contains(variable()) ? 1 : 0;
     return value.chars().filter(c -> c == '/').count() <= slashesMax && value.indexOf(':') < 0
         ? Optional.of(value)

@@ -168,7 +168,6 @@ final class SchemaBounds {
     };
   }
 
-  /** The constraints on the message as a whole. */
   Map<String, Object> of(Descriptor message) {
     List<String> required = new ArrayList<>();
     for (FieldDescriptor field : message.getFields()) {

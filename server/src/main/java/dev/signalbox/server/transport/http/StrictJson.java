@@ -30,7 +30,6 @@ final class StrictJson {
 
   private final JsonFactory factory;
 
-  /** @param charsMax the maximum length of a document */
   StrictJson(int charsMax) {
     factory =
         JsonFactory.builder()

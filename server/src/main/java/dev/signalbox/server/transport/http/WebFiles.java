@@ -96,7 +96,6 @@ final class WebFiles {
     return Optional.ofNullable(files.get(name));
   }
 
-  /** The content of an existing file, compressed with gzip. */
   byte[] gzip(String name) {
     return compressed.computeIfAbsent(name, _ -> compress(content(name).orElseThrow()));
   }

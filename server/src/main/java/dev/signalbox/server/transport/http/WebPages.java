@@ -128,7 +128,7 @@ final class WebPages {
     exchange.send(page.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The import map is the only inline script. The pictures of results are data URLs. */
+  /** The Content-Security-Policy. Allows the inline import map, and data URLs for result images. */
   private static String policy(String importMap) {
     byte[] hash = Hashing.sha256().hashString(importMap, StandardCharsets.UTF_8).asBytes();
     return "default-src 'none'; script-src 'self' 'sha256-"

@@ -21,7 +21,7 @@ final class WebhookBodies {
 
   private final int bytesMax;
 
-  /** The bytes of each upload, oldest first. The key closes its connection. */
+  /** Bytes received per upload, oldest first. Running a key closes that upload's connection. */
   private final LinkedHashMap<Runnable, Integer> uploads = new LinkedHashMap<>();
 
   private long heldBytes;

@@ -19,7 +19,7 @@ public final class CapabilityChecks {
   private static final Duration RECHECK = Duration.ofSeconds(30);
   private static final Duration RECHECK_FAILED = Duration.ofSeconds(10);
 
-  /** One more than the number of container engines, whose checks may all hang. */
+  /** Concurrent checks: enough that one can run even if every container engine's check hangs. */
   private static final int RUNNING_MAX = 4;
 
   private final Function<Capability, String> check;

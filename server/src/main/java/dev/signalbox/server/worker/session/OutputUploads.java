@@ -18,16 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Uploads attempts' output to the session's server as it is written. Each output has one piece in
- * flight, and data written meanwhile is batched. The file stays until the attempt's end is decided,
- * because another server may need it from the start.
+ * Uploads attempts' output to the session's server as it is written. Each output has one chunk in
+ * flight, and data written meanwhile is batched. The file stays until the cluster has recorded the
+ * attempt's end, because another server may need it from the start.
  */
 final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OutputUploads.class);
   private static final int PIECE_BYTES = 512 * 1024;
   private static final long RETRY_MS = 200;
 
-  /** Sends a piece of output to the server. */
   @FunctionalInterface
   interface Server {
     /** Throws if it is not known whether the piece has arrived. */
@@ -53,7 +52,6 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     this.server = server;
   }
 
-  /** The upload of one attempt's output. */
   private final class Upload {
     private final AttemptKey key;
     private final CompletableFuture<Void> safe = new CompletableFuture<>();

@@ -21,7 +21,7 @@ final class RenewalPace {
   private long progressNs;
   private long askedNs;
 
-  /** The requests since the last lease. */
+  /** The number of lease requests sent since the last lease was granted. */
   private int unanswered;
 
   RenewalPace(long nowNs) {

@@ -121,7 +121,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     this.channel = channel;
     this.workerFactory = workerFactory;
     this.uploads = new OutputUploads(self.outputs(), this::send);
-    // The server of a large cluster may be slow to answer while all workers reconnect.
+    // Reuse the last interval, as a large cluster may respond slowly while all workers reconnect.
     pace.setServerInterval(self.intervalMs().get());
   }
 
@@ -211,7 +211,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   private void end(Throwable reason) {
-    // gRPC turns a failure of its callbacks into the end of the call.
+    // gRPC catches an Error thrown by a callback and just ends the call, so report it here.
     Uncaught.reportErrorIn(reason);
     Status status = Status.fromThrowable(reason);
     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
@@ -330,7 +330,6 @@ public final class ServerSession implements Reports, AutoCloseable {
     return uploads.file(key);
   }
 
-  /** The cluster's blobs, through this server. */
   public BlobPort blobs() {
     return new RemoteBlobs(
         request -> files().writeBlob(request), request -> files().readBlob(request));
@@ -341,7 +340,6 @@ public final class ServerSession implements Reports, AutoCloseable {
         .withDeadlineAfter(BLOB_MS_MAX, TimeUnit.MILLISECONDS);
   }
 
-  /** As {@link Credentials#read}. */
   public Credentials.Result credentials(AttemptKey key, boolean withSecrets) {
     var request =
         GetCredentialsRequest.newBuilder()
@@ -358,7 +356,6 @@ public final class ServerSession implements Reports, AutoCloseable {
     }
   }
 
-  /** Outputs are copied to the server. */
   public WorkerContext.Copies copies() {
     return uploads;
   }

@@ -77,6 +77,7 @@ public final class WorkerCalls implements AutoCloseable {
   private static final long SILENT_NS_MAX = 5_000_000_000L;
 
   /**
+   * A connected worker's session.
    * @param endNs when the session ends unless the worker asks for a lease
    * @param renewing whether a request to the leader is in flight
    */
@@ -125,9 +126,7 @@ public final class WorkerCalls implements AutoCloseable {
         WorkersGrpc.getCheckIdentityMethod(), (_, _) -> CheckIdentityResponse.getDefaultInstance());
   }
 
-  /**
-   * Rejects a caller that acts for another worker. With the shared key, the claimed id is trusted.
-   */
+  /** Rejects a caller that acts for another worker, unless it uses the key that workers share. */
   private static void requireSelf(Caller caller, String worker) throws StatusException {
     if (!isSelf(caller, worker)) {
       throw denied("worker " + caller.name() + " cannot act for " + Quoting.quote(worker));
@@ -243,7 +242,7 @@ public final class WorkerCalls implements AutoCloseable {
     sessions.values().forEach(session -> session.worker().leave());
   }
 
-  /** Responds at once, so that the worker knows that this server is alive. The lease follows. */
+  /** Handles a lease request. Responds at once to show liveness, and sends the lease later. */
   private CompletionStage<GoOnResponse> goOn(CallContext call, GoOnRequest request)
       throws StatusException {
     requireSelf(call.caller(), request.getWorker());

@@ -99,7 +99,7 @@ class BackupFileTest {
     KeyPair key = key();
     var identities = Age.identities(identity(key));
     for (int chunks = 1; chunks <= 2; chunks++) {
-      // The header and the chunks' tags shift where the reader's buffers end.
+      // Try a range of sizes, because the header and authentication tags shift buffer boundaries.
       for (int size = chunks * AGE_CHUNK_BYTES - 220;
           size <= chunks * AGE_CHUNK_BYTES + 20;
           size++) {

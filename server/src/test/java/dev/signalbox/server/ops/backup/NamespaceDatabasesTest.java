@@ -37,7 +37,7 @@ class NamespaceDatabasesTest {
     return summary.build().getFailuresList();
   }
 
-  /** A restored database is the only kind that can be read without changing the user. */
+  /** Uses a restored database, the only kind that can be read without switching OS users. */
   private void backUpAndLose(String user) throws IOException {
     Files.createDirectories(temp.resolve("restored/etl"));
     Files.writeString(databases().pending("etl"), "data");

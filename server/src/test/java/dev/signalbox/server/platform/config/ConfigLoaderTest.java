@@ -379,7 +379,7 @@ class ConfigLoaderTest {
   @Test
   void theReferenceHasEveryKeyWithItsDefaultAndNoOther() throws Exception {
     Map<String, String> keys = new TreeMap<>(ConfigLoader.defaults());
-    // Which keys a named section has depends on its URL.
+    // The keys of a NAME section depend on its URL scheme, so try both schemes.
     for (String url : List.of("https://example.org", "smtp://example.org")) {
       Settings settings =
           new Settings(
@@ -403,7 +403,7 @@ class ConfigLoaderTest {
 
   @Test
   void theReferenceHasTheVariablesOfTheLauncher() throws Exception {
-    // The launcher of the packages lists its variables in its first comment.
+    // The packaged launcher script lists its variables in its first comment.
     String launcher =
         Files.readString(Path.of("../bin/signalbox"))
             + Files.readString(Path.of("../build/package/signalbox.sh")).split("\n[^#]", 2)[0];
@@ -418,7 +418,7 @@ class ConfigLoaderTest {
         .hasSameElementsAs(variables);
   }
 
-  /** The first word of each row in a section's tables, with the code in its second column. */
+  /** Parses a section's tables in configuration.md into a map from name to default value. */
   private static Map<String, String> reference(String heading) throws IOException {
     String page = Files.readString(Path.of("../docs/reference/configuration.md"));
     String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];

@@ -91,7 +91,7 @@ final class ProposerTest {
     assertThat(log.underWay).hasSize(2);
   }
 
-  /** Takes entries and applies none. */
+  /** Accepts entries but never applies them. */
   private static final class FakeLog implements Log {
     private final List<Integer> entries = new ArrayList<>();
     private final List<CompletableFuture<Void>> underWay = new ArrayList<>();

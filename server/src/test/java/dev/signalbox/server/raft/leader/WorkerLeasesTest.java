@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A lease of ten seconds, after which a leader waits for two more. */
+/** Uses a lease of 10 s, to which the leader adds a grace period of 2 s. */
 class WorkerLeasesTest {
   private static final WorkerId WORKER = new WorkerId("w1");
 

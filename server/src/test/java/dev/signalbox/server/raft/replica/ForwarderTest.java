@@ -25,7 +25,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Commands travel to a real state, and the test decides which responses are lost. */
+/** Forwards commands to a real state machine. The test decides which responses are lost. */
 final class ForwarderTest {
   private static final Submission SUBMISSION =
       Submission.of(JobSpec.of("job", TaskSpec.of("task", new Action.Command(List.of("true")))));

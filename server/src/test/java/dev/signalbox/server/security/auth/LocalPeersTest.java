@@ -25,7 +25,7 @@ class LocalPeersTest {
     }
   }
 
-  /** Linux lists a closed socket as root's, which a server that runs as root must not believe. */
+  /** Linux lists a closed socket as owned by root, which a server running as root must ignore. */
   @Test
   void closedClientSocketHasNoOwner() throws Exception {
     try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -53,7 +53,7 @@ final class RateLimiterTest {
     calls.caller = () -> new Caller(Caller.Kind.USER, name, id, Grants.ALL);
   }
 
-  /** "ok", or the error's code and its wait. */
+  /** Returns "ok", or the error code and the retry delay in milliseconds. */
   private String outcome(MethodDescriptor<?, ?> method) {
     try {
       calls.admit(method);

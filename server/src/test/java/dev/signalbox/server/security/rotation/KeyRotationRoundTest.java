@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left when a leader crashes right after it has committed a new key. */
+/** Tests recovery after a leader crashes right after committing a new key. */
 class KeyRotationRoundTest {
   private static final byte[] CLUSTER_KEY = new byte[32];
 

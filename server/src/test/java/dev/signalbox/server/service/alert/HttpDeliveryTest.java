@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What webhooks and chat services receive, and what follows from their answers. */
+/** Tests what webhooks and chat services receive, and how their responses are handled. */
 class HttpDeliveryTest {
   private record Request(String uri, String authorization, String body) {}
 

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A leader with one alert channel, whose clock and rounds the test drives. */
+/** A fake leader with one alert channel. The test drives its clock and its send loop. */
 final class SendingFixture implements AlertSender.Port {
   private static final AlertChannel OPS =
       new AlertChannel("ops", AlertEvent.USUAL, List.of(AlertChannel.ALL), false, 1_000);
@@ -44,7 +44,7 @@ final class SendingFixture implements AlertSender.Port {
     sender = newSender();
   }
 
-  /** Adds an incident, and passes the time after which its message is sent. */
+  /** Adds an incident, and advances the clock until its message is due. */
   void fail(String server, String detail) {
     alerts = alerts.server(Incident.ofServer(server, true, nowMs, detail), nowMs);
     pass(3);

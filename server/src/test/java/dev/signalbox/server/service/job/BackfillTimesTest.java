@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The clock of {@link FakeReplica} is at the start of 1970. Shifts keep the windows after that. */
+/** {@link FakeReplica}'s clock starts at the epoch, so time windows are shifted to follow it. */
 final class BackfillTimesTest {
   private static final String DAY = "window: {size: 1d, shift: 1d}";
 

@@ -56,7 +56,7 @@ final class JobListsTest {
   }
 
   @Test
-  void anOrderHoldsAcrossPages() {
+  void sortOrderIsStableAcrossPages() {
     apply("a", "");
     apply("b", "owner: Sales\nschedule: {every: 1h, start: 2098-01-01}");
     apply("c", "owner: data team\nschedule: {every: 1h}\npaused: true");
@@ -83,7 +83,7 @@ final class JobListsTest {
   }
 
   @Test
-  void aNamespaceIsFoundBehindALargeOne() {
+  void namespaceIsFoundAfterSkippingALargeOne() {
     IntStream.range(0, 510).forEach(at -> apply("a/j" + at, "schedule: 0 1 * * *"));
     apply("b/only", "schedule: 0 2 * * *");
     assertThat(upcoming("b", 0).getJobsList()).map(UpcomingJob::getJob).containsExactly("b/only");

@@ -131,7 +131,7 @@ final class LineageSenderTest implements AlertSender.Port {
     return replica.state().lineageOutbox().view(0);
   }
 
-  /** The client's jar has no copy of the schema, but its model is generated from it. */
+  /** The OpenLineage client has no JSON schema, so validate with its generated model classes. */
   @Test
   void theOfficialClientReadsTheEvents() throws Exception {
     run(0);

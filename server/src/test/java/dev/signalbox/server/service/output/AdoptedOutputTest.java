@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A reader gets the output of a pod once, however often the pod is adopted. */
+/** Tests that a pod's output is delivered once, however many attempts take the pod over. */
 final class AdoptedOutputTest {
   private static final long SEED = Long.getLong("signalbox.seed", 0);
   private static final int ITEMS = 30;
@@ -74,8 +74,7 @@ final class AdoptedOutputTest {
     }
 
     /**
-     * Writes numbered items. Every tenth is a result header, and the rest are rows in random
-     * frames.
+     * Writes numbered items. Every tenth is a result header; the rest are rows in random batches.
      */
     void results(int count) {
       for (int at = 0; at < count; ) {
@@ -172,7 +171,7 @@ final class AdoptedOutputTest {
       run.log("a\nb");
       run.results(ITEMS);
       run.log("\nb\nc\n");
-      // A line that is split between frames comes in two parts.
+      // A line that is split across two writes arrives in two parts.
       assertThat(String.join("", run.finish())).as("SEED=%d", seed).isEqualTo("abbc");
       assertThat(run.seen.stream().flatMap(AdoptedOutputTest::items))
           .as("SEED=%d", seed)

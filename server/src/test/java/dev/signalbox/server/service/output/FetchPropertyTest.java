@@ -147,7 +147,7 @@ final class FetchPropertyTest {
       }
     }
 
-    /** Writes a row in pieces, with other frames between them. */
+    /** Writes a row in pieces, with other output between them. */
     private void writeLongRow(int task, int attempt, int number, int missing) {
       byte[] row = FrameCodec.packRows(List.of(List.of(new Value.Int(number))));
       for (int at = 0; at < row.length - missing; at++) {

@@ -62,7 +62,7 @@ final class RowFormsTest {
   void anArrowPageThatSharesBuffersEqualsACopiedOne() throws Exception {
     Head head = stored(new Frame.Head(1, List.of(new Frame.Column("c", "", "ANY")))).getHead();
     List<Response> page = new ArrayList<>();
-    // The frames in the row layout pass through one builder, which reuses its arrays.
+    // Include row-encoded data, which is converted by one builder that reuses its arrays.
     for (String letter : List.of("a", "b", "c")) {
       List<List<Value>> rows = Collections.nCopies(500, List.of(Value.Text.of(letter.repeat(5))));
       page.add(stored(new Frame.Rows(rows)));

@@ -28,9 +28,7 @@ final class RowMessagesTest implements RowMessages.Taker {
     rows.add(row.build());
   }
 
-  /**
-   * Messages refer to the bytes that they were given, and are sent after the whole batch is read.
-   */
+  /** Messages share their input bytes and are sent later, so rows must not reuse a buffer. */
   @ParameterizedTest
   @CsvSource({
     "DATE, DATE, 2026-01-0#",

@@ -34,7 +34,7 @@ class ChangeServiceTest {
                 .toList());
   }
 
-  /** The messages of a stream. The action runs after each one, and must make the client leave. */
+  /** Collects a stream's messages. The action runs after each, and must eventually disconnect. */
   private List<Changes> watch(long after, Consumer<Changes> action) throws Exception {
     List<Changes> sent = new ArrayList<>();
     new ChangeService(replica)

@@ -35,10 +35,10 @@ class DataFormatTest {
     "raft/VERSION=3 raft/group.conf, L2",
     "raft/VERSION=3 log-starts-at-level-1 server.address.last, L1",
     "raft/VERSION=1 log-starts-at-level-1 server.address.last member, L1",
-    // The second release failed to start here, or a backup left out the small files.
+    // Release 0.2.0 failed to start here, or a backup left out the marker files.
     "raft/VERSION=1 raft/group.conf, SB-UPGRADE-300",
     "raft/VERSION=1 raft/group.conf replay-level=1, L1",
-    // This release failed to start here, and then the second release served.
+    // This release failed to start here, and then release 0.2.0 ran.
     "raft/VERSION=1 log-starts-at-level-1 server.address.last, SB-UPGRADE-300",
     "raft/VERSION=1 log-starts-at-level-1 server.address.last replay-level=2, L2",
     "raft/VERSION=1 replay-level=first, SB-UPGRADE-300"

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The history against a plain map, under random operations. */
+/** Compares the history with a plain map under random operations. */
 class HistoryModelTest {
   private static final HistoryConfig SMALL = new HistoryConfig(100, 500, 1 << 20, 6, 1);
 

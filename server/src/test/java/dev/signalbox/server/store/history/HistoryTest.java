@@ -33,7 +33,7 @@ class HistoryTest {
 
   @BeforeEach
   void name() {
-    // Characters that a careless connection string would trip over.
+    // These characters would break an unescaped JDBC URL.
     dir = temp.resolve("a ?%23 &b").resolve("history");
   }
 
@@ -150,7 +150,7 @@ class HistoryTest {
   }
 
   @Test
-  void aMissingSealedSegmentHidesNoOther() throws Exception {
+  void missingSealedSegmentLeavesOthersReadable() throws Exception {
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 350);
     }
@@ -163,7 +163,7 @@ class HistoryTest {
   }
 
   @Test
-  void aSegmentDamagedWhileOpenHidesNoOther() throws Exception {
+  void segmentDamagedWhileOpenLeavesOthersReadable() throws Exception {
     try (History history = History.open(dir, SMALL)) {
       fill(history, 1, 350);
     }

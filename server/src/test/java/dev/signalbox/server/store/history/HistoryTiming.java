@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Not a test: prints how long things take. Arguments: a directory and how many runs to write. */
+/** A benchmark of the history. Arguments: a directory and the number of runs to write. */
 final class HistoryTiming {
   private HistoryTiming() {}
 

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Lists and counts of live runs and the history, against a plain map under random operations. */
+/** Compares run lists and counts with a plain map under random operations. */
 class RunSearchModelTest {
   private static final List<String> NAMES =
       List.of("load", "Load-2", "a/load", "a/report", "ab/Report", "b/x", "load/y");
@@ -212,7 +212,7 @@ class RunSearchModelTest {
     }
   }
 
-  /** Every 50th run stays live for long. Half of the rows are as earlier releases wrote them. */
+  /** Ends runs, keeping every 50th live longer. Half of the rows use an older release's format. */
   private List<FinishedRun> endSome() {
     List<FinishedRun> rows = new ArrayList<>();
     for (Run run : List.copyOf(live.values())) {

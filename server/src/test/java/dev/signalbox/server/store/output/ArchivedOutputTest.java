@@ -43,7 +43,7 @@ class ArchivedOutputTest {
     local = new OutputFixture(dir);
   }
 
-  /** Archives frames that end mid-line, so that the index stores unfinished lines. */
+  /** Archives output chunks that end mid-line, so that the index stores unfinished lines. */
   private ArchivedOutput archive(int frames) throws IOException {
 
     local.append(

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The lines of a list of frames, without positions, found byte by byte. */
+/** A naive reference implementation that splits output into lines, byte by byte. */
 final class LogModel {
   private static final int PIECE_BYTES = 16 * 1024;
 

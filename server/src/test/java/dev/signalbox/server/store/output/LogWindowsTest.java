@@ -77,7 +77,7 @@ class LogWindowsTest {
     return text.toString().getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Frames cut the text anywhere, also within characters. */
+  /** Generates output chunks that split the text anywhere, even within a character. */
   private static List<Frame> frames(Random random, int texts) {
     List<Frame> frames = new ArrayList<>();
     int stderrOneIn = 2 << random.nextInt(7);
@@ -140,7 +140,7 @@ class LogWindowsTest {
       long number = (uncounted ? expected : actual).get(i).getNumber();
       Line line = actual.get(i).toBuilder().clearPosition().setNumber(number).build();
       if (line.getUnterminated()) {
-        // A line has no time if a checkpoint follows its last frame.
+        // Index checkpoints omit timestamps, so a line that spans one may have no time.
         line = line.toBuilder().clearTime().build();
       }
       if (!line.equals(expected.get(i))) {

@@ -140,7 +140,7 @@ class OutputStoreTest {
     Files.write(file, bytes);
     Located row = store.joinedRow(run, 0, 1, 0).orElseThrow();
     assertThat(row.frame()).isEqualTo(new Frame.Rows(List.of(List.of(Value.Text.of(text)))));
-    // Frames written between the pieces are read after the row.
+    // Output written between the row's pieces is read after the row.
     assertThat(store.read(run, 0, 1, row.next(), 1).getFirst().frame()).isEqualTo(log("between\n"));
   }
 

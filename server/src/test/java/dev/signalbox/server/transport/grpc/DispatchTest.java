@@ -34,7 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The dispatcher sees every gRPC call, and applies what its RPC declares. */
+/** Tests that every gRPC call passes the dispatcher, which enforces its declared permission. */
 final class DispatchTest extends GrpcFixture {
   private final SignalboxGrpc.SignalboxBlockingStub runs = SignalboxGrpc.newBlockingStub(channel);
   private final CountDownLatch handling = new CountDownLatch(1);

@@ -83,7 +83,7 @@ public abstract class GrpcFixture {
     return HealthGrpc.newBlockingStub(at).check(health).getStatus();
   }
 
-  /** Calls with bytes that are sent as they are. */
+  /** Calls the method with raw request bytes. */
   protected final void call(MethodDescriptor<?, ?> method, byte[] bytes) {
     MethodDescriptor.Marshaller<byte[]> raw =
         new MethodDescriptor.Marshaller<>() {

@@ -319,7 +319,7 @@ final class GrpcServerTest extends GrpcFixture {
     assertThat(health(channel, SERVICE)).isEqualTo(ServingStatus.SERVING);
     for (String version : List.of("v1", "v1alpha")) {
       CompletableFuture<ServerReflectionResponse> listed = new CompletableFuture<>();
-      // The versions differ in their names alone.
+      // The reflection API's versions differ only in their service names.
       String name = "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo";
       StreamObserver<ServerReflectionRequest> ask =
           ClientCalls.asyncBidiStreamingCall(

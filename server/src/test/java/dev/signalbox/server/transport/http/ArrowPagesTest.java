@@ -76,7 +76,7 @@ final class ArrowPagesTest {
     return new dev.signalbox.rows.output.Value.Int(n);
   }
 
-  /** What the stream of these rows must be, byte for byte. */
+  /** The expected Arrow stream for these values. */
   private static byte[] stream(String type, Typing typing, long... values) throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Column column = Column.newBuilder().setName("n").setType(type).build();

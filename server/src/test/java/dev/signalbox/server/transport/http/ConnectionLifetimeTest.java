@@ -167,7 +167,7 @@ final class ConnectionLifetimeTest {
     return "{\"token\":\"" + after + "\",\"wait\":\"" + wait + "\"}";
   }
 
-  /** The fetches wait longer than the test may run, so only a noticed hang-up ends one. */
+  /** Waits for this many pending fetches. Only a detected disconnect ends one in time. */
   private void awaitListeners(int count) throws InterruptedException {
     while (http.engine.wakeups().listeners() != count) {
       Thread.sleep(1);
@@ -227,7 +227,7 @@ final class ConnectionLifetimeTest {
       String request = "GET /healthz HTTP/1.1\r\nHost: " + http.host + "\r\n";
       HttpFixture.write(socket, request + "\r\n");
       readUntil(socket.getInputStream(), "\r\n\r\nok\n");
-      // The request timeout has passed when a later, silent connection is closed.
+      // Wait until a newer, silent connection is closed, which shows that the timeout has passed.
       try (Socket silent = http.connect()) {
         assertThat(silent.getInputStream().read()).isEqualTo(-1);
       }

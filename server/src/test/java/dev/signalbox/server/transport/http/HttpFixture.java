@@ -153,7 +153,7 @@ final class HttpFixture implements AutoCloseable {
     return readUntil(in, text) + readUntil(in, "\n\n");
   }
 
-  /** Status -1: the connection was closed without an answer. */
+  /** An HTTP response. The status is -1 if the connection closed without one. */
   record Answer(int status, String head, String body) {
     static Answer read(Socket socket) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();

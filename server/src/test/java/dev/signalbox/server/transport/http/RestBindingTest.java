@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Routes derive from the operation table, and pass the dispatcher. */
+/** Tests that REST routes derive from the registered RPCs, and pass the dispatcher. */
 final class RestBindingTest {
   private final HttpFixture http = new HttpFixture();
 

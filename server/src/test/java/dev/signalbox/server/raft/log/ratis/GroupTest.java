@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several members in one process, whose calls go straight from one to the other. */
+/** Runs several Raft members in one process, connected by direct method calls. */
 @Tag("slow")
 final class GroupTest {
   @TempDir Path dir;

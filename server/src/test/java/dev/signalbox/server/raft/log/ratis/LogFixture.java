@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** Shared setup for the Raft log tests. */
 final class LogFixture {
   private LogFixture() {}
 

@@ -43,7 +43,7 @@ final class SegmentCheckTest {
     segment = LogFixture.current(config).resolve("log_inprogress_0");
     whole = Files.readAllBytes(segment);
     bounds = bounds(whole);
-    // The first record is the configuration that the leader began with.
+    // One extra record holds the leader's initial Raft configuration.
     assertThat(bounds).hasSize(22);
     assertThat(bounds.getLast()).isEqualTo(whole.length);
   }

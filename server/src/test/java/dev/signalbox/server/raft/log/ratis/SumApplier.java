@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine whose state shows every missing, doubled or reordered entry: count and hash. */
+/** A state machine whose count and hash reveal any missing, duplicate or reordered entry. */
 final class SumApplier implements Applier {
   /** Applying an entry with this number throws. */
   static final long POISON = -1;

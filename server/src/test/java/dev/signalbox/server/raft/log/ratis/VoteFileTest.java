@@ -10,7 +10,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis' file of terms and votes, as a full disk leaves it. */
+/** Tests recovery of Ratis' term and vote file after a full disk has truncated it. */
 final class VoteFileTest {
   @TempDir Path dir;
 
